@@ -24,13 +24,15 @@ public final class CpuBudget {
     private final LongSupplier threadCpuNanos;
     private final LoadingCache<Client, Bucket> buckets;
     private final Rejections rejections = new Rejections(Resource.EVENT_LOOP_TIME);
+    private final ThreadLocal<Boolean> measuring = ThreadLocal.withInitial(() -> false);
 
     /** @param microsPerSecond the sustained CPU time of one address; 0 for no limit */
     public CpuBudget(long microsPerSecond) {
         this(microsPerSecond, ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime);
     }
 
-    CpuBudget(long microsPerSecond, LongSupplier threadCpuNanos) {
+    /** @param threadCpuNanos the CPU time of the calling thread */
+    public CpuBudget(long microsPerSecond, LongSupplier threadCpuNanos) {
         this.microsPerSecond = microsPerSecond;
         this.threadCpuNanos = threadCpuNanos;
         this.buckets = Caffeine.newBuilder()
@@ -56,17 +58,22 @@ public final class CpuBudget {
     }
 
     /**
-     * Runs work on this thread, and charges its CPU time to a client.
+     * Runs work on this thread, and charges its CPU time to a client. Of nested calls, only the outermost charges.
      *
      * @return a rejection if the client has now exceeded its share, in which case the caller disconnects it
      */
     public Optional<Rejection> run(Client client, Runnable work) {
-        if (!appliesTo(client)) {
+        if (!appliesTo(client) || measuring.get()) {
             work.run();
             return Optional.empty();
         }
         long start = threadCpuNanos.getAsLong();
-        work.run();
+        measuring.set(true);
+        try {
+            work.run();
+        } finally {
+            measuring.set(false);
+        }
         long micros = Math.max(1, TimeUnit.NANOSECONDS.toMicros(threadCpuNanos.getAsLong() - start));
         return buckets.get(client).consumeIgnoringRateLimits(micros) == 0
                 ? Optional.empty()

@@ -22,6 +22,8 @@ public enum Resource {
     QUEUED_READS("queued reads", "read-threads"),
     /** Signature checks that wait for a thread. */
     QUEUED_TOKEN_CHECKS("queued token checks", "the number of processors"),
+    /** Calls of the filter hook that wait for their verdict. */
+    FILTER_CALLS("open calls of the filter hook", "the speed of filter-url"),
     /** The CPU time of the event loops, which {@link CpuBudget} limits by rate. */
     EVENT_LOOP_TIME("CPU time", "rate-address");
 

@@ -15,6 +15,7 @@ import dev.likewise.replication.store.ShardMoment;
 import dev.likewise.replication.store.ShardMoment.KeyedRegister;
 import dev.likewise.replication.store.ShardMoment.SubjectColumns;
 import dev.likewise.replication.store.StoreException;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,16 @@ final class RegisterCounts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RegisterCounts.class);
     private static final int PAGE = 1_000;
 
-    private record Key(int shard, Subject subject) {}
+    /** Comparable, so that colliding ids do not make the map slow. */
+    private record Key(int shard, Subject subject) implements Comparable<Key> {
+        private static final Comparator<Key> ORDER =
+                Comparator.comparing(Key::subject).thenComparingInt(Key::shard);
+
+        @Override
+        public int compareTo(Key other) {
+            return ORDER.compare(this, other);
+        }
+    }
 
     /** The count of a subject in one shard. */
     private static final class Count {

@@ -3,6 +3,7 @@ package dev.likewise.node.engine;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.engine.StoreRecovery.Generation;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -24,7 +25,17 @@ import java.util.function.Supplier;
  * published, so a reader never sees a count go back.
  */
 final class PublishedCounts {
-    private record EarlyKey(int generation, int shard, Subject subject) {}
+    /** Comparable, so that colliding ids do not make the map slow. */
+    private record EarlyKey(int generation, int shard, Subject subject) implements Comparable<EarlyKey> {
+        private static final Comparator<EarlyKey> ORDER = Comparator.comparing(EarlyKey::subject)
+                .thenComparingInt(EarlyKey::shard)
+                .thenComparingInt(EarlyKey::generation);
+
+        @Override
+        public int compareTo(EarlyKey other) {
+            return ORDER.compare(this, other);
+        }
+    }
 
     private final long shardBytesMax;
     private final AtomicReferenceArray<ColumnsCache> caches;

@@ -8,11 +8,9 @@ import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Reads.Watched;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.FollowCall;
-import dev.likewise.replication.proto.Followed;
 import dev.likewise.replication.proto.Push;
 import dev.likewise.replication.proto.SubjectPart;
 import dev.likewise.replication.wire.CellFrames;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,19 +24,8 @@ final class Following {
     /** The most topics in one call. */
     private static final int TOPICS_MAX = 1_000;
 
-    private record Interest(Watched topic, String id) {
-        boolean concerns(UserRange range) {
-            return topic != Watched.USER || range.has(UserRange.positionOf(id));
-        }
-
-        Followed toWire(boolean wanted) {
-            return Followed.newBuilder()
-                    .setTopic(topic.name())
-                    .setId(id)
-                    .setWanted(wanted)
-                    .build();
-        }
-    }
+    /** The most unanswered calls on one link. Further changes wait and are merged, so that reads and writes find room. */
+    private static final int CALLS_MAX = 16;
 
     /** How many want a topic. When nobody does, the next one gets a new object, because changes were missed between. */
     private static final class Wanted {
@@ -50,6 +37,10 @@ final class Following {
         private final CellLink link;
         private final UserRange range;
         private volatile boolean ended;
+
+        // Guarded by the enclosing object.
+        private final SubscriptionChanges unsent = new SubscriptionChanges();
+        private int calls;
 
         Source(CellLink link, UserRange range) {
             this.link = link;
@@ -100,8 +91,14 @@ final class Following {
         }
         if (by == (begins ? 1 : 0)) {
             for (Source source : sources.values()) {
-                if (interest.concerns(source.range)) {
-                    send(source, FollowCall.newBuilder().addTopics(interest.toWire(begins)));
+                // A source that does not push will be replaced.
+                if (source.pushes() && interest.concerns(source.range)) {
+                    if (begins) {
+                        source.unsent.subscribe(interest);
+                    } else {
+                        source.unsent.unsubscribe(interest);
+                    }
+                    sendChanges(source);
                 }
             }
         }
@@ -125,21 +122,17 @@ final class Following {
                 }
                 Source source = new Source(best, cell.range());
                 sources.put(cell.name(), source);
-                subscribe(source, wanted.keySet());
+                subscribeToAll(source);
             }
         }
     }
 
-    private void subscribe(Source source, Collection<Interest> interests) {
-        FollowCall.Builder call = FollowCall.newBuilder().setReset(true);
-        for (Interest interest : interests) {
-            if (interest.concerns(source.range)
-                    && call.addTopics(interest.toWire(true)).getTopicsCount() == TOPICS_MAX) {
-                send(source, call);
-                call = FollowCall.newBuilder();
-            }
-        }
-        send(source, call);
+    private void subscribeToAll(Source source) {
+        wanted.keySet().stream()
+                .filter(interest -> interest.concerns(source.range))
+                .forEach(source.unsent::subscribe);
+        send(source, FollowCall.newBuilder().setReset(true).addAllTopics(source.unsent.take(TOPICS_MAX)));
+        sendChanges(source);
     }
 
     private void end(Source source) {
@@ -147,19 +140,29 @@ final class Following {
         send(source, FollowCall.newBuilder().setReset(true));
     }
 
-    /** After any failure, {@link #keep} subscribes to everything again. */
+    private void sendChanges(Source source) {
+        while (source.pushes() && source.calls < CALLS_MAX && !source.unsent.isEmpty()) {
+            send(source, FollowCall.newBuilder().addAllTopics(source.unsent.take(TOPICS_MAX)));
+        }
+    }
+
     private void send(Source source, FollowCall.Builder call) {
+        source.calls++;
         source.link
                 .call(Call.newBuilder()
                         .setFrom(source.range.from())
                         .setTo(source.range.to())
                         .setFollow(call.setEveryMillis(everyMillis)))
-                .exceptionally(failure -> {
-                    if (source.link.isUp()) {
-                        source.ended = true;
-                    }
-                    return null;
-                });
+                .whenComplete((reply, failure) -> completed(source, failure == null));
+    }
+
+    /** After any failure, {@link #keep} subscribes to everything again. */
+    private synchronized void completed(Source source, boolean succeeded) {
+        source.calls--;
+        if (!succeeded && source.link.isUp()) {
+            source.ended = true;
+        }
+        sendChanges(source);
     }
 
     /** Keeps the parts of a push, and then tells the watch. Runs on the link's event loop. */

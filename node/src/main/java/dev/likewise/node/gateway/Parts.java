@@ -16,6 +16,7 @@ import dev.likewise.replication.proto.LookCall;
 import dev.likewise.replication.proto.SubjectPart;
 import dev.likewise.replication.wire.CellFrames;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,17 @@ final class Parts {
      */
     record Part(PnVector columns, Register flag, CellLink link, long number, long atNanos, BooleanSupplier isPushed) {}
 
-    private record Key(UserRange range, Subject subject) {}
+    /** Comparable, because a hash map is otherwise linear in the number of ids whose hashes a client has made collide. */
+    private record Key(UserRange range, Subject subject) implements Comparable<Key> {
+        private static final Comparator<Key> ORDER = Comparator.comparing(Key::subject)
+                .thenComparingLong(key -> key.range.from())
+                .thenComparingLong(key -> key.range.to());
+
+        @Override
+        public int compareTo(Key other) {
+            return ORDER.compare(this, other);
+        }
+    }
 
     private final Cells cells;
     private final long freshNanos;

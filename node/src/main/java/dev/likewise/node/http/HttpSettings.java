@@ -74,6 +74,8 @@ public record HttpSettings(
             (int) Math.min(100_000, MemoryShares.here().heap() / (32 << 10));
     private static final int VISITOR_CHECKS_MAX = 1_024;
 
+    private static final long FILTER_CALLS_MAX = 256;
+
     /** An address gets this much time of the event loops for each request that it may send, about five times the need. */
     private static final long CPU_MICROS_PER_REQUEST = 250;
 
@@ -193,16 +195,26 @@ public record HttpSettings(
     private Budgets budgets(long cpuMicrosPerSecond) {
         return new Budgets(
                 Map.of(
-                        Resource.CONNECTIONS, (long) limits.connectionsMax(),
-                        Resource.REQUEST_BYTES, limits.requestsBytesMax(),
-                        Resource.BODY_BYTES, limits.bodiesBytesMax(),
-                        Resource.RESPONSE_BYTES, limits.responsesBytesMax(),
-                        Resource.SUBSCRIPTIONS, (long) live.watchedMax(),
-                        Resource.CHANGE_STREAMS, (long) followersMax,
-                        Resource.VIEW_BYTES, audience.memoryBytes(),
-                        Resource.QUEUED_READS, (long) readQueueMax,
+                        Resource.CONNECTIONS,
+                        (long) limits.connectionsMax(),
+                        Resource.REQUEST_BYTES,
+                        limits.requestsBytesMax(),
+                        Resource.BODY_BYTES,
+                        limits.bodiesBytesMax(),
+                        Resource.RESPONSE_BYTES,
+                        limits.responsesBytesMax(),
+                        Resource.SUBSCRIPTIONS,
+                        (long) live.watchedMax(),
+                        Resource.CHANGE_STREAMS,
+                        (long) followersMax,
+                        Resource.VIEW_BYTES,
+                        audience.memoryBytes(),
+                        Resource.FILTER_CALLS,
+                        FILTER_CALLS_MAX,
+                        Resource.QUEUED_READS,
+                        (long) readQueueMax,
                         Resource.QUEUED_TOKEN_CHECKS,
-                                (long) auth.jwt().map(JwtSettings::queueMax).orElse(VISITOR_CHECKS_MAX)),
+                        (long) auth.jwt().map(JwtSettings::queueMax).orElse(VISITOR_CHECKS_MAX)),
                 limits.addressSharePercent(),
                 new CpuBudget(cpuMicrosPerSecond),
                 peer -> rates.trustedProxies().stream().anyMatch(block -> block.contains(peer)));

@@ -109,6 +109,15 @@ class BudgetTest {
     }
 
     @Test
+    void nestedWorkIsChargedOnce() {
+        AtomicLong cpuNanos = new AtomicLong();
+        CpuBudget cpu = new CpuBudget(1, cpuNanos::get);
+
+        assertThat(cpu.run(ANN, () -> cpu.run(ANN, () -> cpuNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(1_500)))))
+                .isEmpty();
+    }
+
+    @Test
     void ipv6ClientIsItsSlash64() {
         assertThat(client("2001:db8:1:2::1"))
                 .isEqualTo(client("2001:db8:1:2:ffff::9"))

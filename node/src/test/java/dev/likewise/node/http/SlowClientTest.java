@@ -103,6 +103,17 @@ class SlowClientTest {
     }
 
     @Test
+    void incompleteRequestBehindACompleteOneHasADeadline() {
+        try (RawClient client = with(new Timeouts(LONG, SHORT, LONG, LONG)).raw()) {
+            client.send("GET /v1/ping HTTP/1.1\r\nHost: localhost\r\n\r\n"
+                    + "POST /v1/likes:lookup HTTP/1.1\r\nHost: localhost\r\nContent-Length: 10\r\n\r\n{");
+
+            assertThat(client.answer().status()).isEqualTo(204);
+            assertThat(client.answer().status()).isEqualTo(408);
+        }
+    }
+
+    @Test
     void theNodesOwnSlownessIsNotHeldAgainstTheClient() throws InterruptedException {
         with(new Timeouts(SHORT, SHORT, SHORT, SHORT));
         AtomicReference<Runnable> held = new AtomicReference<>();

@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -19,6 +20,10 @@ import java.util.zip.GZIPOutputStream;
 enum Attack {
     COMPRESSED_BODIES_WITH_A_FORGED_TOKEN,
     COMPRESSED_BODIES,
+    UNREAD_COMPRESSED_LOOKUPS,
+    LONG_MEMBER_NAMES,
+    COLLIDING_IDS,
+    SUBSCRIPTION_CHURN,
     UNREAD_FEED_PAGES,
     UNREAD_COMMENT_PAGES,
     UNREAD_PIPELINE,
@@ -38,6 +43,13 @@ enum Attack {
     static final int LARGE_POSTS = 50;
 
     private static final String NDJSON = "application/x-ndjson";
+    private static final String HANDSHAKE = head(
+            "GET /v1/live",
+"Sec-WebSocket-Protocol: likewise.v1, likewise.anonymous",
+            "Connection: Upgrade",
+            "Upgrade: websocket",
+            "Sec-WebSocket-Version: 13",
+            "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==");
 
     /** Runs one round, and leaves its connections open. */
     void run(Attacker attacker) {
@@ -47,6 +59,29 @@ enum Attack {
             case COMPRESSED_BODIES_WITH_A_FORGED_TOKEN ->
                 attacker.send(1, prefaceWithZeroWindow(), bombs("Bearer " + unique));
             case COMPRESSED_BODIES -> attacker.send(1, prefaceWithZeroWindow(), bombs(attacker.bearer()));
+            case UNREAD_COMPRESSED_LOOKUPS ->
+                attacker.send(4, prefaceWithZeroWindow(), lookups(128, "{\"posts\":[\"p\"]}" + " ".repeat(130_000)));
+            case LONG_MEMBER_NAMES -> {
+                for (int i = 0; i < 50; i++) {
+                    String names = join(3, ",", name -> "\"" + UUID.randomUUID() + "n".repeat(43_000) + "\":1");
+                    attacker.send(1, prefaceWithZeroWindow(), lookups(1, "{" + names + "}"));
+                }
+            }
+            case COLLIDING_IDS -> {
+                for (int i = 0; i < 20; i++) {
+                    attacker.send(1, prefaceWithZeroWindow(), lookups(1, "{\"posts\":" + collidingIds() + "}"));
+                }
+            }
+            case SUBSCRIPTION_CHURN ->
+                attacker.send(
+                        1,
+                        ascii(HANDSHAKE
+                                + join(100, "", i -> {
+                                    String posts = "\"posts\":["
+                                            + join(200, ",", post -> "\"" + unique + i + "-" + post + "\"") + "]}";
+                                    return textFrame("{\"type\":\"subscribe\"," + posts)
+                                            + textFrame("{\"type\":\"unsubscribe\"," + posts);
+                                })));
             case UNREAD_FEED_PAGES -> {
                 String feed = "/v1/likes?with=comments&posts=" + join(LARGE_POSTS, ",", i -> "large-" + i);
                 attacker.send(3, prefaceWithZeroWindow(), streams(128, "GET", feed, null));
@@ -70,12 +105,7 @@ enum Attack {
             case UNFINISHED_SOCKET_MESSAGES ->
                 attacker.send(
                         100,
-                        ascii(head(
-                                "GET /v1/live",
-                                "Connection: Upgrade",
-                                "Upgrade: websocket",
-                                "Sec-WebSocket-Version: 13",
-                                "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==")),
+                        ascii(HANDSHAKE),
                         // Masked fragments of one byte, none of them final.
                         new byte[] {1, (byte) 0x81, 0, 0, 0, 0, 'a'},
                         repeat(new byte[] {0, (byte) 0x81, 0, 0, 0, 0, 'a'}, 1_000));
@@ -113,19 +143,46 @@ enum Attack {
         return IntStream.range(0, count).mapToObj(item).collect(Collectors.joining(separator));
     }
 
-    /** 128 bodies of 8 KB, each of which decompresses to 8 MiB. */
-    private static byte[] bombs(String authorization) {
-        ByteArrayOutputStream bomb = new ByteArrayOutputStream();
-        try (GZIPOutputStream out = new GZIPOutputStream(bomb)) {
-            out.write(new byte[8 << 20]);
+    /** A WebSocket frame of 126 to 65,535 bytes, with a mask of zeros. */
+    private static String textFrame(String text) {
+        return "\u0081\u00fe" + (char) (text.length() >> 8) + (char) (text.length() & 0xff) + "\0".repeat(4) + text;
+    }
+
+    /** A JSON array of 200 ids. All ids that this method ever returns have the same {@link String#hashCode}. */
+    private static String collidingIds() {
+        ThreadLocalRandom random = ThreadLocalRandom.current();
+        return "[" + join(200, ",", id -> "\"" + join(24, "", i -> random.nextBoolean() ? "Aa" : "BB") + "\"") + "]";
+    }
+
+    private static byte[] gzip(byte[] plain) {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
+            out.write(plain);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        return compressed.toByteArray();
+    }
+
+    private static byte[] lookups(int count, String json) {
+        return streams(
+                count,
+                "POST",
+                "/v1/likes:lookup",
+                gzip(ascii(json)),
+                "content-type",
+                "application/json",
+                "content-encoding",
+                "gzip");
+    }
+
+    /** 128 bodies of 8 KB, each of which decompresses to 8 MiB. */
+    private static byte[] bombs(String authorization) {
         return streams(
                 128,
                 "POST",
                 "/v1/views",
-                bomb.toByteArray(),
+                gzip(new byte[8 << 20]),
                 "authorization",
                 authorization,
                 "content-type",

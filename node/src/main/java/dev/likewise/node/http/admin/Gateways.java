@@ -274,18 +274,30 @@ public final class Gateways implements CountWatch {
                 }
                 if (one.getWanted()) {
                     pushAnew(topic, one.getId());
+                } else {
+                    // Otherwise, clients that keep changing their subscriptions could queue unlimited reads.
+                    subjectsOf(topic, one.getId()).stream()
+                            .filter(subject -> !follows(subject))
+                            .forEach(due::remove);
                 }
             }
             planPush();
         }
 
         private void pushAnew(Watched topic, String id) {
-            if (topic == Watched.POST) {
-                due.add(Subject.post(Ids.check("post", id)));
-                due.add(RegisterKey.hideCount(id).subject());
-            } else if (topic == Watched.USER) {
-                due.add(RegisterKey.hideAllCounts(Ids.check("user", id)).subject());
-            }
+            due.addAll(subjectsOf(topic, id));
+        }
+
+        private static List<Subject> subjectsOf(Watched topic, String id) {
+            return switch (topic) {
+                case POST ->
+                    List.of(
+                            Subject.post(Ids.check("post", id)),
+                            RegisterKey.hideCount(id).subject());
+                case USER ->
+                    List.of(RegisterKey.hideAllCounts(Ids.check("user", id)).subject());
+                case ALL_POSTS -> List.of();
+            };
         }
 
         void changedAll() {

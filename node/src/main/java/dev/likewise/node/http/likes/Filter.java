@@ -1,5 +1,8 @@
 package dev.likewise.node.http.likes;
 
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpCounters.FilterOutcome;
@@ -23,7 +26,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -36,9 +38,6 @@ import org.slf4j.LoggerFactory;
  * {@code filter-timeout} at most. Safe for all threads; never blocks.
  */
 public final class Filter implements AutoCloseable {
-    /** The most open calls. Further questions count as late at once. */
-    static final int CALLS_MAX = 256;
-
     /** The longest response body. A longer one is no verdict. */
     static final int BODY_BYTES_MAX = 64 << 10;
 
@@ -58,7 +57,7 @@ public final class Filter implements AutoCloseable {
 
     private final CommentSettings settings;
     private final ReasonCounters<FilterOutcome> counters;
-    private final Semaphore calls = new Semaphore(CALLS_MAX);
+    private final Budget calls;
     private final AtomicLong warnedAt = new AtomicLong(System.nanoTime() - WARNING_PAUSE_NANOS);
 
     /** Its threads start with the first call. */
@@ -69,11 +68,15 @@ public final class Filter implements AutoCloseable {
 
     private final HttpRequest.Builder template;
 
-    /** @throws IOException if the file with the token cannot be used */
-    public Filter(CommentSettings settings, ReasonCounters<FilterOutcome> counters, Supervisor supervisor)
+    /**
+     * @param calls counts the open calls
+     * @throws IOException if the file with the token cannot be used
+     */
+    public Filter(CommentSettings settings, Budget calls, ReasonCounters<FilterOutcome> counters, Supervisor supervisor)
             throws IOException {
         this.threads = supervisor.elasticPool("filter-hook");
         this.settings = settings;
+        this.calls = calls;
         this.counters = counters;
         if (settings.filterUrl().isEmpty()) {
             client = null;
@@ -150,7 +153,7 @@ public final class Filter implements AutoCloseable {
     }
 
     private void ask(Json.Fields question, Verdict ifLate, Awaiting asker, Consumer<Verdict> then) {
-        call(Json.object(question))
+        call(asker.chargedTo(), Json.object(question))
                 .thenAccept(answer -> asker.executor()
                         .execute(() -> asker.guard(() -> {
                             counters.count(answer.map(verdict -> FilterOutcome.valueOf(verdict.name()))
@@ -168,10 +171,17 @@ public final class Filter implements AutoCloseable {
                         })));
     }
 
-    /** The verdict; empty if none comes in time. The future never fails. */
-    CompletableFuture<Optional<Verdict>> call(byte[] question) {
-        if (!calls.tryAcquire()) {
-            warn(CALLS_MAX + " calls are open");
+    /**
+     * The verdict; empty if none comes in time, or if too many calls are open. The future never fails.
+     *
+     * @throws ProblemException 429 beyond the caller's share, because a client must not be able to make its own call late
+     */
+    CompletableFuture<Optional<Verdict>> call(Client caller, byte[] question) {
+        Budget.Lease lease = calls.lease(caller);
+        Optional<Rejection> rejection = lease.grow(1);
+        ProblemException.throwIfPresent(rejection.filter(why -> why.cause() == Rejection.Cause.SHARE));
+        if (rejection.isPresent()) {
+            warn(calls.used() + " calls are open");
             return CompletableFuture.completedFuture(Optional.empty());
         }
         HttpRequest request = template.copy()
@@ -184,7 +194,7 @@ public final class Filter implements AutoCloseable {
         // The client's own timeout ends with the headers, so a body that hangs needs this one.
         return body.orTimeout(settings.filterTimeoutMillis(), TimeUnit.MILLISECONDS)
                 .handle((response, failure) -> {
-                    calls.release();
+                    lease.release();
                     if (failure != null) {
                         // Only now, because cancelling closes a connection that could be reused.
                         call.cancel(true);

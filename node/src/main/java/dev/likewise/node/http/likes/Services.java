@@ -3,6 +3,7 @@ package dev.likewise.node.http.likes;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Siblings;
 import dev.likewise.node.budget.Budgets;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.HttpSettings;
@@ -60,7 +61,7 @@ public record Services(
         Supervisor supervisor = backend.observed().supervisor();
         LikeReader reader = new LikeReader(backend.reads(), pool, counters.samples(), supervisor.unreadableRows());
         Reactions reactions = new Reactions(comments.reactionNames());
-        Filter filter = new Filter(comments, counters.filter(), supervisor);
+        Filter filter = new Filter(comments, budgets.of(Resource.FILTER_CALLS), counters.filter(), supervisor);
         Admission admission = new Admission(settings, rates, reader, pool, filter, reactions, counters);
         TapService taps = new TapService(backend, reader, pool, reactions, admission);
         return new Services(

@@ -23,6 +23,7 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Sink;
 import dev.likewise.node.http.server.WebSocket;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
+import dev.likewise.replication.store.StoreException;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One client's WebSocket: its watched posts and its taps. Each message counts as a request for the rate limits. Taps on
@@ -47,6 +50,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
             "unlike", Set.of("type", "post", "id", TapService.AGE_FIELD, TapService.TIME_FIELD),
             "session", Set.of("type", "session"));
 
+    private static final Logger LOG = LoggerFactory.getLogger(LiveSocket.class);
     private static final String GATEWAY_SCOPE = "live:gateway";
     private static final long AUTH_SECONDS = 5;
 
@@ -205,12 +209,12 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
         if (!message.has("with")) {
             return usualExtras;
         }
-        Set<String> with = Set.copyOf(message.ids("with", Integer.MAX_VALUE));
+        List<String> with = message.ids("with", Integer.MAX_VALUE);
         if (!LiveCount.EXTRAS.containsAll(with)) {
             throw ProblemException.field(
                     "with", "with: another value (expected: " + String.join(", ", LiveCount.EXTRAS) + ")");
         }
-        return with;
+        return Set.copyOf(with);
     }
 
     private void authenticate(String token) {
@@ -272,17 +276,23 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
         }
         socket.flush();
         if (!unread.isEmpty()) {
-            // If the pool is full, the next tick shows these counts.
-            services.pool().offer(chargedTo(), () -> unread.forEach(post -> read(post, with)));
+            // If the pool is full or the store fails, the next tick shows these counts.
+            services.pool().offer(chargedTo(), () -> read(unread, with));
         }
     }
 
-    private void read(String post, Set<String> with) {
-        LiveCount found = LiveCount.read(services, services.reader(), post, with);
-        socket.loop().execute(() -> {
-            viewing.found(found);
-            socket.flush();
-        });
+    private void read(List<String> unread, Set<String> with) {
+        try {
+            for (String post : unread) {
+                LiveCount found = LiveCount.read(services, services.reader(), post, with);
+                socket.loop().execute(() -> {
+                    viewing.found(found);
+                    socket.flush();
+                });
+            }
+        } catch (StoreException e) {
+            LOG.debug("The first counts of a subscription could not be read", e);
+        }
     }
 
     private void tap(JsonFields message, boolean like) {

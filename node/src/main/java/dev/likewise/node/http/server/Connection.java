@@ -115,11 +115,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
         input.resize(bytes);
     }
 
-    /** Runs work that this connection has caused outside a read. Closes the connection if its CPU time is used up. */
+    /** Runs work that this connection has caused. Closes the connection if its CPU time is used up. */
     void runMetered(Runnable work) {
         if (server.budgets().cpu().run(chargedTo, work).isPresent()) {
             context.close();
         }
+    }
+
+    /** As {@link #runMetered}, but later, on the event loop. Thread-safe. */
+    void executeMetered(Runnable work) {
+        channel.eventLoop().execute(() -> runMetered(work));
     }
 
     /** Whether the connection ends when its open requests are answered. */

@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import java.net.InetAddress;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -205,8 +206,12 @@ public final class Dispatcher {
                 })));
     }
 
-    /** Runs a complete request of an identified caller. The responder gets a response, whatever is thrown. */
-    void run(Request request, Body body, Responder responder) {
+    /**
+     * Runs a complete request of an identified caller. The responder gets a response, whatever is thrown.
+     *
+     * @param meteredLoop runs the route after decompression, and charges the time to the client
+     */
+    void run(Request request, Body body, Responder responder, Executor meteredLoop) {
         request.begin();
         responder.guard(() -> {
             if (request.caller().revoked().getAsBoolean()) {
@@ -220,7 +225,7 @@ public final class Dispatcher {
             } else if (body.isCompressed()) {
                 pool.run(responder, () -> {
                     byte[] plain = body.decode();
-                    responder.executor().execute(() -> responder.guard(() -> handle(request, plain, responder)));
+                    meteredLoop.execute(() -> responder.guard(() -> handle(request, plain, responder)));
                 });
             } else {
                 handle(request, body.decode(), responder);

@@ -114,7 +114,8 @@ final class Http1 extends HttpRequestDecoder {
             }
             if (out.get(i) instanceof LastHttpContent) {
                 inBody = false;
-                connection.receiving.stop();
+                // Further bytes are the beginning of a pipelined request.
+                connection.receiving.restartIf(in.isReadable());
             }
         }
     }

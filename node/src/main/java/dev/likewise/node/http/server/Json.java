@@ -2,6 +2,7 @@ package dev.likewise.node.http.server;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +10,15 @@ import java.util.Collection;
 
 /** Writes JSON answers with Jackson. The most frequent answers use {@link JsonBytes}. */
 public final class Json {
-    static final JsonFactory FACTORY = new JsonFactory();
+    /** Jackson keeps thousands of member names in a table that all parsers share, so their length needs a limit. */
+    static final int NAME_BYTES_MAX = 128;
+
+    static final JsonFactory FACTORY = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNameLength(NAME_BYTES_MAX)
+                    .build())
+            .build();
+
     private static final int USUAL_BYTES = 512;
 
     private Json() {}

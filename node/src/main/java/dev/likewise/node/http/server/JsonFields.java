@@ -2,6 +2,7 @@ package dev.likewise.node.http.server;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -52,6 +53,9 @@ public final class JsonFields {
             if (json.nextToken() != null) {
                 throw ProblemException.field(what, what + ": goes on behind the object");
             }
+        } catch (StreamConstraintsException e) {
+            throw ProblemException.field(
+                    what, what + ": a name or number is too long (expected: up to " + Json.NAME_BYTES_MAX + " bytes)");
         } catch (IOException e) {
             throw ProblemException.field(what, what + ": not JSON");
         }

@@ -138,9 +138,8 @@ public final class Query {
         for (int from = 0; from < raw.length(); ) {
             int amp = raw.indexOf('&', from);
             int to = amp < 0 ? raw.length() : amp;
-            int equals = raw.indexOf('=', from);
-            int nameEnd = equals < 0 || equals > to ? to : equals;
-            if (nameEnd - from == name.length() && raw.startsWith(name, from)) {
+            int nameEnd = from + name.length();
+            if (raw.startsWith(name, from) && (nameEnd == to || raw.startsWith("=", nameEnd))) {
                 String value = raw.substring(Math.min(nameEnd + 1, to), to);
                 values.add(decode(name, value.replace('+', ' ')));
             }

@@ -239,13 +239,17 @@ public final class Request {
         return spec().body() == RouteSpec.Body.LINES;
     }
 
-    /** The body, inflated; empty if there is none or the route does not keep it. */
+    /** The body, inflated; empty if there is none or the route does not keep it, and after the response. */
     public byte[] body() {
         return body;
     }
 
     void setBody(byte[] bytes) {
         body = bytes;
+    }
+
+    void dropBody() {
+        body = NO_BODY;
     }
 
     /** Starts the time that metrics report for this request. */

@@ -460,10 +460,14 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             if (problem != null) {
                 refuse(problem);
             } else if (request.isSafe()) {
-                owner().dispatcher().run(request, body, this);
+                connection.runMetered(this::run);
             } else {
-                context.executor().execute(() -> connection.runMetered(this::runIfWanted));
+                connection.executeMetered(this::runIfWanted);
             }
+        }
+
+        private void run() {
+            owner().dispatcher().run(request, body, this, connection::executeMetered);
         }
 
         /**
@@ -477,7 +481,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
                 refuse(new ProblemException(
                         ProblemType.OVERLOADED, "the client gave up before the node came to this request"));
             } else {
-                owner().dispatcher().run(request, body, this);
+                run();
             }
         }
 
@@ -485,6 +489,8 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             if (body != null) {
                 body.release();
                 body = null;
+                // The request lives until its client has read the response.
+                request.dropBody();
             }
         }
 

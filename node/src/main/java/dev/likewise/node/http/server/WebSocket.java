@@ -186,7 +186,8 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
         } else if (frame instanceof BinaryWebSocketFrame && !handler.isBinary()) {
             close(WebSocketCloseStatus.POLICY_VIOLATION, "a binary message (expected: text)");
         } else if ((frame instanceof TextWebSocketFrame || frame instanceof BinaryWebSocketFrame) && !ended) {
-            handler.message(ByteBufUtil.getBytes(frame.content()));
+            // A message that has waited is delivered outside a read.
+            connection.runMetered(() -> handler.message(ByteBufUtil.getBytes(frame.content())));
         } else if (frame instanceof PingWebSocketFrame && !ended && isWritable()) {
             // A client that does not read gets no pong, or pongs would pile up.
             ctx.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));

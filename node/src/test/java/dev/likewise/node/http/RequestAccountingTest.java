@@ -1,0 +1,161 @@
+package dev.likewise.node.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Budgets;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.CpuBudget;
+import dev.likewise.node.budget.Resource;
+import dev.likewise.node.http.server.Cors;
+import dev.likewise.node.http.server.Dispatcher;
+import dev.likewise.node.http.server.HeaderBlock;
+import dev.likewise.node.http.server.HttpServer;
+import dev.likewise.node.http.server.HttpServer.EventLoops;
+import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.Limits;
+import dev.likewise.node.http.server.Limits.Timeouts;
+import dev.likewise.node.http.server.Media;
+import dev.likewise.node.http.server.ReadPool;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Route;
+import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.node.http.server.Router;
+import dev.likewise.node.work.Supervisor;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A request is charged for its CPU time however it starts, and keeps no memory for which it is not charged. */
+class RequestAccountingTest {
+    private final AtomicLong cpuNanos = new AtomicLong();
+    private final CpuBudget cpu = new CpuBudget(1, cpuNanos::get);
+    private final CompletableFuture<Request> received = new CompletableFuture<>();
+    private final Supervisor supervisor = new Supervisor();
+    private final ReadPool pool = new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), supervisor);
+    private final EventLoops loops = new EventLoops(1, supervisor);
+    private HttpServer server;
+    private RawClient client;
+
+    @BeforeEach
+    void start() throws IOException {
+        Route expensive = (request, responder) -> {
+            cpuNanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
+            responder.respond(Response.empty(HttpResponseStatus.NO_CONTENT, HeaderBlock.EMPTY));
+        };
+        Route asynchronous = (request, responder) -> {
+            received.complete(request);
+            pool.run(
+                    responder,
+                    () -> responder.respond(Response.empty(HttpResponseStatus.NO_CONTENT, HeaderBlock.EMPTY)));
+        };
+        Router router = new Router(List.of(
+                RouteSpec.get("/expensive", expensive),
+                post("/expensive", expensive),
+                post("/asynchronous", asynchronous)));
+        Dispatcher dispatcher = new Dispatcher(
+                router,
+                Dispatcher.Gate.OPEN,
+                (request, asker, next) -> next.run(),
+                Cors.NONE,
+                Limits.DEFAULT,
+                pool,
+                Dispatcher.Mount.NONE,
+                Dispatcher.RequestObserver.NONE);
+        Budgets budgets = new Budgets(
+                Stream.of(Resource.values()).collect(Collectors.toMap(resource -> resource, resource -> 1L << 20)),
+                0,
+                cpu,
+                peer -> false);
+        InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        server = new HttpServer(
+                loops,
+                free,
+                dispatcher,
+                budgets,
+                HeaderBlock.EMPTY,
+                Timeouts.DEFAULT,
+                Clock.systemUTC(),
+                Optional.empty());
+        client = new RawClient(server.address());
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        server.close();
+        pool.close();
+        loops.close();
+    }
+
+    private static RouteSpec post(String path, Route route) {
+        return new RouteSpec(HttpMethod.POST, path, Media.JSON, RouteSpec.Body.JSON, route);
+    }
+
+    private void postCompressed(String path) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(body)) {
+            out.write("{}".getBytes(StandardCharsets.US_ASCII));
+        }
+        client.request(
+                        "POST",
+                        path,
+                        "Content-Type: application/json",
+                        "Content-Encoding: gzip",
+                        "Content-Length: " + body.size())
+                .send(body.toByteArray());
+    }
+
+    private void awaitCpuCharge() {
+        await().until(() ->
+                cpu.check(Client.of(InetAddress.getLoopbackAddress())).isPresent());
+    }
+
+    @Test
+    void routeThatRunsAfterDecompressionIsCharged() throws IOException {
+        postCompressed("/expensive");
+
+        awaitCpuCharge();
+    }
+
+    @Test
+    void routeThatHasWaitedForAnEarlierRequestIsCharged() {
+        client.send("POST /asynchronous HTTP/1.1\r\nHost: h\r\n\r\nGET /expensive HTTP/1.1\r\nHost: h\r\n\r\n");
+
+        awaitCpuCharge();
+    }
+
+    @Test
+    void bodyIsDroppedWithItsCharge() throws IOException {
+        postCompressed("/asynchronous");
+
+        assertThat(client.answer().status()).isEqualTo(204);
+        assertThat(received.join().body()).isEmpty();
+    }
+
+    @Test
+    void longMemberNameIsRejectedBeforeTheParserKeepsIt() {
+        byte[] body = ("{\"" + "n".repeat(1_000) + "\":1}").getBytes(StandardCharsets.US_ASCII);
+
+        assertThatThrownBy(() -> JsonFields.read(body)).hasMessageContaining("up to 128 bytes");
+    }
+}

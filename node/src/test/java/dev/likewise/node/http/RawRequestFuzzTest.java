@@ -87,7 +87,7 @@ class RawRequestFuzzTest {
                 byte[] input = mutated(random);
                 String story = "seed " + SEED + ", input " + i + ": " + new String(input, StandardCharsets.ISO_8859_1);
                 boolean admin = random.nextInt(4) == 0;
-                boolean isHttp2 = Arrays.mismatch(input, Http2Client.PREFACE) == Http2Client.PREFACE.length;
+                boolean isHttp2 = Arrays.equals(Arrays.copyOf(input, Http2Client.PREFACE.length), Http2Client.PREFACE);
                 hasNoFault(exchange(admin ? running.rawAdmin() : running.raw(), input), story, isHttp2);
                 if (i % CHECK_EVERY == 0) {
                     assertThat(running.get("/v1/ping").statusCode()).as(story).isEqualTo(204);

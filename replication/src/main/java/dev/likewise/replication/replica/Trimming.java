@@ -133,10 +133,18 @@ final class Trimming {
             return old;
         }
 
+        /** An unreadable record counts as old as the next readable one, so that it is trimmed with its neighbors. */
         private boolean isOlder(long seq, long cutMicros) {
-            List<StoredRecord> found = store.records(origin, seq - 1, 1);
-            return !found.isEmpty()
-                    && RecordReader.read(found.get(0)).committedAt().micros() < cutMicros;
+            for (long next = seq; next <= end; next++) {
+                List<StoredRecord> found = store.records(origin, next - 1, 1);
+                try {
+                    return !found.isEmpty()
+                            && RecordReader.read(found.get(0)).committedAt().micros() < cutMicros;
+                } catch (IllegalArgumentException unreadable) {
+                    // Whoever needs the record's content reports it.
+                }
+            }
+            return false;
         }
     }
 }

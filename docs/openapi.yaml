@@ -5194,7 +5194,7 @@ components:
           type: array
           items:
             type: string
-            enum: [added, missing, there, other_date, overruled, forgotten, too_old, future, orphan]
+            enum: [added, missing, there, other_date, overruled, conflict, forgotten, too_old, future, orphan]
     BackupName:
       type: object
       required: [name]

@@ -1,5 +1,6 @@
 package dev.likewise.cli.client;
 
+import dev.likewise.node.json.JsonException;
 import dev.likewise.node.json.JsonObject;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -19,6 +20,9 @@ public record Counts(Map<String, Counted> posts, Optional<Instant> asOf, List<St
     private static final String PLAIN_LIKE = "👍";
 
     static Counts of(JsonObject json) {
+        if (!json.has("posts")) {
+            throw new JsonException("no posts in a response with counts");
+        }
         return new Counts(
                 json.objects("posts", Counted::of),
                 json.optionalText("as_of").flatMap(Counts::instant),

@@ -2,6 +2,7 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.CellNodes;
+import dev.likewise.cli.dump.Suspicion;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -20,10 +21,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,6 +37,7 @@ import picocli.CommandLine.Option;
 /** {@code likewise forget} and {@code likewise void}. They differ only in where the names come from. */
 public abstract class EraseCommand extends ClientCommand {
     private static final Duration WAIT = Duration.ofMinutes(10);
+    private static final int UNKNOWN_SHOWN_MAX = 10;
     private static final String EXIT_CODES = " This cannot be undone. Exit code 0 when the likes are removed, 1 while"
             + " a region is away. The node then finishes the work by itself.";
 
@@ -51,6 +57,19 @@ public abstract class EraseCommand extends ClientCommand {
     /** Gives the receipts to the user, and returns the options that name them for {@code likewise audit}. */
     abstract String handOver(List<String> receipts, Output output);
 
+    /**
+     * Names an id of which the cluster has no data, for a warning.
+     *
+     * @throws Failure if the id is evidently not what the user meant
+     */
+    String describeUnknown(String id) {
+        return "'" + Text.printable(id) + "'";
+    }
+
+    private static boolean isUnknown(Progress progress) {
+        return progress.likes() + progress.comments() == 0 && progress.state() == State.UNKNOWN;
+    }
+
     @Override
     protected final int run(Output output) {
         List<Erasure> erasures = erasures();
@@ -59,11 +78,14 @@ public abstract class EraseCommand extends ClientCommand {
         boolean dividing = cells.parts().stream().anyMatch(CellNodes.Part::dividing);
         Orders before = ask(cells, erasures, true);
         String what = things(before) + " of " + names(erasures);
-        long unknown = before.erasures().stream()
-                .filter(one -> one.likes() + one.comments() == 0 && one.state() == State.UNKNOWN)
-                .count();
-        if (unknown > 0) {
-            output.warning("this node has no like of " + Text.count(unknown, "name") + ": check the spelling");
+        List<String> unknown = IntStream.range(0, erasures.size())
+                .filter(i -> isUnknown(before.erasures().get(i)))
+                .mapToObj(i -> describeUnknown(erasures.get(i).id()))
+                .toList();
+        if (!unknown.isEmpty()) {
+            output.warning("this node has no like of " + Text.count(unknown.size(), "name") + ": check the spelling of "
+                    + String.join(", ", unknown.subList(0, Math.min(unknown.size(), UNKNOWN_SHOWN_MAX)))
+                    + (unknown.size() > UNKNOWN_SHOWN_MAX ? " and others" : ""));
         }
         if (confirmation.isDryRun()) {
             output.result(json(before, before, true), "would remove " + what + ", in all regions");
@@ -269,6 +291,8 @@ public abstract class EraseCommand extends ClientCommand {
                         "The file to which the receipts are added (default: the users' file with .receipts added).")
         Path receipts;
 
+        private final Map<String, Integer> lineOf = new HashMap<>();
+
         public VoidUsers(Shell shell) {
             super(shell);
         }
@@ -280,12 +304,26 @@ public abstract class EraseCommand extends ClientCommand {
             for (int i = 0; i < lines.size(); i++) {
                 if (!lines.get(i).isEmpty()) {
                     all.add(new Erasure(Kind.USER, checkId(users + ", line " + (i + 1), lines.get(i))));
+                    lineOf.putIfAbsent(lines.get(i), i + 1);
                 }
             }
             if (all.isEmpty()) {
                 throw Failure.usage("--users: " + users + " names no user (expected: one on each line)");
             }
             return all.stream().distinct().toList();
+        }
+
+        @Override
+        String describeUnknown(String id) {
+            String line = "line " + lineOf.get(id);
+            Optional<String> damage = id.matches(".*[,;].*")
+                    ? Optional.of(line + ": " + super.describeUnknown(id) + " has several columns")
+                    : Suspicion.about(id, Set.of()).map(suspicion -> suspicion.reason(line, id));
+            if (damage.isPresent()) {
+                throw Failure.usage("nothing is removed: " + users + ", " + damage.get()
+                        + ", and no user has this id: correct the file, or erase exactly this id with 'forget --user'");
+            }
+            return super.describeUnknown(id) + " (" + line + ")";
         }
 
         @Override

@@ -3,7 +3,6 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.client.Answer;
 import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.client.Nearest;
-import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.NodeClient.FeedPage;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.consumer.DumpConverter;
@@ -37,11 +36,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -143,10 +143,11 @@ public final class ExportCommand extends ClientCommand {
     /**
      * Where {@code GET /v1/export} is read.
      *
+     * @param name of the nodes that were read; known after the export
      * @param parts exports that together have each user once
      * @param requireComplete throws if users have moved between the parts since the export began
      */
-    private record Source(String name, List<Part> parts, Runnable requireComplete) {}
+    private record Source(Supplier<String> name, List<Part> parts, Runnable requireComplete) {}
 
     @FunctionalInterface
     private interface Part {
@@ -155,12 +156,16 @@ public final class ExportCommand extends ClientCommand {
 
     /** A gateway, or a node with all users. Both refuse to continue an export after a cell was split. */
     private Source publicPort() {
-        List<NodeClient> nodes = urls.nodes();
-        Nearest nearest = new Nearest(nodes);
+        Nearest nearest = urls.nearest();
+        Set<String> used = new LinkedHashSet<>();
         Who who = identity.who();
         return new Source(
-                nodes.stream().map(node -> node.url().toString()).collect(Collectors.joining(" or ")),
-                List.of((what, after) -> nearest.call(node -> node.lines(who, "export", what, after))),
+                () -> String.join(" and ", used),
+                List.of((what, after) -> nearest.call(node -> {
+                    FeedPage page = node.lines(who, "export", what, after);
+                    used.add(node.url().toString());
+                    return page;
+                })),
                 () -> {});
     }
 
@@ -184,7 +189,7 @@ public final class ExportCommand extends ClientCommand {
             // No changes follow a dump, so it need not wait for the disk, which may be full.
             parts.add((what, after) -> part.node().export(what, of == null, part.cell(), after));
         }
-        return new Source(String.join(", ", names), parts, cells::requireSameRanges);
+        return new Source(() -> String.join(", ", names), parts, cells::requireSameRanges);
     }
 
     @FunctionalInterface
@@ -236,7 +241,7 @@ public final class ExportCommand extends ClientCommand {
         });
         String summary = "exported " + Text.count(likes, "like") + ", " + Text.count(baseCounts, "base count") + ", "
                 + Text.count(comments, "comment") + " and " + Text.count(settings, "setting") + " from "
-                + source.name();
+                + source.name().get();
         return report(done, summary, output);
     }
 

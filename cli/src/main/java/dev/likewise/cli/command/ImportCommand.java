@@ -144,6 +144,7 @@ public final class ImportCommand extends ClientCommand {
             reading.resolve(made, latestMicros());
             List<AdminClient> given = admins.clients();
             List<Answer<NodeStatus>> statuses = Unreachable.callAll(given, AdminClient::status);
+            requireOneCluster(statuses);
             Answer.requireDistinct(statuses, Answer::label);
             List<String> names = Answer.labels(statuses);
             List<CellNodes> nodes = given.stream().map(admins::cellsAround).toList();
@@ -163,6 +164,17 @@ public final class ImportCommand extends ClientCommand {
         } catch (IOException e) {
             String what = copied ? "cannot copy the input to a temporary file" : "cannot read " + file;
             throw Failure.usage(what + " (" + Failure.fileReason(e) + ")", e);
+        }
+    }
+
+    private static void requireOneCluster(List<Answer<NodeStatus>> statuses) {
+        List<String> clusters = statuses.stream()
+                .map(status -> status.value().cluster())
+                .distinct()
+                .toList();
+        if (clusters.size() > 1) {
+            throw Failure.usage("--admin names nodes of the clusters " + String.join(" and ", clusters)
+                    + " (expected: one cluster)");
         }
     }
 
@@ -328,6 +340,9 @@ public final class ImportCommand extends ClientCommand {
                         + report.most(Outcome.FUTURE)
                         + report.most(Outcome.ORPHAN));
         lines.put("too old", report.most(Outcome.TOO_OLD));
+        lines.put(
+                "in conflict with an earlier import (correct a count with a later date or --as-of)",
+                report.most(Outcome.CONFLICT));
         if (!dryRun) {
             lines.put("missing", report.most(Outcome.MISSING));
             lines.put("not the same in all regions", report.found().differing());

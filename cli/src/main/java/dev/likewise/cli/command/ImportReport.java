@@ -71,6 +71,7 @@ record ImportReport(Dump dump, long added, List<String> names, Comparison found,
             case THERE -> "there, as in the file";
             case OTHER_DATE -> "there, with another date";
             case OVERRULED -> "overruled by a newer tap";
+            case CONFLICT -> "another count has the same date";
             case FORGOTTEN -> "forgotten user or post";
             case TOO_OLD -> "too old to add";
             case FUTURE -> "rejected: in the future";

@@ -29,6 +29,7 @@ public final class Follower {
     /** After a 410, a node that is down gets this time to come back. It may be able to go on, which saves an export. */
     private static final Duration RETURN_WAIT = Duration.ofMinutes(1);
 
+    private static final int BAD_REQUEST = 400;
     private static final int GONE = 410;
 
     private final List<NodeClient> nodes;
@@ -257,6 +258,12 @@ public final class Follower {
     /** At the start, a refusal is a mistake in the command. Later it is an expired token, which somebody will replace. */
     private void failed(Failure failure, boolean isTemporary) {
         if (!hasRead && !isTemporary) {
+            if (lastCursor.isPresent() && failure instanceof Refused refused && refused.status() == BAD_REQUEST) {
+                throw Failure.refused(
+                        "the node rejects this consumer's stored cursor, which probably belongs to another"
+                                + " cluster: check --url, or give the consumer a new location. "
+                                + failure.getMessage());
+            }
             throw failure;
         }
         failures.increment();

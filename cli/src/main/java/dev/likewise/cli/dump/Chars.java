@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.zip.GZIPInputStream;
 
 /** The characters of a text file, which may be gzipped. It counts lines, and keeps no line. For one thread. */
 final class Chars implements Closeable {
@@ -70,7 +69,7 @@ final class Chars implements Closeable {
         InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER);
         try {
             if (signature(in).startsWith("\37\u008B")) {
-                in = new BufferedInputStream(new GZIPInputStream(in, BUFFER), BUFFER);
+                in = new BufferedInputStream(new GzipFile(file, in, BUFFER), BUFFER);
             }
             String signature = signature(in);
             BINARY_FORMATS.forEach((start, what) -> {

@@ -29,6 +29,7 @@ final class Column {
     private final boolean filtered;
     private final boolean ignored;
     private final Map<String, Long> counts = new LinkedHashMap<>();
+    private long observed;
     private boolean moreValues;
 
     /** @param filtered whether {@code --where} names the column */
@@ -74,11 +75,19 @@ final class Column {
 
     /** Counts a value. Missing and false values always count, because they mark the rows that are not deleted. */
     void observe(String value) {
+        observed++;
         String key = isMissing(value) ? "" : value.substring(0, Math.min(value.length(), VALUE_CHARS_MAX));
         if (counts.size() < DISTINCT_MAX || counts.containsKey(key) || key.isEmpty() || isFalse(key)) {
             counts.merge(key, 1L, Long::sum);
         } else {
             moreValues = true;
+        }
+    }
+
+    /** Counts the value as missing in the rows that lack this column, as objects of NDJSON can. */
+    void observeAbsence(long rows) {
+        if (observed < rows) {
+            counts.merge("", rows - observed, Long::sum);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,18 +34,27 @@ public final class Columns {
     private static final Pattern UNUSABLE = Pattern.compile("[,=!\\p{Cc}\\p{Cf}\\p{Cs}]");
 
     /** The conditions of {@code --where} for one column. The empty string stands for all missing values. */
-    private record Filter(Set<String> wanted, Set<String> unwanted) {
+    private record Filter(Set<String> wanted, Set<String> unwanted, Set<String> unwantedSeen) {
         boolean accepts(String field) {
+            if (unwanted.contains(field)) {
+                unwantedSeen.add(field);
+            }
             return (wanted.isEmpty() || contains(wanted, field)) && !contains(unwanted, field);
         }
 
-        /** A value of a condition that differs from the field only in case or padding. */
+        /** A value of a condition that differs from the field only in case, padding or the spelling of a boolean. */
         Optional<String> nearMiss(String field) {
             return wanted.contains(field) || unwanted.contains(field)
                     ? Optional.empty()
                     : Stream.concat(wanted.stream(), unwanted.stream())
-                            .filter(field.strip()::equalsIgnoreCase)
+                            .filter(value -> resembles(value, field.strip()))
                             .findFirst();
+        }
+
+        private static boolean resembles(String value, String field) {
+            return value.equalsIgnoreCase(field)
+                    || (Column.isTrue(value) && Column.isTrue(field))
+                    || (Column.isFalse(value) && Column.isFalse(field));
         }
 
         private static boolean contains(Set<String> values, String field) {
@@ -76,7 +86,7 @@ public final class Columns {
                 throw Failure.usage("--where: '" + condition + "' (expected: NAME=VALUE or NAME!=VALUE)");
             }
             Filter filter = filters.computeIfAbsent(
-                    parts.group(1), name -> new Filter(new LinkedHashSet<>(), new LinkedHashSet<>()));
+                    parts.group(1), name -> new Filter(new LinkedHashSet<>(), new LinkedHashSet<>(), new HashSet<>()));
             (parts.group(2).equals("=") ? filter.wanted() : filter.unwanted()).add(parts.group(3));
         }
         for (String name : ignored) {
@@ -220,6 +230,15 @@ public final class Columns {
             }
         }
         return failed.isEmpty();
+    }
+
+    /** The conditions {@code NAME!=VALUE} whose value has not occurred, and so may be misspelled. */
+    List<String> ineffectiveConditions() {
+        List<String> conditions = new ArrayList<>();
+        filters.forEach((name, filter) -> filter.unwanted().stream()
+                .filter(value -> !value.isEmpty() && !filter.unwantedSeen().contains(value))
+                .forEach(value -> conditions.add(name + "!=" + value)));
+        return conditions;
     }
 
     /** @throws Failure if an option names a column that the file does not have */

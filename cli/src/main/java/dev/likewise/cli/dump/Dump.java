@@ -144,11 +144,16 @@ public final class Dump implements AutoCloseable {
     private void validate() {
         Columns columns = options.columns();
         Pass pass = new Pass(findings, this::add);
+        long[] rows = {0};
         format = pass.run(row -> {
+            rows[0]++;
             for (int i = 0; i < row.fields().size(); i++) {
                 row.columns().get(i).observe(row.fields().get(i));
             }
         });
+        columns.all().forEach(column -> column.observeAbsence(rows[0]));
+        columns.ineffectiveConditions()
+                .forEach(condition -> findings.warn("--where " + condition + " left out no row: check its value"));
         filtered = pass.filtered;
         if (!columns.names().isEmpty()) {
             columns.requireNamedColumns();

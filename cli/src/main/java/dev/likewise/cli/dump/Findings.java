@@ -60,6 +60,11 @@ public final class Findings {
         }
     }
 
+    /** Adds a warning that concerns the whole file. */
+    void warn(String what) {
+        warnings.putIfAbsent(what, new Lines());
+    }
+
     /** The number of rejected rows. */
     public long rejected() {
         return rejected;
@@ -70,10 +75,11 @@ public final class Findings {
         return List.copyOf(remedies);
     }
 
-    /** One text for each kind of warning, beginning with the first line numbers. */
+    /** One text for each kind of warning, beginning with the first line numbers, if it has any. */
     public List<String> warnings() {
         return warnings.entrySet().stream()
-                .map(warning -> warning.getValue().text() + ": " + warning.getKey())
+                .map(warning ->
+                        (warning.getValue().count == 0 ? "" : warning.getValue().text() + ": ") + warning.getKey())
                 .toList();
     }
 }

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
  * message for the user if a row must be rejected. For one thread.
  */
 final class LineParser {
-    /** pandas writes an integer column as floats if it has missing values. */
-    private static final Pattern COUNT = Pattern.compile("([0-9]{1,9})(\\.0+)?");
+    /** pandas writes an integer column as floats if it has missing values. Three zeros may be thousands, though. */
+    private static final Pattern COUNT = Pattern.compile("([0-9]{1,9})(\\.(?:0{1,2}|0{4,}))?");
 
     private static final Pattern DELIMITERS = Pattern.compile("[,;|\\t]");
 

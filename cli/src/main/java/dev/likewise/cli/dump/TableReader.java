@@ -50,6 +50,9 @@ final class TableReader {
             List<String> fields = new ArrayList<>();
             BitSet quoted = new BitSet();
             if (csvFields(delimiter, fields, quoted)) {
+                if (in.line() > line && !isExport && fields.stream().anyMatch(field -> containsRow(field, delimiter))) {
+                    findings.warn(line, "a quoted field contains lines that look like rows, so a quote may be stray");
+                }
                 take(line, fields, quoted);
             } else {
                 long last = in.line();
@@ -62,6 +65,12 @@ final class TableReader {
                                         + " tab-separated text with mysql --batch"));
             }
         }
+    }
+
+    private boolean containsRow(String field, char delimiter) {
+        return field.lines()
+                .skip(1)
+                .anyMatch(text -> text.chars().filter(c -> c == delimiter).count() == header.size() - 1);
     }
 
     /** Reads one row with its line break. Returns false if it stopped at a misplaced quote. */

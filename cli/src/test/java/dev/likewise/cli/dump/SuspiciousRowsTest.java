@@ -1,14 +1,17 @@
 package dev.likewise.cli.dump;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.cli.shell.Failure;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -190,5 +193,61 @@ class SuspiciousRowsTest {
         assertThat(dump.read("post,user,total,base_count\np,ann,5,\np,ann,5,\nq,,,3\nq,,,4\n"))
                 .containsExactly("p ann", "p ann", "q +3", "p +4");
         assertThat(dump.rejected).containsExactly("5 base_count: 4, but line 4 says 3");
+    }
+
+    @Test
+    void conditionThatCannotExcludeAnythingIsReported() throws IOException {
+        dump.where = List.of("deleted!=true");
+        dump.read("post,user,deleted\np,ann,f\np,bob,t\n");
+        assertThat(dump.rejected).containsExactly("3 deleted: 't' almost matches 'true' of --where");
+
+        dump.where = List.of("state!=removd");
+        dump.read("post,user,state\np,ann,ok\np,bob,gone\n");
+        assertThat(dump.findings.warnings()).containsExactly("--where state!=removd left out no row: check its value");
+    }
+
+    @Test
+    void totalWithAThousandsSeparatorIsNotTakenForADecimal() throws IOException {
+        assertThat(dump.read("post;total\na;12.000\nb;12.0\nc;12.0000\n")).containsExactly("b +12", "c +12");
+        assertThat(dump.rejected).singleElement().asString().startsWith("2 total: '12.000'");
+    }
+
+    @Test
+    void rowsBetweenTwoStrayQuotesAreWarnedAbout() throws IOException {
+        dump.ignored = List.of("note");
+
+        dump.read("post,user,note\np,1,\"two\nlines\"\np,2,\"great\np,3,ok\np,4,size 12\"\n");
+
+        assertThat(dump.findings.warnings()).singleElement().asString().startsWith("line 4: a quoted field contains");
+    }
+
+    @Test
+    void adviceOffersTheRowsThatLackAMember() {
+        assertThatThrownBy(() ->
+                        dump.read("{\"post\":\"p\",\"user\":\"a\"}\n{\"post\":\"p\",\"user\":\"b\",\"flag\":\"x\"}\n"))
+                .isInstanceOfSatisfying(
+                        ColumnAdvice.Needed.class,
+                        needed -> assertThat(needed.getMessage() + needed.details())
+                                .contains("--where flag=;"));
+    }
+
+    @Test
+    void concatenatedGzipFilesAreReadCompletelyOrNotAtAll() throws IOException {
+        String first = gzip("post,user\np,ann\n");
+        String second = gzip("post,user\np,bob\n");
+
+        assertThat(dump.read(dump.file(first + second + gzip(""), ISO_8859_1))).containsExactly("p ann", "p bob");
+        for (String rest : List.of("\0\0" + second, second.substring(0, 5), second.substring(0, 15))) {
+            assertThatThrownBy(() -> dump.read(dump.file(first + rest, ISO_8859_1)))
+                    .hasMessageContainingAll("gzip data", "again");
+        }
+    }
+
+    private static String gzip(String text) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
+            out.write(text.getBytes(ISO_8859_1));
+        }
+        return bytes.toString(ISO_8859_1);
     }
 }

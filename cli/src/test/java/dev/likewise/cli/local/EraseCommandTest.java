@@ -172,4 +172,16 @@ class EraseCommandTest {
         assertThat(run.err()).contains("bad.txt, line 2: holds a control character");
         assertThat(likes("p4", "bob")).isTrue();
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"eve\"", "1.0", "eve ", "eve,spam"})
+    void unknownNameThatLooksDamagedStopsVoid(String name) throws IOException {
+        like("p6", "dan");
+        Path bots = Files.writeString(dir.resolve("damaged.txt"), "dan\n" + name + "\n");
+
+        CommandRun run = CommandRun.of("void", "--users", bots.toString(), "--yes", "--admin", us.admin());
+
+        assertThat(run.err()).contains("nothing is removed", "line 2");
+        assertThat(likes("p6", "dan")).isTrue();
+    }
 }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -104,6 +105,21 @@ class ImportSafetyTest {
         }
         forum.ok("import", arguments.toArray(String[]::new));
         assertThat(String.join(" ", likers())).isEqualTo(likers);
+    }
+
+    @Test
+    void anotherTotalWithTheSameDateIsAConflict() throws IOException {
+        String dumped = Instant.now().toString();
+        Path file = Files.writeString(dir.resolve(post), "post,total\n" + post + ",100\n");
+        forum.ok("import", file.toString(), "--as-of", dumped);
+        forum.ok("import", file.toString(), "--as-of", dumped);
+        Files.writeString(file, "post,total\n" + post + ",150\n");
+
+        CommandRun run = forum.run("import", file.toString(), "--as-of", dumped);
+
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
+        assertThat(run.out()).contains("1 line in conflict", "--as-of");
+        forum.ok("import", file.toString(), "--as-of", Instant.now().toString());
     }
 
     @ParameterizedTest

@@ -183,6 +183,10 @@ record Glyph(String key, String unaccented, Kind kind, int script, int lookAlike
         return kind == Kind.LETTER || kind == Kind.DIGIT;
     }
 
+    boolean isApostrophe() {
+        return key.equals("'") || key.equals("\u2019");
+    }
+
     /** This glyph as nothing but itself. */
     Glyph withoutLookAlikes() {
         return new Glyph(key, unaccented, kind, script, 0, capitalI);

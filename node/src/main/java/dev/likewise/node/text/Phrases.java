@@ -189,8 +189,10 @@ public final class Phrases {
                     return false;
                 }
                 spaced |= space;
-                // Punctuation may interrupt a word anywhere, as in "sp-am", but spaces only in "s p a m".
-                boolean allowed = gap || !spaced || (text.standsAlone(at - 1) && text.standsAlone(next));
+                // Punctuation may interrupt a word anywhere, as in "sp-am", but spaces only in "s p a m". So does an
+                // apostrophe, because "he'll" is not "hell".
+                boolean separates = spaced || (next == at + 1 && text.get(at).isApostrophe());
+                boolean allowed = gap || !separates || (text.standsAlone(at - 1) && text.standsAlone(next));
                 if (allowed && text.isBoundary(next) && matchesAt(index, next)) {
                     return true;
                 }

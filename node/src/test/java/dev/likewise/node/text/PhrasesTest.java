@@ -44,6 +44,8 @@ class PhrasesTest {
             바보 | 너는 바보야 | 바다를 보다
             개 | 너는 개 같다 | 개발자입니다
             시발 | 아 시발놈아 | 도시발전 계획
+            hell | go to h'e'l'l | he'll come
+            ill | he is ill | I’ll come
             μήλο | ΜΗΛΟ | μηλόπιτα
             μαλάκας | ΕΙΣΑΙ ΜΑΛΑΚΑΣ | μαλακός
             sik | SİK | sık sık gelirim

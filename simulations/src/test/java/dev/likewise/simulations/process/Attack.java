@@ -45,7 +45,7 @@ enum Attack {
     private static final String NDJSON = "application/x-ndjson";
     private static final String HANDSHAKE = head(
             "GET /v1/live",
-"Sec-WebSocket-Protocol: likewise.v1, likewise.anonymous",
+            "Sec-WebSocket-Protocol: likewise.v1, likewise.anonymous",
             "Connection: Upgrade",
             "Upgrade: websocket",
             "Sec-WebSocket-Version: 13",

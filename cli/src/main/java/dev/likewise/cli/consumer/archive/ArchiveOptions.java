@@ -53,7 +53,7 @@ public final class ArchiveOptions {
     public Target open(String place, Trust trust, Map<String, String> environment) {
         Matcher bucket = BUCKET.matcher(place);
         if (!bucket.matches()) {
-            if (place.isEmpty() || place.contains("://")) {
+            if (place.isEmpty() || place.contains("://") || place.regionMatches(true, 0, "s3:", 0, 3)) {
                 throw Failure.usage("archive: '" + place + "' (expected: a directory, or s3://BUCKET/PREFIX)");
             }
             return new Directory(Path.of(place));

@@ -71,6 +71,8 @@ public record DumpLine(
         OTHER_DATE,
         /** A newer unlike, base count or setting wins over the line. */
         OVERRULED,
+        /** Not written: the post has another base count with the same date. */
+        CONFLICT,
         /** The line names a user or a post that the cluster has forgotten. */
         FORGOTTEN,
         /** Not written: the node has purged unlikes that are newer than the dump. */

@@ -124,6 +124,8 @@ final class Importer {
             plan.outcome = differs ? Outcome.FORGOTTEN : plan.outcome;
         } else if (differs && isComment(plan.tap)) {
             judgeComment(plan, held);
+        } else if (differs && plan.tap.key().isBase() && hasSameDate(plan.tap, held)) {
+            plan.outcome = Outcome.CONFLICT;
         } else if (plan.outcome == Outcome.MISSING && hasNewerAuthor(plan.tap)) {
             plan.outcome = Outcome.OVERRULED;
         } else if (plan.outcome == Outcome.MISSING && tooOld) {
@@ -131,6 +133,11 @@ final class Importer {
         } else {
             plan.writes = plan.outcome == Outcome.MISSING || confirmsBase;
         }
+    }
+
+    private static boolean hasSameDate(Dated line, Register held) {
+        return !held.isNever()
+                && CountingRule.lastTime(held).micros() == line.date().micros();
     }
 
     private boolean isInTheFuture(Dated tap) {

@@ -121,7 +121,7 @@ class CommandOptionsTest {
     @ParameterizedTest
     @MethodSource("addresses")
     void everyAcceptedAddressIsCalledWithItsToken(Use use, String address) throws IOException {
-        Files.writeString(dir.resolve("token"), "the-token");
+        Files.writeString(dir.resolve("token"), "the-token-of-the-test");
         Files.writeString(dir.resolve("secret"), "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw");
         Files.writeString(dir.resolve("taps.csv"), "ts_ms,user,post,action\n1,u,p,like\n");
         String token = address.equals("--url") ? "--token-file" : "--admin-token-file";
@@ -139,7 +139,7 @@ class CommandOptionsTest {
                     .replace("DIR", dir.toString())
                     .split(" +"));
 
-            assertThat(seen).as(run.toString()).contains(hasToken ? "Bearer the-token" : "null");
+            assertThat(seen).as(run.toString()).contains(hasToken ? "Bearer the-token-of-the-test" : "null");
         }
     }
 

@@ -3,6 +3,7 @@ package dev.likewise.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.laws.Property;
@@ -329,12 +330,16 @@ class ArbitraryIdsTest {
             call(id, "PATCH " + comment, "{\"text\":\"edited\"}");
             call(id, "PUT " + comment + "/like", "", new Row("comment_like", id, id));
             call(id, "PUT " + comment + "/pin", "", new Row("pin", id, ""));
-            call("app", "PUT " + comment + "/status", "{\"status\":\"visible\"}");
+            call(
+                    "app",
+                    "PUT " + comment + "/status",
+                    JsonText.of(Map.of("status", "visible", "version", Comment.versionOf("edited"))));
             call(
                     id,
                     "POST " + comment + "/reports",
                     "{\"reason\":\"why\"}",
                     new Row("report", id, id),
+                    new Row("reported_text", id, id),
                     new Row("queued", id, ""));
         }
 

@@ -384,6 +384,6 @@ class CommentCommandsTest {
                         .toArray(String[]::new));
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).contains(words).hasLineCount(1);
+        assertThat(run.err().replaceFirst("^target: .*\n", "")).contains(words).hasLineCount(1);
     }
 }

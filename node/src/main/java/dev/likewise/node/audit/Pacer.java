@@ -80,7 +80,8 @@ final class Pacer {
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new CancelledException("interrupted");
+                // A shutdown cancels and then interrupts.
+                throw new CancelledException(cancelled.getCount() == 0 ? reason : "interrupted");
             }
         }
     }

@@ -38,7 +38,15 @@ class ApiThroughGatewayTest {
             "They test the admin port, or the pages of dev. A gateway has its own.",
             List.of("AdminPort", "AuditRoutes", "BackupRoute", "Console", "RegionsMount", "RetireRoute"),
             "They test the server below the routes, or the browser. These are the same code in a gateway.",
-            List.of("ClientModule", "GivenUp", "Http2Flood", "Http2Fuzz", "Http2SlowClient", "RawRequestFuzz"),
+            List.of(
+                    "AddressShare",
+                    "ClientModule",
+                    "ForeignPage",
+                    "GivenUp",
+                    "Http2Flood",
+                    "Http2Fuzz",
+                    "Http2SlowClient",
+                    "RawRequestFuzz"),
             "To a gateway, a node that joins is a node that is away.",
             List.of("Joining"),
             "Its tick lasts a day. At a gateway a post is quiet only two ticks after its first viewer came.",
@@ -253,6 +261,10 @@ class ApiThroughGatewayTest {
     @Nested
     @Except("ofStrictUnlikesAtOnceOneIsTaken: it waits until both are at the node, and a gateway sends them in turn")
     class SessionOverlayAgain extends SessionOverlayTest {}
+
+    @Nested
+    @OnRequest
+    class RevocationAgain extends RevocationTest {}
 
     @Nested
     class SettingsAtOnceAgain extends SettingsAtOnceTest {}

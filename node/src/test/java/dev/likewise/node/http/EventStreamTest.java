@@ -130,10 +130,10 @@ class EventStreamTest {
         Givens.unwanted(running);
         try (EventWatcher unwilling = watch(version, ONE, "X-User-Id", "u1");
                 EventWatcher other = watch(version, ONE)) {
-            setCount("p", 5);
-            other.until(5);
-            setCount("p", 6);
-            other.until(6);
+            for (int count = 3; count <= 6; count++) {
+                setCount("p", count);
+                other.until(count);
+            }
             running.call(
                     "PUT",
                     running.uri("/v1/me/settings?user=u1"),
@@ -141,8 +141,9 @@ class EventStreamTest {
                     "Content-Type",
                     "application/json");
             setCount("p", 7);
-            // Listeners take turns within a tick. So this one's turn for 6 may come after the change of its setting.
-            assertThat(unwilling.nextCount()).isIn(6L, 7L);
+            // Listeners take turns within a tick. So this one's turn for 6 may come after the change of its setting,
+            // and so may the read of the setting for 5.
+            assertThat(unwilling.nextCount()).isBetween(5L, 7L);
         }
     }
 

@@ -101,7 +101,9 @@ final class EveryCall {
             new Rule(
                     "while much else comes",
                     EveryCall::takesJson,
-                    call -> call.on(TestNodes::withFewBodies).refused(503, "overloaded")));
+                    call -> call.on(TestNodes::withFewBodies)
+                            .sendingJson(" ".repeat(300))
+                            .refused(503, "overloaded")));
 
     private EveryCall() {}
 

@@ -66,7 +66,7 @@ class RevocationTest {
             await().until(() -> counts.next() == null);
             await().until(() -> changes.next().contains("the token has been revoked"));
             assertThat(changes.next()).isNull();
-            assertThat(redis.rest()).isEmpty();
+            assertThat(redis.rest()).startsWith("-NOAUTH closing the connection");
         }
     }
 

@@ -52,7 +52,7 @@ final class TestNodes {
         return new RunningNode(TestSettings.with(limits, Timeouts.DEFAULT, List.of()));
     }
 
-    /** With no room for a body. */
+    /** With room for 256 bytes of bodies. */
     static RunningNode withFewBodies() {
         Limits limits = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 64, 128, 256, 64L << 20, 64L << 20, 0);
         return new RunningNode(TestSettings.with(limits, Timeouts.DEFAULT, List.of()));

@@ -344,7 +344,12 @@ class ColdStorageTest {
         Forum us = start(Forum.config("old", "us", dir.resolve("us")));
         us.call("ann", "PUT /v1/me/likes/p0");
         TestCluster.tap(us.node(), Relation.COMMENT_PREFIX, "bob", true).join();
-        catchUp(us);
+        try (RunningArchiver archiver = new RunningArchiver(target, USUAL, Clock.systemUTC(), Fault.NONE, us)) {
+            patiently()
+                    .ignoreExceptions()
+                    .until(() -> !archived(Optional.empty()).isEmpty());
+            assertThat(archiver.hasEnded()).isFalse();
+        }
         Forum rebuilt = start(Forum.config("new", "eu", dir.resolve("eu")));
 
         assertThat(rebuild(rebuilt).err()).contains("1 malformed row", "nothing was imported", "--skip-rejected");

@@ -603,7 +603,7 @@
     <profile>
       <id>full</id>
       <properties>
-        <test.excluded.groups>privileged | containers | judges</test.excluded.groups>
+        <test.excluded.groups>privileged | containers | judges | exclusive</test.excluded.groups>
         <test.quiet>false</test.quiet>
       </properties>
       <build>

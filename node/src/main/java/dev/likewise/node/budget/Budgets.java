@@ -11,15 +11,22 @@ import java.util.stream.Stream;
 public final class Budgets {
     private final Map<Resource, Budget> budgets = new EnumMap<>(Resource.class);
     private final CpuBudget cpu;
+    private final CpuBudget workerCpu;
     private final Predicate<InetAddress> isTrustedProxy;
 
     /**
-     * @param limits the limit of each resource except {@link Resource#EVENT_LOOP_TIME}
+     * @param limits the limit of each resource except CPU time
      * @param sharePercent see {@link Budget#Budget}
      */
-    public Budgets(Map<Resource, Long> limits, int sharePercent, CpuBudget cpu, Predicate<InetAddress> isTrustedProxy) {
+    public Budgets(
+            Map<Resource, Long> limits,
+            int sharePercent,
+            CpuBudget cpu,
+            CpuBudget workerCpu,
+            Predicate<InetAddress> isTrustedProxy) {
         limits.forEach((resource, limit) -> budgets.put(resource, new Budget(resource, limit, sharePercent)));
         this.cpu = cpu;
+        this.workerCpu = workerCpu;
         this.isTrustedProxy = isTrustedProxy;
     }
 
@@ -27,8 +34,14 @@ public final class Budgets {
         return budgets.get(resource);
     }
 
+    /** The time of the event loops. */
     public CpuBudget cpu() {
         return cpu;
+    }
+
+    /** The time of the threads that read, decompress and check tokens. */
+    public CpuBudget workerCpu() {
+        return workerCpu;
     }
 
     /** Returns the client that a connection from this address is charged to. A proxy's connections have no share. */
@@ -37,7 +50,7 @@ public final class Budgets {
     }
 
     public List<Usage> usage() {
-        return Stream.concat(budgets.values().stream().map(Budget::usage), Stream.of(cpu.usage()))
+        return Stream.concat(budgets.values().stream().map(Budget::usage), Stream.of(cpu.usage(), workerCpu.usage()))
                 .toList();
     }
 }

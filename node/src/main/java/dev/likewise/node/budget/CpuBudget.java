@@ -7,34 +7,52 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the CPU time that each address takes from the event loops. Request rate limits cannot do that, because TLS
- * handshakes, protocol frames and rejected requests cost time too. Measuring the time covers all of these, including
- * the kinds that nobody has thought of. Thread-safe.
+ * Limits the CPU time that each address takes from one group of threads. Request rate limits cannot do that, because
+ * requests differ in cost, and because TLS handshakes, protocol frames and rejected requests cost time too. Measuring
+ * the time covers all of these, including the kinds that nobody has thought of. Thread-safe.
  */
 public final class CpuBudget {
-    /** Covers the first requests after a start, which load classes and run in the interpreter. */
-    private static final long BURST_MICROS = TimeUnit.SECONDS.toMicros(2);
+    /** Measures nothing. */
+    public static final CpuBudget UNLIMITED = new CpuBudget(Resource.WORKER_TIME, 0);
+
+    /** Short, because other clients wait for the bursts of all attackers together. */
+    private static final long BURST_MICROS = TimeUnit.MILLISECONDS.toMicros(400);
+
+    /** Nobody pays for the first requests after a start, which load classes and run in the interpreter. */
+    private static final long WARM_UP_MICROS = TimeUnit.SECONDS.toMicros(2);
+
+    /**
+     * On a busy machine, work holds an event loop for longer than its CPU time, and that is what others wait for. The
+     * limit keeps a pause of the whole process from being charged to whoever was served at that moment.
+     */
+    private static final int CONTENTION_FACTOR_MAX = 4;
 
     private static final int ADDRESSES_MAX = 10_000;
 
     private final long microsPerSecond;
+    private final boolean chargesContention;
     private final LongSupplier threadCpuNanos;
     private final LoadingCache<Client, Bucket> buckets;
-    private final Rejections rejections = new Rejections(Resource.EVENT_LOOP_TIME);
+    private final Rejections rejections;
+    private final AtomicLong warmUpLeft = new AtomicLong(WARM_UP_MICROS);
     private final ThreadLocal<Boolean> measuring = ThreadLocal.withInitial(() -> false);
 
     /** @param microsPerSecond the sustained CPU time of one address; 0 for no limit */
-    public CpuBudget(long microsPerSecond) {
-        this(microsPerSecond, ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime);
+    public CpuBudget(Resource resource, long microsPerSecond) {
+        this(resource, microsPerSecond, ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime);
     }
 
     /** @param threadCpuNanos the CPU time of the calling thread */
-    public CpuBudget(long microsPerSecond, LongSupplier threadCpuNanos) {
+    public CpuBudget(Resource resource, long microsPerSecond, LongSupplier threadCpuNanos) {
         this.microsPerSecond = microsPerSecond;
+        // A worker also waits for the disk, which is not contention.
+        this.chargesContention = resource == Resource.EVENT_LOOP_TIME;
         this.threadCpuNanos = threadCpuNanos;
+        this.rejections = new Rejections(resource);
         this.buckets = Caffeine.newBuilder()
                 .maximumSize(ADDRESSES_MAX)
                 .executor(Runnable::run)
@@ -51,22 +69,26 @@ public final class CpuBudget {
 
     /** Tests whether a client has time left. A rejection is counted. */
     public Optional<Rejection> check(Client client) {
+        return nanosUntilAvailable(client) == 0 ? Optional.empty() : rejections.add(client, Rejection.Cause.SHARE);
+    }
+
+    /** How long a client must wait until it has time left; 0 if it has some now. */
+    public long nanosUntilAvailable(Client client) {
         Bucket bucket = appliesTo(client) ? buckets.getIfPresent(client) : null;
-        return bucket == null || bucket.getAvailableTokens() > 0
-                ? Optional.empty()
-                : rejections.add(client, Rejection.Cause.SHARE);
+        return bucket == null ? 0 : bucket.estimateAbilityToConsume(1).getNanosToWaitForRefill();
     }
 
     /**
      * Runs work on this thread, and charges its CPU time to a client. Of nested calls, only the outermost charges.
      *
-     * @return a rejection if the client has now exceeded its share, in which case the caller disconnects it
+     * @return a rejection if the client has now exceeded its share, in which case the caller disconnects or delays it
      */
     public Optional<Rejection> run(Client client, Runnable work) {
         if (!appliesTo(client) || measuring.get()) {
             work.run();
             return Optional.empty();
         }
+        long wallStart = System.nanoTime();
         long start = threadCpuNanos.getAsLong();
         measuring.set(true);
         try {
@@ -74,8 +96,15 @@ public final class CpuBudget {
         } finally {
             measuring.set(false);
         }
-        long micros = Math.max(1, TimeUnit.NANOSECONDS.toMicros(threadCpuNanos.getAsLong() - start));
-        return buckets.get(client).consumeIgnoringRateLimits(micros) == 0
+        long micros = TimeUnit.NANOSECONDS.toMicros(threadCpuNanos.getAsLong() - start);
+        if (warmUpLeft.get() > 0) {
+            micros -= Math.max(0, warmUpLeft.getAndAdd(-micros));
+        }
+        if (chargesContention) {
+            long wallMicros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - wallStart);
+            micros = Math.max(micros, Math.min(wallMicros, CONTENTION_FACTOR_MAX * micros));
+        }
+        return buckets.get(client).consumeIgnoringRateLimits(Math.max(1, micros)) == 0
                 ? Optional.empty()
                 : rejections.add(client, Rejection.Cause.SHARE);
     }

@@ -25,7 +25,9 @@ public enum Resource {
     /** Calls of the filter hook that wait for their verdict. */
     FILTER_CALLS("open calls of the filter hook", "the speed of filter-url"),
     /** The CPU time of the event loops, which {@link CpuBudget} limits by rate. */
-    EVENT_LOOP_TIME("CPU time", "rate-address");
+    EVENT_LOOP_TIME("CPU time", "rate-address"),
+    /** The CPU time of reads, decompression and token checks. An address that exceeds its rate is delayed. */
+    WORKER_TIME("CPU time for reads and token checks", "rate-address");
 
     private final String description;
     private final String setting;

@@ -1,7 +1,9 @@
 package dev.likewise.node.gateway;
 
+import com.google.protobuf.ByteString;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.Session;
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.http.ForGateways;
 import dev.likewise.node.http.HttpBackend;
@@ -60,8 +62,9 @@ final class Comments implements Route, LikesApi.Previews {
     }
 
     @Override
-    public List<byte[]> of(List<String> posts, String user, Session session) {
-        ForwardedRead.Builder call = ForGateways.call(ForGateways.PREVIEWS, posts);
+    public List<byte[]> of(List<String> posts, String user, Session session, Client client) {
+        ForwardedRead.Builder call =
+                ForGateways.call(ForGateways.PREVIEWS, posts).setClient(ByteString.copyFrom(client.address()));
         if (user != null) {
             call.setSession(SessionToken.encode(user, session))
                     .setHidesCounts(services.reader().hidesAllCounts(user));

@@ -79,6 +79,9 @@ public record HttpSettings(
     /** An address gets this much time of the event loops for each request that it may send, about five times the need. */
     private static final long CPU_MICROS_PER_REQUEST = 250;
 
+    /** A request that needs a worker thread costs more than one that the event loop serves from memory. */
+    private static final int WORKER_CPU_FACTOR = 2;
+
     /** A lower {@code rate-address} does not lower the CPU time, which also pays for TLS handshakes. */
     private static final int CPU_REQUESTS_MIN = 200;
 
@@ -216,7 +219,8 @@ public record HttpSettings(
                         Resource.QUEUED_TOKEN_CHECKS,
                         (long) auth.jwt().map(JwtSettings::queueMax).orElse(VISITOR_CHECKS_MAX)),
                 limits.addressSharePercent(),
-                new CpuBudget(cpuMicrosPerSecond),
+                new CpuBudget(Resource.EVENT_LOOP_TIME, cpuMicrosPerSecond),
+                new CpuBudget(Resource.WORKER_TIME, WORKER_CPU_FACTOR * cpuMicrosPerSecond),
                 peer -> rates.trustedProxies().stream().anyMatch(block -> block.contains(peer)));
     }
 

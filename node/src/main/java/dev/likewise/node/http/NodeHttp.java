@@ -108,14 +108,9 @@ public final class NodeHttp implements AutoCloseable {
         Filter.requireToken(settings.comments());
         budgets = settings.publicBudgets();
         Supervisor supervisor = backend.observed().supervisor();
-        auth = Auth.start(
-                settings.auth(),
-                backend.clock(),
-                backend.observed().counters(),
-                budgets.of(Resource.QUEUED_TOKEN_CHECKS),
-                supervisor);
+        auth = Auth.start(settings.auth(), backend.clock(), backend.observed().counters(), budgets, supervisor);
         loops = new EventLoops(settings.eventLoops(), supervisor);
-        pool = new ReadPool(settings.readThreads(), budgets.of(Resource.QUEUED_READS), supervisor);
+        pool = new ReadPool(settings.readThreads(), budgets.of(Resource.QUEUED_READS), budgets.workerCpu(), supervisor);
         rates = new RateLimits(settings.rates(), settings.comments(), nanos);
         drainMillis = settings.drainMillis();
         Services likes = Services.of(settings, backend, auth.credentials(), rates, pool, budgets);

@@ -8,6 +8,7 @@ import dev.likewise.node.budget.Resource;
 import dev.likewise.node.budget.Usage;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.ReferenceCountUtil;
 import java.util.Optional;
 
 /**
@@ -60,6 +61,9 @@ final class ConnectionBudget extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object bytes) {
         if (client.isTrusted()) {
             ctx.fireChannelRead(bytes);
+        } else if (budgets.cpu().check(client).isPresent()) {
+            ReferenceCountUtil.release(bytes);
+            ctx.close();
         } else {
             budgets.cpu().run(client, () -> ctx.fireChannelRead(bytes)).ifPresent(rejection -> ctx.close());
         }

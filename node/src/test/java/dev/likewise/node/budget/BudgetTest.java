@@ -97,13 +97,14 @@ class BudgetTest {
     @Test
     void addressThatUsesUpItsCpuTimeIsRejectedAlone() {
         AtomicLong cpuNanos = new AtomicLong();
-        CpuBudget cpu = new CpuBudget(1, cpuNanos::get);
+        CpuBudget cpu = new CpuBudget(Resource.EVENT_LOOP_TIME, 1, cpuNanos::get);
         Runnable work = () -> cpuNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(1_500));
 
-        assertThat(cpu.run(ANN, work)).isEmpty();
+        assertThat(cpu.run(ANN, work)).as("the warm-up is free").isEmpty();
         assertThat(cpu.run(ANN, work)).isPresent();
         assertThat(cpu.check(ANN)).isPresent();
-        assertThat(cpu.run(BOB, work)).isEmpty();
+        assertThat(cpu.run(BOB, () -> cpuNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(300))))
+                .isEmpty();
         assertThat(cpu.run(Client.TRUSTED, () -> cpuNanos.addAndGet(TimeUnit.HOURS.toNanos(1))))
                 .isEmpty();
     }
@@ -111,7 +112,7 @@ class BudgetTest {
     @Test
     void nestedWorkIsChargedOnce() {
         AtomicLong cpuNanos = new AtomicLong();
-        CpuBudget cpu = new CpuBudget(1, cpuNanos::get);
+        CpuBudget cpu = new CpuBudget(Resource.EVENT_LOOP_TIME, 1, cpuNanos::get);
 
         assertThat(cpu.run(ANN, () -> cpu.run(ANN, () -> cpuNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(1_500)))))
                 .isEmpty();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.CpuBudget;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.Dispatcher;
@@ -100,7 +101,7 @@ class AutobahnTest {
                 Identification.OPERATOR,
                 Cors.NONE,
                 Limits.DEFAULT,
-                new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), new Supervisor()),
+                new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), CpuBudget.UNLIMITED, new Supervisor()),
                 Mount.NONE,
                 RequestObserver.NONE);
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

@@ -48,10 +48,11 @@ import org.junit.jupiter.api.Test;
 /** A request is charged for its CPU time however it starts, and keeps no memory for which it is not charged. */
 class RequestAccountingTest {
     private final AtomicLong cpuNanos = new AtomicLong();
-    private final CpuBudget cpu = new CpuBudget(1, cpuNanos::get);
+    private final CpuBudget cpu = new CpuBudget(Resource.EVENT_LOOP_TIME, 1, cpuNanos::get);
     private final CompletableFuture<Request> received = new CompletableFuture<>();
     private final Supervisor supervisor = new Supervisor();
-    private final ReadPool pool = new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), supervisor);
+    private final ReadPool pool =
+            new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), CpuBudget.UNLIMITED, supervisor);
     private final EventLoops loops = new EventLoops(1, supervisor);
     private HttpServer server;
     private RawClient client;
@@ -85,6 +86,7 @@ class RequestAccountingTest {
                 Stream.of(Resource.values()).collect(Collectors.toMap(resource -> resource, resource -> 1L << 20)),
                 0,
                 cpu,
+                CpuBudget.UNLIMITED,
                 peer -> false);
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         server = new HttpServer(

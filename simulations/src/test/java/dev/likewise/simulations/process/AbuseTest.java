@@ -19,40 +19,56 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs every {@link Attack} at once, each from its own addresses, against processes with the smallest heap that we ship.
  * Meanwhile, an honest client at another address must be served. {@code -Dabuse.addresses=N} multiplies the attackers.
+ * The test needs the machine's CPU for itself, so no other class runs beside it.
  */
 @Slow
+@Tag("exclusive")
 class AbuseTest {
     private static final String HOST = "127.0.0.1";
     private static final int ADDRESSES_PER_ATTACK = Integer.getInteger("abuse.addresses", 1);
     private static final int ROUNDS_MAX = 30;
+    private static final long ROUND_MILLIS = 3_000;
+    private static final int HONEST_CLIENTS = 3;
     private static final int HONEST_REQUESTS = 600;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** The memory of the Helm chart's smallest pod. This variable overrides the JVM's command line. */
+    private static final String[] SIGNS_OF_FAILURE = {".OutOf", "ERROR", "\tat "};
+
+    /**
+     * The memory of the Helm chart's smallest pod, and three event loops, because the attackers' shares add up to a whole
+     * one. This variable overrides the JVM's command line.
+     */
     private static final List<String> SMALL = List.of(
             "env",
             "_JAVA_OPTIONS=-Xmx256m -XX:-UseSerialGC -XX:+UseG1GC -XX:+ExitOnOutOfMemoryError"
+                    + " -XX:ActiveProcessorCount=6 -XX:ParallelGCThreads=2"
                     + " -Dio.netty.maxDirectMemory=" + (48 << 20));
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Attacker> attackers = new ArrayList<>();
     private final CountDownLatch over = new CountDownLatch(1);
     private final int redisPort = NodeProcess.freePort(HOST);
-    private HttpClient client = newClient();
+    private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+    private final AtomicLong slowestNanos = new AtomicLong();
+    private volatile HttpClient client = newClient();
     private List<String> access;
     private NodeProcess node;
 
@@ -88,7 +104,7 @@ class AbuseTest {
 
         assertThat(send("GET", node.adminUrl() + "/v1/admin/health", "", "").body())
                 .contains("LikewiseAddressOverShare");
-        assertThat(node.printed()).doesNotContain("OutOf", "ERROR", "\tat ");
+        assertThat(node.printed()).doesNotContain(SIGNS_OF_FAILURE);
     }
 
     @Test
@@ -110,7 +126,7 @@ class AbuseTest {
             assertThat(send("GET", "http://" + admin + "/v1/admin/status", "", "")
                             .body())
                     .contains("exceeds its share");
-            assertThat(gateway.printed() + node.printed()).doesNotContain("OutOf", "ERROR", "\tat ");
+            assertThat(gateway.printed() + node.printed()).doesNotContain(SIGNS_OF_FAILURE);
         }
     }
 
@@ -118,23 +134,20 @@ class AbuseTest {
         await().atMost(TIMEOUT.multipliedBy(6))
                 .until(() -> send("GET", adminUrl + "/readyz", "", "").statusCode() == 200);
         addLargeComments(url);
+        behaveHonestly(url, "before", 60);
+        assertThat(failures).as("without an attack").isEmpty();
         AtomicInteger completeRounds = new AtomicInteger();
         List<Future<?>> running = startAttacks(URI.create(url), completeRounds);
 
-        List<String> failures = new ArrayList<>();
-        long slowestNanos = 0;
-        for (int i = 0; i < HONEST_REQUESTS; i++) {
-            if (i % 30 == 0) {
-                // New connections must be accepted too.
-                client = newClient();
-            }
-            long start = System.nanoTime();
-            honestRequest(url, i).ifPresent(failures::add);
-            slowestNanos = Math.max(slowestNanos, System.nanoTime() - start);
-            requireAlive.run();
-            // At most 100 requests a second, which is within the rate limits.
-            over.await(10, TimeUnit.MILLISECONDS);
+        List<Future<?>> honest = new ArrayList<>();
+        for (int i = 0; i < HONEST_CLIENTS; i++) {
+            String name = "honest-" + i;
+            honest.add(threads.submit(() -> behaveHonestly(url, name, HONEST_REQUESTS / HONEST_CLIENTS)));
         }
+        for (Future<?> one : honest) {
+            one.get();
+        }
+        requireAlive.run();
         String metrics = send("GET", adminUrl + "/metrics", "", "").body();
         stopAttacks();
         for (Future<?> attack : running) {
@@ -142,7 +155,7 @@ class AbuseTest {
         }
         System.out.printf(
                 "%d rounds of attacks; %d failures; slowest response %d ms%n",
-                completeRounds.get(), failures.size(), TimeUnit.NANOSECONDS.toMillis(slowestNanos));
+                completeRounds.get(), failures.size(), TimeUnit.NANOSECONDS.toMillis(slowestNanos.get()));
         metrics.lines()
                 .filter(line -> line.startsWith("likewise_budget") || line.startsWith("jvm_memory_used"))
                 .forEach(System.out::println);
@@ -185,12 +198,15 @@ class AbuseTest {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), redisPort),
                         token(address));
                 attackers.add(attacker);
+                // The attacks overlap, because each keeps its connections for a whole round.
+                long offsetMillis = ROUND_MILLIS * attack.ordinal() / Attack.values().length;
                 running.add(threads.submit(() -> {
+                    over.await(offsetMillis, TimeUnit.MILLISECONDS);
                     for (int round = 0; round < ROUNDS_MAX && over.getCount() > 0; round++) {
                         try (attacker) {
                             attack.run(attacker);
                             completeRounds.incrementAndGet();
-                            over.await(3, TimeUnit.SECONDS);
+                            over.await(ROUND_MILLIS, TimeUnit.MILLISECONDS);
                         } catch (InterruptedException stopped) {
                             break;
                         }
@@ -210,9 +226,23 @@ class AbuseTest {
         }
     }
 
+    private Void behaveHonestly(String url, String name, int requests) throws InterruptedException {
+        for (int i = 0; i < requests; i++) {
+            if (i % 30 == 0) {
+                // New connections must be accepted too.
+                client = newClient();
+            }
+            long start = System.nanoTime();
+            honestRequest(url, name + "-" + i / 3, i).ifPresent(failures::add);
+            slowestNanos.accumulateAndGet(System.nanoTime() - start, Math::max);
+            // All honest clients together stay within the rate limits, and outlast several rounds of attacks.
+            over.await(40, TimeUnit.MILLISECONDS);
+        }
+        return null;
+    }
+
     /** Returns why the request has failed. */
-    private Optional<String> honestRequest(String url, int number) throws InterruptedException {
-        String user = "honest-" + number / 3;
+    private Optional<String> honestRequest(String url, String user, int number) throws InterruptedException {
         String post = "post-" + number / 3 % 10;
         try {
             HttpResponse<String> response = switch (number % 3) {

@@ -1,7 +1,8 @@
 package dev.likewise.node.http.auth;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Budgets;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.http.auth.AuthSettings.Visitors;
 import dev.likewise.node.http.server.Dispatcher.Gate;
@@ -34,7 +35,7 @@ public final class Auth implements AutoCloseable {
     private final Optional<FairExecutor> pool;
     private final Worker watch;
 
-    private Auth(AuthSettings settings, Clock clock, HttpCounters counters, Budget queuedChecks, Supervisor supervisor)
+    private Auth(AuthSettings settings, Clock clock, HttpCounters counters, Budgets budgets, Supervisor supervisor)
             throws IOException {
         Optional<WatchedFiles<TokenCache>> cache = Optional.empty();
         if (settings.visitors().filter(Visitors::makesKey).isPresent()) {
@@ -55,7 +56,11 @@ public final class Auth implements AutoCloseable {
         }
         // Threads start last, so that no exception leaves one running.
         pool = cache.map(used -> new FairExecutor(
-                supervisor, "auth", settings.jwt().map(JwtSettings::threads).orElse(VISITOR_THREADS), queuedChecks));
+                supervisor,
+                "auth",
+                settings.jwt().map(JwtSettings::threads).orElse(VISITOR_THREADS),
+                budgets.of(Resource.QUEUED_TOKEN_CHECKS),
+                budgets.workerCpu()));
         Optional<BearerCredentials> bearer =
                 cache.map(tokens -> new BearerCredentials(tokens, pool.orElseThrow(), counters));
         credentials = settings.needsTokens() ? bearer.orElseThrow() : new ClaimedCredentials(bearer);
@@ -70,9 +75,9 @@ public final class Auth implements AutoCloseable {
      * @throws IOException if a file cannot be used; nothing is left running then
      */
     public static Auth start(
-            AuthSettings settings, Clock clock, HttpCounters counters, Budget queuedChecks, Supervisor supervisor)
+            AuthSettings settings, Clock clock, HttpCounters counters, Budgets budgets, Supervisor supervisor)
             throws IOException {
-        return new Auth(settings, clock, counters, queuedChecks, supervisor);
+        return new Auth(settings, clock, counters, budgets, supervisor);
     }
 
     /**

@@ -103,7 +103,7 @@ public final class CommentsApi implements AutoCloseable {
 
     /** The comments of posts in a feed. */
     public LikesApi.Previews previews() {
-        return (posts, user, session) -> posts.stream()
+        return (posts, user, session, client) -> posts.stream()
                 .map(post -> pages.preview(new Discussion(services.reader(), post, user, session)))
                 .toList();
     }

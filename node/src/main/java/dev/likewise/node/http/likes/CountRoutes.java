@@ -8,6 +8,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.server.EntityTag;
 import dev.likewise.node.http.server.JsonBytes;
@@ -100,12 +101,12 @@ final class CountRoutes {
         private final List<byte[]> comments;
         private final long[] seen;
 
-        Extras(Set<String> with, List<String> posts, String user, Session session) {
+        Extras(Set<String> with, List<String> posts, String user, Session session, Client client) {
             this.with = with;
             this.posts = posts;
             this.user = user;
             this.session = session;
-            comments = with.contains("comments") ? previews.of(posts, user, session) : null;
+            comments = with.contains("comments") ? previews.of(posts, user, session, client) : null;
             seen = with.contains("viewers") ? viewers.apply(posts) : null;
         }
 
@@ -134,7 +135,7 @@ final class CountRoutes {
         Register register = user == null ? Register.NEVER : reader.register(new RegisterKey(post, user));
         SessionOverlay like = SessionOverlay.of(register, session.tapOn(post.id()));
         PnVector columns = reader.columns(post);
-        Extras extras = new Extras(with, List.of(post.id()), user, session);
+        Extras extras = new Extras(with, List.of(post.id()), user, session, request.chargedTo());
         boolean hidden = reader.isHidden(post.id(), user);
 
         JsonBytes json = new JsonBytes(USUAL_BYTES + post.id().length());
@@ -187,16 +188,17 @@ final class CountRoutes {
                     FIELD,
                     "posts: " + posts.size() + " of them (expected: at most " + PREVIEWS_MAX + " with comments)");
         }
-        read(responder, with, reader -> readPage(reader, posts, user, session, with));
+        read(responder, with, reader -> readPage(reader, posts, user, session, with, request.chargedTo()));
     }
 
-    private Response readPage(LikeReader reader, List<String> posts, String user, Session session, Set<String> with) {
+    private Response readPage(
+            LikeReader reader, List<String> posts, String user, Session session, Set<String> with, Client client) {
         Freshness freshness = services.view().freshness();
         expect(reader, posts, with);
         List<SessionOverlay> likes = user == null ? List.of() : reader.likes(posts, user, session);
         PnVector[] columns = new PnVector[posts.size()];
         Arrays.setAll(columns, i -> reader.columns(Subject.post(posts.get(i))));
-        Extras extras = new Extras(with, posts, user, session);
+        Extras extras = new Extras(with, posts, user, session, client);
         boolean[] hidden = reader.areHidden(posts, user);
 
         JsonBytes json = new JsonBytes(USUAL_BYTES_A_POST * posts.size()).raw(POSTS);
@@ -220,7 +222,7 @@ final class CountRoutes {
     /** Reads all that a feed shows of these posts, their first likers and their authors. Blocks. */
     void warm(List<String> posts) {
         LikeReader reader = services.reader();
-        readPage(reader, posts, null, Session.EMPTY, Set.copyOf(EXTRAS));
+        readPage(reader, posts, null, Session.EMPTY, Set.copyOf(EXTRAS), Client.TRUSTED);
         for (String post : posts) {
             reader.sample(Subject.post(post), reader.columns(Subject.post(post)));
             reader.author(post);

@@ -3,6 +3,7 @@ package dev.likewise.node.http.likes;
 import dev.likewise.crdt.Relation;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Session;
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.Media;
@@ -34,8 +35,9 @@ public final class LikesApi {
          * For each post, the members to append to its open object. Blocks.
          *
          * @param user {@code null} for an anonymous read
+         * @param client whose share pays for the work, also in a cell
          */
-        List<byte[]> of(List<String> posts, String user, Session session);
+        List<byte[]> of(List<String> posts, String user, Session session, Client client);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.likewise.node.http.server;
 
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.CpuBudget;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.work.Supervisor;
 import java.util.ArrayDeque;
@@ -9,18 +10,21 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Threads for work that would block an event loop. Clients take turns, so a task waits for at most one task of each
  * other client, however many those have queued. An address that has a share also occupies at most a quarter of the
- * threads, so that its slow tasks do not delay everyone's. A budget bounds the queue. Thread-safe.
+ * threads, so that its slow tasks do not delay everyone's, and its tasks wait while it is over its CPU time. A budget bounds the queue. Thread-safe.
  */
 public final class FairExecutor implements AutoCloseable {
     private static final long STOP_SECONDS = 10;
 
     private final Budget queued;
+    private final CpuBudget cpu;
     private final ExecutorService threads;
 
     private final int threadsPerAddress;
@@ -33,7 +37,8 @@ public final class FairExecutor implements AutoCloseable {
      * @param size the number of threads, at least 1
      * @param queued counts the tasks that wait for a thread
      */
-    public FairExecutor(Supervisor supervisor, String name, int size, Budget queued) {
+    public FairExecutor(Supervisor supervisor, String name, int size, Budget queued, CpuBudget cpu) {
+        this.cpu = cpu;
         this.queued = queued;
         this.threadsPerAddress = Math.max(1, size / 4);
         this.threads = supervisor.pool(name, size);
@@ -73,7 +78,10 @@ public final class FairExecutor implements AutoCloseable {
                 lanes.remove(client);
             } else if (!tasks.isEmpty() && !waitsForTurn && mayRun && !threads.isShutdown()) {
                 waitsForTurn = true;
-                threads.execute(this::runNext);
+                long pause = cpu.nanosUntilAvailable(client);
+                Executor turn =
+                        pause == 0 ? threads : CompletableFuture.delayedExecutor(pause, TimeUnit.NANOSECONDS, threads);
+                turn.execute(this::runNext);
             }
         }
 
@@ -87,7 +95,7 @@ public final class FairExecutor implements AutoCloseable {
                 advance();
             }
             try {
-                task.run();
+                cpu.run(client, task);
             } finally {
                 synchronized (FairExecutor.this) {
                     running--;

@@ -30,6 +30,7 @@ import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
@@ -295,7 +296,13 @@ public final class HttpServer implements AutoCloseable {
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-            if (budgets.cpu().run(client, () -> ctx.fireChannelRead(bytes)).isPresent()) {
+            if (budgets.cpu().check(client).isPresent()) {
+                // Otherwise each connection of an address would get one more read.
+                ReferenceCountUtil.release(bytes);
+                ctx.close();
+            } else if (budgets.cpu()
+                    .run(client, () -> ctx.fireChannelRead(bytes))
+                    .isPresent()) {
                 ctx.close();
             }
         }

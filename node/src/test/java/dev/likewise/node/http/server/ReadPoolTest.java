@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.CpuBudget;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.work.Supervisor;
@@ -34,7 +35,8 @@ class ReadPoolTest {
     void aReadForWhichThereIsNoRoomIsShedAsOne() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);
-        try (ReadPool pool = new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), new Supervisor())) {
+        try (ReadPool pool =
+                new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), CpuBudget.UNLIMITED, new Supervisor())) {
             pool.run(NOBODY, () -> {
                 begun.countDown();
                 await(released);

@@ -1,12 +1,11 @@
 package dev.likewise.node.work;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. A worker that is shut down drops new jobs, and ignores the failures of running ones, because they are
  * usually caused by the shutdown.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
 public final class Worker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
     private static final long BACKOFF_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -48,8 +48,7 @@ public final class Worker implements AutoCloseable {
 
     private final Supervisor.History history;
     private final ScheduledExecutorService executor;
-    private final Set<CompletableFuture<?>> waitingCalls =
-            Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+    private final Set<CompletableFuture<?>> waitingCalls = ConcurrentHashMap.newKeySet();
 
     Worker(Supervisor.History history, ScheduledExecutorService executor) {
         this.history = history;

@@ -104,7 +104,7 @@ public record Alteration(String what, String hint, ApiDocument document) {
 
     private static Alteration of(
             ApiDocument document, String place, String name, String hint, Consumer<JsonNode> change) {
-        return new Alteration(Pointers.down(place, name), hint, document.with(root -> change.accept(root.at(place))));
+        return new Alteration(Pointers.down(place, name), hint, document.with(place, change));
     }
 
     private static void walk(String place, JsonNode node, Consumer<String> visit) {

@@ -1,7 +1,9 @@
 package dev.likewise.node.http.openapi;
 
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,6 +25,9 @@ public final class ApiDocument {
             Set.of("get", "put", "post", "delete", "options", "head", "patch", "trace");
     /** The sentence in the description that says for which statuses {@code default} stands. */
     private static final Pattern ANYWHERE = Pattern.compile("any request can meet: ([0-9, \\n]+)\\.");
+
+    /** Thousands of altered documents are searched for the same pointers. */
+    private static final Map<String, JsonPointer> POINTERS = new ConcurrentHashMap<>();
 
     private final JsonNode root;
     private final Map<String, Operation> operations = new LinkedHashMap<>();
@@ -46,11 +52,25 @@ public final class ApiDocument {
         }
     }
 
-    /** The same but for a change. */
-    public ApiDocument with(Consumer<ObjectNode> change) {
-        ObjectNode copy = root.deepCopy();
-        change.accept(copy);
-        return new ApiDocument(copy);
+    /** A document that differs in the direct children of one node, and shares all other nodes with this one. */
+    ApiDocument with(String place, Consumer<JsonNode> change) {
+        return new ApiDocument(changed(root, JsonPointer.compile(place), change));
+    }
+
+    private static JsonNode changed(JsonNode node, JsonPointer place, Consumer<JsonNode> change) {
+        JsonNode copy = node instanceof ObjectNode object
+                ? object.objectNode().setAll(object)
+                : ((ArrayNode) node).arrayNode().addAll((ArrayNode) node);
+        if (place.matches()) {
+            change.accept(copy);
+        } else if (copy instanceof ObjectNode object) {
+            String name = place.getMatchingProperty();
+            object.set(name, changed(node.get(name), place.tail(), change));
+        } else {
+            int index = place.getMatchingIndex();
+            ((ArrayNode) copy).set(index, changed(node.get(index), place.tail(), change));
+        }
+        return copy;
     }
 
     /** All operations in the order of the document. */
@@ -80,7 +100,11 @@ public final class ApiDocument {
 
     /** What is at a place, references followed. */
     public JsonNode at(String pointer) {
-        return root.at(resolve(pointer));
+        return literallyAt(resolve(pointer));
+    }
+
+    private JsonNode literallyAt(String pointer) {
+        return root.at(POINTERS.computeIfAbsent(pointer, JsonPointer::compile));
     }
 
     /** A part of it, or what it refers to. */
@@ -91,7 +115,7 @@ public final class ApiDocument {
 
     /** Where that is, once references are followed. */
     String resolve(String pointer) {
-        JsonNode node = root.at(pointer);
+        JsonNode node = literallyAt(pointer);
         String target = node.path("$ref").asText();
         return target.startsWith("#/") ? resolve(target.substring(1)) : pointer;
     }

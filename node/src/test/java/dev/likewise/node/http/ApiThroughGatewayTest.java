@@ -2,6 +2,7 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.ThroughGateway.Except;
 import dev.likewise.node.http.openapi.AnswerRules;
@@ -229,7 +230,30 @@ class ApiThroughGatewayTest {
         "noMorePostsAreWatchedThanMayBe: the first counts of two subscriptions come in any order",
         "whoDoesNotReadIsShownTheLatestCountWhenTheyDo: without the cache, its 120,000 counts take minutes"
     })
-    class LiveSocketAgain extends LiveSocketTest {}
+    class LiveSocketAgain extends LiveSocketTest {
+        /** A gateway can learn a count before the cell pushes the like behind it, and then sends the count twice. */
+        @Test
+        @Override
+        void whatTheUserTapsElsewhereIsToldWithTheCount() {
+            try (SocketClient own = SocketClient.of(running, "u8").subscribe("p1");
+                    SocketClient other = SocketClient.of(running, "u9").subscribe("p1")) {
+                own.next("count");
+                other.next("count");
+
+                running.like("p1", "u8");
+                assertThat(nextWithLike(own)).contains("\"count\":1", "\"liked\":true");
+                assertThat(other.next("count").has("liked")).isFalse();
+
+                running.unlike("p1", "u8");
+                assertThat(nextWithLike(own)).contains("\"count\":0", "\"liked\":false");
+            }
+        }
+
+        private String nextWithLike(SocketClient client) {
+            JsonNode first = client.next("count");
+            return (first.has("liked") ? first : client.next("count")).toString();
+        }
+    }
 
     @Nested
     class LiveTapsAgain extends LiveTapsTest {}

@@ -20,7 +20,7 @@ class LiveSocketTest {
 
     private static final int POSTS_MAX = 4;
 
-    private final RunningNode running = new RunningNode();
+    final RunningNode running = new RunningNode();
 
     @AfterEach
     void stop() {

@@ -47,7 +47,7 @@ class AbuseTest {
     private static final int ROUNDS_MAX = 30;
     private static final long ROUND_MILLIS = 3_000;
     private static final int HONEST_CLIENTS = 3;
-    private static final int HONEST_REQUESTS = 600;
+    private static final int HONEST_REQUESTS = 900;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final String[] SIGNS_OF_FAILURE = {".OutOf", "ERROR", "\tat "};

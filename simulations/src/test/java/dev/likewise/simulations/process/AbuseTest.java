@@ -199,7 +199,7 @@ class AbuseTest {
                         token(address));
                 attackers.add(attacker);
                 // The attacks overlap, because each keeps its connections for a whole round.
-                long offsetMillis = ROUND_MILLIS * running.size() / (Attack.values().length * ADDRESSES_PER_ATTACK);
+                long offsetMillis = ROUND_MILLIS * running.size() / Attack.values().length / ADDRESSES_PER_ATTACK;
                 running.add(threads.submit(() -> {
                     over.await(offsetMillis, TimeUnit.MILLISECONDS);
                     for (int round = 0; round < ROUNDS_MAX && over.getCount() > 0; round++) {

@@ -45,7 +45,7 @@ final class Parts {
      */
     record Part(PnVector columns, Register flag, CellLink link, long number, long atNanos, BooleanSupplier isPushed) {}
 
-    /** Comparable, because a hash map is otherwise linear in the number of ids whose hashes a client has made collide. */
+    /** Comparable, so that colliding ids do not make the maps slow. */
     private record Key(UserRange range, Subject subject) implements Comparable<Key> {
         private static final Comparator<Key> ORDER = Comparator.comparing(Key::subject)
                 .thenComparingLong(key -> key.range.from())

@@ -85,21 +85,28 @@ maven() {
 }
 
 # run_tests NAME ARGUMENT…: runs tests, with their reports in MODULE/target/surefire-reports-NAME. It stops before the
-# package phase, so the jars do not change under a script that runs concurrently.
+# package phase, so the jars do not change under a script that runs concurrently. Maven would skip the remaining modules
+# after a failed test, so the reports decide the result.
 run_tests() {
     local reports=surefire-reports-$1
     shift
     rm -rf ./*/target/"$reports"
-    maven test -Denforcer.skip "-Dtest.reports=$reports" "$@" || {
+    if ! maven test -Denforcer.skip -Dmaven.test.failure.ignore "-Dtest.reports=$reports" "$@" \
+        || [ -n "$(failed_reports "$reports")" ]; then
         print_logs_of_failed_tests "$reports"
         return 1
-    }
+    fi
+}
+
+# failed_reports DIRECTORY: lists the reports of test classes that failed.
+failed_reports() {
+    grep -lsE '^ *<(failure|error)\b' ./*/target/"$1"/TEST-*.xml || true
 }
 
 # print_logs_of_failed_tests DIRECTORY: CI keeps only its output, so the logs must be part of it.
 print_logs_of_failed_tests() {
     local report
-    for report in $(grep -lsE '^ *<(failure|error)\b' ./*/target/"$1"/TEST-*.xml || true); do
+    for report in $(failed_reports "$1"); do
         grep -E -m 3 -A 30 '^ *<(failure|error)\b' "$report" | cut -c 1-500
         report=${report/TEST-/}
         tail -v -n 60 "${report%.xml}-output.txt" 2>/dev/null || true

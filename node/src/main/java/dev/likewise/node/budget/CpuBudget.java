@@ -1,5 +1,6 @@
 package dev.likewise.node.budget;
 
+import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.github.bucket4j.Bucket;
@@ -14,11 +15,11 @@ import java.util.function.LongSupplier;
  * Limits the CPU time that each address takes from one group of threads. Request rate limits cannot do that, because
  * requests differ in cost, and because TLS handshakes, protocol frames and rejected requests cost time too. Measuring
  * the time covers all of these, including the kinds that nobody has thought of. Thread-safe.
+ *
+ * <p>Fixed shares would add up to more time than there is. Offenders, which are the addresses that have recently run well
+ * ahead of their share, therefore divide a fixed number of shares among themselves. All others keep a whole one.
  */
 public final class CpuBudget {
-    /** Measures nothing. */
-    public static final CpuBudget UNLIMITED = new CpuBudget(Resource.WORKER_TIME, 0);
-
     /** Short, because other clients wait for the bursts of all attackers together. */
     private static final long BURST_MICROS = TimeUnit.MILLISECONDS.toMicros(400);
 
@@ -31,23 +32,42 @@ public final class CpuBudget {
      */
     private static final int CONTENTION_FACTOR_MAX = 4;
 
+    /** An address that is this far ahead of its share is an offender, so that many attackers do not get whole bursts. */
+    private static final long TOLERANCE_MICROS = TimeUnit.MILLISECONDS.toMicros(120);
+
+    /** How long an address counts as an offender after it was last that far ahead. */
+    private static final Duration OFFENSE_MEMORY = Duration.ofSeconds(30);
+
     private static final int ADDRESSES_MAX = 10_000;
 
+    /** Measures nothing. */
+    public static final CpuBudget UNLIMITED = new CpuBudget(Resource.WORKER_TIME, 0, 1);
+
     private final long microsPerSecond;
+    private final int offenderShares;
     private final boolean chargesContention;
     private final LongSupplier threadCpuNanos;
     private final LoadingCache<Client, Bucket> buckets;
+    private final Cache<Client, Boolean> offenders = Caffeine.newBuilder()
+            .maximumSize(ADDRESSES_MAX)
+            .expireAfterWrite(OFFENSE_MEMORY)
+            .executor(Runnable::run)
+            .build();
     private final Rejections rejections;
     private final AtomicLong warmUpLeft = new AtomicLong(WARM_UP_MICROS);
     private final ThreadLocal<Boolean> measuring = ThreadLocal.withInitial(() -> false);
 
-    /** @param microsPerSecond the sustained CPU time of one address; 0 for no limit */
-    public CpuBudget(Resource resource, long microsPerSecond) {
-        this(resource, microsPerSecond, ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime);
+    /**
+     * @param microsPerSecond the share, which is the sustained CPU time of one address; 0 for no limit
+     * @param offenderShares how many shares all offenders get together; at least 1
+     */
+    public CpuBudget(Resource resource, long microsPerSecond, int offenderShares) {
+        this(resource, microsPerSecond, offenderShares, ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime);
     }
 
     /** @param threadCpuNanos the CPU time of the calling thread */
-    public CpuBudget(Resource resource, long microsPerSecond, LongSupplier threadCpuNanos) {
+    public CpuBudget(Resource resource, long microsPerSecond, int offenderShares, LongSupplier threadCpuNanos) {
+        this.offenderShares = offenderShares;
         this.microsPerSecond = microsPerSecond;
         // A worker also waits for the disk, which is not contention.
         this.chargesContention = resource == Resource.EVENT_LOOP_TIME;
@@ -57,8 +77,8 @@ public final class CpuBudget {
                 .maximumSize(ADDRESSES_MAX)
                 .executor(Runnable::run)
                 .build(client -> Bucket.builder()
-                        .addLimit(limit -> limit.capacity(Math.max(BURST_MICROS, microsPerSecond))
-                                .refillGreedy(microsPerSecond, Duration.ofSeconds(1)))
+                        .addLimit(limit ->
+                                limit.capacity(burstMicros()).refillGreedy(microsPerSecond, Duration.ofSeconds(1)))
                         .build());
     }
 
@@ -104,9 +124,23 @@ public final class CpuBudget {
             long wallMicros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - wallStart);
             micros = Math.max(micros, Math.min(wallMicros, CONTENTION_FACTOR_MAX * micros));
         }
-        return buckets.get(client).consumeIgnoringRateLimits(Math.max(1, micros)) == 0
-                ? Optional.empty()
-                : rejections.add(client, Rejection.Cause.SHARE);
+        return charge(client, Math.max(1, micros));
+    }
+
+    private Optional<Rejection> charge(Client client, long micros) {
+        long price = offenders.getIfPresent(client) == null
+                ? micros
+                : Math.max(micros, micros * offenders.estimatedSize() / offenderShares);
+        Bucket bucket = buckets.get(client);
+        boolean isInDebt = bucket.consumeIgnoringRateLimits(price) > 0;
+        if (bucket.getAvailableTokens() < burstMicros() - TOLERANCE_MICROS) {
+            offenders.put(client, true);
+        }
+        return isInDebt ? rejections.add(client, Rejection.Cause.SHARE) : Optional.empty();
+    }
+
+    private long burstMicros() {
+        return Math.max(BURST_MICROS, microsPerSecond);
     }
 
     Usage usage() {

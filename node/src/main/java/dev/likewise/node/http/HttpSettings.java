@@ -85,6 +85,9 @@ public record HttpSettings(
     /** A lower {@code rate-address} does not lower the CPU time, which also pays for TLS handshakes. */
     private static final int CPU_REQUESTS_MIN = 200;
 
+    /** At the default rate, addresses that exceed their shares together get a quarter of the event loops' time. */
+    private static final int OFFENDER_SHARES_PER_LOOP = 5;
+
     public HttpSettings {
         corsOrigins = List.copyOf(corsOrigins);
         requireSafe("http", http, insecure || auth.needsTokens(), "auth jwt");
@@ -196,6 +199,7 @@ public record HttpSettings(
     }
 
     private Budgets budgets(long cpuMicrosPerSecond) {
+        int offenderShares = eventLoops * OFFENDER_SHARES_PER_LOOP;
         return new Budgets(
                 Map.of(
                         Resource.CONNECTIONS,
@@ -219,8 +223,8 @@ public record HttpSettings(
                         Resource.QUEUED_TOKEN_CHECKS,
                         (long) auth.jwt().map(JwtSettings::queueMax).orElse(VISITOR_CHECKS_MAX)),
                 limits.addressSharePercent(),
-                new CpuBudget(Resource.EVENT_LOOP_TIME, cpuMicrosPerSecond),
-                new CpuBudget(Resource.WORKER_TIME, WORKER_CPU_FACTOR * cpuMicrosPerSecond),
+                new CpuBudget(Resource.EVENT_LOOP_TIME, cpuMicrosPerSecond, offenderShares),
+                new CpuBudget(Resource.WORKER_TIME, WORKER_CPU_FACTOR * cpuMicrosPerSecond, offenderShares),
                 peer -> rates.trustedProxies().stream().anyMatch(block -> block.contains(peer)));
     }
 

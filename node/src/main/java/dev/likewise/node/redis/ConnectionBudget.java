@@ -6,17 +6,13 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.budget.Usage;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.util.ReferenceCountUtil;
 import java.util.Optional;
 
 /**
  * What one connection holds of the budgets that it shares with the public HTTP port. It is charged to the client's
- * address until the client authenticates. As the first handler of the pipeline it also charges the CPU time of that
- * phase, which includes the TLS handshake. Runs on the event loop.
+ * address until the client authenticates. Runs on the event loop.
  */
-final class ConnectionBudget extends ChannelInboundHandlerAdapter {
+final class ConnectionBudget {
     /** Commands from their first byte to their reply. */
     final Memory commands;
     /** Replies and messages that the client has not read. */
@@ -55,18 +51,6 @@ final class ConnectionBudget extends ChannelInboundHandlerAdapter {
     long unusedCommandBytes() {
         Usage usage = budgets.of(Resource.BODY_BYTES).usage();
         return usage.limit() - usage.used();
-    }
-
-    @Override
-    public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-        if (client.isTrusted()) {
-            ctx.fireChannelRead(bytes);
-        } else if (budgets.cpu().check(client).isPresent()) {
-            ReferenceCountUtil.release(bytes);
-            ctx.close();
-        } else {
-            budgets.cpu().run(client, () -> ctx.fireChannelRead(bytes)).ifPresent(rejection -> ctx.close());
-        }
     }
 
     /** A lease of bytes that changes in coarse steps, so that most commands do not take the budget's lock. */

@@ -9,6 +9,7 @@ import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.http.NodeHttp;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.server.Acceptor;
+import dev.likewise.node.http.server.CpuMeter;
 import dev.likewise.node.http.server.HttpCounters.RedisCounters;
 import dev.likewise.node.http.server.HttpServer;
 import io.netty.buffer.ByteBufUtil;
@@ -95,7 +96,7 @@ public final class RedisServer implements AutoCloseable {
     private void accept(SocketChannel channel, ConnectionBudget budget) {
         RedisCounters counters = services.counters().redis();
         enableKeepAlive(channel);
-        channel.pipeline().addLast(budget);
+        channel.pipeline().addLast(new CpuMeter(http.budgets().cpu(), budget::client));
         http.tls().ifPresent(tls -> channel.pipeline().addLast(tls.context().newHandler(channel.alloc())));
         channel.pipeline().addLast(new RedisConnection(this, channel, budget, lastId.incrementAndGet()));
         connections.add(channel);

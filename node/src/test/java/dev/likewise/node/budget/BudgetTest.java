@@ -8,6 +8,7 @@ import dev.likewise.node.config.AddressBlock;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -97,7 +98,7 @@ class BudgetTest {
     @Test
     void addressThatUsesUpItsCpuTimeIsRejectedAlone() {
         AtomicLong cpuNanos = new AtomicLong();
-        CpuBudget cpu = new CpuBudget(Resource.EVENT_LOOP_TIME, 1, cpuNanos::get);
+        CpuBudget cpu = new CpuBudget(Resource.EVENT_LOOP_TIME, 1, 1, cpuNanos::get);
         Runnable work = () -> cpuNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(1_500));
 
         assertThat(cpu.run(ANN, work)).as("the warm-up is free").isEmpty();
@@ -110,9 +111,29 @@ class BudgetTest {
     }
 
     @Test
+    void offendersDivideTheirSharesWhileOthersKeepAWholeOne() {
+        AtomicLong cpuNanos = new AtomicLong();
+        // The share is a millisecond per second, so that a debt of one millisecond takes a second to repay.
+        CpuBudget cpu = new CpuBudget(Resource.WORKER_TIME, 1_000, 2, cpuNanos::get);
+        LongFunction<Runnable> work = millis -> () -> cpuNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
+        cpu.run(ANN, work.apply(3_000));
+        for (int i = 0; i < 9; i++) {
+            assertThat(cpu.run(client("198.51.100." + i), work.apply(500))).isPresent();
+        }
+        long before = cpu.nanosUntilAvailable(ANN);
+
+        cpu.run(ANN, work.apply(100));
+
+        assertThat(TimeUnit.NANOSECONDS.toSeconds(cpu.nanosUntilAvailable(ANN) - before))
+                .as("ten offenders have two shares, so 100 ms cost 500")
+                .isBetween(470L, 500L);
+        assertThat(cpu.run(BOB, work.apply(300))).isEmpty();
+    }
+
+    @Test
     void nestedWorkIsChargedOnce() {
         AtomicLong cpuNanos = new AtomicLong();
-        CpuBudget cpu = new CpuBudget(Resource.EVENT_LOOP_TIME, 1, cpuNanos::get);
+        CpuBudget cpu = new CpuBudget(Resource.EVENT_LOOP_TIME, 1, 1, cpuNanos::get);
 
         assertThat(cpu.run(ANN, () -> cpu.run(ANN, () -> cpuNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(1_500)))))
                 .isEmpty();

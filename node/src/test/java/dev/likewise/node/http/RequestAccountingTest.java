@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 /** A request is charged for its CPU time however it starts, and keeps no memory for which it is not charged. */
 class RequestAccountingTest {
     private final AtomicLong cpuNanos = new AtomicLong();
-    private final CpuBudget cpu = new CpuBudget(Resource.EVENT_LOOP_TIME, 1, cpuNanos::get);
+    private final CpuBudget cpu = new CpuBudget(Resource.EVENT_LOOP_TIME, 1, 1, cpuNanos::get);
     private final CompletableFuture<Request> received = new CompletableFuture<>();
     private final Supervisor supervisor = new Supervisor();
     private final ReadPool pool =

@@ -47,19 +47,16 @@ class AbuseTest {
     private static final int ROUNDS_MAX = 30;
     private static final long ROUND_MILLIS = 3_000;
     private static final int HONEST_CLIENTS = 3;
-    private static final int HONEST_REQUESTS = 900;
+    private static final int HONEST_REQUESTS = 1_200;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final String[] SIGNS_OF_FAILURE = {".OutOf", "ERROR", "\tat "};
 
-    /**
-     * The memory of the Helm chart's smallest pod, and three event loops, because the attackers' shares add up to a whole
-     * one. This variable overrides the JVM's command line.
-     */
+    /** The Helm chart's smallest pod, which has one event loop. This variable overrides the JVM's command line. */
     private static final List<String> SMALL = List.of(
             "env",
             "_JAVA_OPTIONS=-Xmx256m -XX:-UseSerialGC -XX:+UseG1GC -XX:+ExitOnOutOfMemoryError"
-                    + " -XX:ActiveProcessorCount=6 -XX:ParallelGCThreads=2"
+                    + " -XX:ActiveProcessorCount=2"
                     + " -Dio.netty.maxDirectMemory=" + (48 << 20));
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -156,6 +153,7 @@ class AbuseTest {
         System.out.printf(
                 "%d rounds of attacks; %d failures; slowest response %d ms%n",
                 completeRounds.get(), failures.size(), TimeUnit.NANOSECONDS.toMillis(slowestNanos.get()));
+        failures.forEach(System.out::println);
         metrics.lines()
                 .filter(line -> line.startsWith("likewise_budget") || line.startsWith("jvm_memory_used"))
                 .forEach(System.out::println);

@@ -12,7 +12,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.WriteBufferWaterMark;
@@ -30,7 +29,6 @@ import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
@@ -141,7 +139,7 @@ public final class HttpServer implements AutoCloseable {
 
     private void accept(SocketChannel channel, Client client) {
         if (budgets.cpu().appliesTo(client)) {
-            channel.pipeline().addLast(new CpuMeter(client));
+            channel.pipeline().addLast(new CpuMeter(budgets.cpu(), () -> client));
         }
         Connection connection = new Connection(this, channel, client, sweepers.get(channel.eventLoop()));
         if (tls.isPresent()) {
@@ -283,28 +281,6 @@ public final class HttpServer implements AutoCloseable {
         public void close() {
             acceptor.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(STOP_MILLIS);
             group.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * STOP_MILLIS);
-        }
-    }
-
-    /** Charges the time of each read to its client. It comes first in the pipeline, so that the time includes TLS. */
-    private final class CpuMeter extends ChannelInboundHandlerAdapter {
-        private final Client client;
-
-        CpuMeter(Client client) {
-            this.client = client;
-        }
-
-        @Override
-        public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-            if (budgets.cpu().check(client).isPresent()) {
-                // Otherwise each connection of an address would get one more read.
-                ReferenceCountUtil.release(bytes);
-                ctx.close();
-            } else if (budgets.cpu()
-                    .run(client, () -> ctx.fireChannelRead(bytes))
-                    .isPresent()) {
-                ctx.close();
-            }
         }
     }
 

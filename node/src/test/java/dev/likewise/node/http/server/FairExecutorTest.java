@@ -69,7 +69,7 @@ class FairExecutorTest {
     void addressThatIsOverItsCpuTimeWaitsWhileOthersAreServed() {
         Client greedy = new Client(4, 1);
         AtomicLong cpuNanos = new AtomicLong();
-        CpuBudget cpu = new CpuBudget(Resource.WORKER_TIME, 1_000_000, cpuNanos::get);
+        CpuBudget cpu = new CpuBudget(Resource.WORKER_TIME, 1_000_000, 1, cpuNanos::get);
         List<String> order = new CopyOnWriteArrayList<>();
 
         try (FairExecutor executor =

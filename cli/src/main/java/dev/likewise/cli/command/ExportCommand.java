@@ -4,6 +4,7 @@ import dev.likewise.cli.client.Answer;
 import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.client.Nearest;
 import dev.likewise.cli.client.NodeClient.FeedPage;
+import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.consumer.DumpConverter;
 import dev.likewise.cli.consumer.MergedRegisters;
@@ -206,7 +207,7 @@ public final class ExportCommand extends ClientCommand {
             FeedPage page = null;
             do {
                 Optional<String> after = Optional.ofNullable(page).map(FeedPage::next);
-                page = patiently(() -> part.page(what, after), output);
+                page = patiently(() -> part.page(what, after), after.isEmpty(), output);
                 writer.write(page.lines());
                 lines += page.lines().size();
                 skipped += page.unreadableRows();
@@ -309,9 +310,14 @@ public final class ExportCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    private <T> T patiently(Supplier<T> page, Output output) {
-        return new Polling(shell.time(), timeoutOr(PATIENCE))
-                .patiently(page, why -> output.note(why.getMessage() + "; trying again"));
+    /** Waits for a node that is busy or restarts. If no node responds to the first request, the address is probably wrong. */
+    private FeedPage patiently(Supplier<FeedPage> page, boolean isFirst, Output output) {
+        return new Polling(shell.time(), timeoutOr(PATIENCE)).patiently(page, why -> {
+            if (isFirst && why instanceof Unreachable) {
+                throw why;
+            }
+            output.note(why.getMessage() + "; trying again");
+        });
     }
 
     private record ExportedForConsumer(String file, long lines, String cursor) {}

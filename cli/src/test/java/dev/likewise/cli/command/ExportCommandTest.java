@@ -116,6 +116,17 @@ class ExportCommandTest {
         }
     }
 
+    @Test
+    void serverThatIsNotLikewiseFailsTheExportAtOnce() {
+        try (FakeNode server = new FakeNode("us").answering(request -> new Reply(200, "text/html", "<p>", Map.of()))) {
+            CommandRun run = CommandRun.of("export", "--url", server.url());
+
+            assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+            assertThat(run.err()).contains("like a Likewise node").doesNotContain("trying again");
+            assertThat(server.requests()).hasSize(1);
+        }
+    }
+
     private Path token(Path secret, String scope) throws IOException {
         CommandRun made = succeeds("token --user app --scope " + scope + " --secret-file " + secret);
         return Files.writeString(dir.resolve("token"), made.out());

@@ -133,7 +133,8 @@ class AudienceApiTest {
         node.faults().orElseThrow().putDiskFault(DiskFault.NONE);
         eventually(() -> assertThat(app.call("GET", "/metrics", "").body())
                 .containsPattern("likewise_budget_used\\{resource=\"view_bytes\"} 0\\b"));
-        assertThat(app.viewers("first")).isEqualTo(5);
+        // A gateway learns of the recovery only with the node's next heartbeat.
+        eventually(() -> assertThat(app.viewers("first")).isEqualTo(5));
         app.view("third", 0, 1);
     }
 }

@@ -69,12 +69,13 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <zstd.version>1.5.7-28</zstd.version>
 
-    <!-- Options for the tests' JVM. A module adds options in test.args, and newer JDKs in test.jdk.args. -->
+    <!-- Options for the tests' JVM. A module adds options in test.args, newer JDKs in test.jdk.args, and CI in test.os.args. -->
     <!-- The optimising compiler (4) takes a whole core, and a test ends before that pays. -->
     <test.tier>1</test.tier>
     <test.heap>1g</test.heap>
     <test.args/>
     <test.jdk.args/>
+    <test.os.args/>
     <test.forks>2</test.forks>
     <!-- For the module simulations, where one test keeps several processes busy. -->
     <test.process.forks>${test.forks}</test.process.forks>
@@ -445,7 +446,7 @@
             <!-- Lets -Dtest=NAME work from the root, where most modules have no such test. -->
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-Xmx${test.heap} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.tier} ${test.args} ${test.jdk.args}</argLine>
+            <argLine>-Xmx${test.heap} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.tier} -XX:ReservedCodeCacheSize=160m ${test.args} ${test.jdk.args} ${test.os.args}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
             <systemPropertyVariables>

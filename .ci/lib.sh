@@ -10,6 +10,9 @@ tools=${XDG_CACHE_HOME:-$HOME/.cache}/likewise-ci
 PATH=$PATH:/usr/sbin:/sbin
 # The optimizing compiler costs more CPU time than it saves in a JVM that runs for a minute.
 short_lived_jvm=-XX:TieredStopAtLevel=1
+# Huge pages save a JVM about a tenth of its CPU time in a virtual machine.
+huge_pages=
+if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then huge_pages=-XX:+UseTransparentHugePages; fi
 # The processes to stop on exit. A negative number is a process group.
 children=()
 
@@ -70,6 +73,7 @@ install_from_conda() {
 
 install_browser() {
     install chromium chromium
+    install chromium-headless-shell chromium-headless-shell
     install chromedriver chromium-driver
 }
 
@@ -80,7 +84,7 @@ install_node_js() {
 
 # After .ci/run has built everything, the compiler's change detection would only rebuild whole modules needlessly.
 maven() {
-    mvn -B -Dstyle.color=never ${TRACES:+"-Dtraces=$TRACES"} \
+    MAVEN_OPTS="${MAVEN_OPTS:-} $huge_pages" mvn -B -Dstyle.color=never "-Dtest.os.args=$huge_pages" ${TRACES:+"-Dtraces=$TRACES"} \
         ${LIKEWISE_NO_BUILD:+-Dmaven.compiler.useIncrementalCompilation=false} "$@"
 }
 
@@ -149,8 +153,8 @@ child_options() {
         kill "$trainee"
         wait "$trainee" || true
     fi
-    printf '"%s"\n' "-XX:SharedArchiveFile=$archive" "-Djava.library.path=$root/cli/target/native" -cp "$jar" \
-        >"$scratch/child.options"
+    printf '"%s"\n' $huge_pages "-XX:SharedArchiveFile=$archive" "-Djava.library.path=$root/cli/target/native" \
+        -cp "$jar" >"$scratch/child.options"
     echo "-Dlikewise.child.options=$scratch/child.options"
 }
 

@@ -7,10 +7,8 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
@@ -44,7 +42,6 @@ public final class Browser
     private static final Path SCREENSHOTS = Path.of("target", "screenshots");
 
     private final String[] flags;
-    private Path profile;
     private ChromeDriver driver;
     private ConsoleLines console;
     private String test = "";
@@ -55,10 +52,9 @@ public final class Browser
     }
 
     @Override
-    public void beforeAll(ExtensionContext context) throws IOException {
+    public void beforeAll(ExtensionContext context) {
         Chromium.require();
-        profile = Files.createTempDirectory("likewise-browser-");
-        driver = Chromium.start(profile, flags);
+        driver = Chromium.start(flags);
         driver.manage().timeouts().pageLoadTimeout(Duration.ofSeconds(60)).scriptTimeout(Duration.ofSeconds(60));
         console = new ConsoleLines(driver.manage().logs());
     }
@@ -83,19 +79,9 @@ public final class Browser
     }
 
     @Override
-    public void afterAll(ExtensionContext context) throws IOException {
+    public void afterAll(ExtensionContext context) {
         if (driver != null) {
             driver.quit();
-        }
-        if (profile != null) {
-            delete(profile);
-        }
-    }
-
-    /** The browser may still write while it ends, so what cannot be deleted is left to the temporary directory's owner. */
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> walk = Files.walk(directory)) {
-            walk.sorted(Comparator.reverseOrder()).forEach(path -> path.toFile().delete());
         }
     }
 

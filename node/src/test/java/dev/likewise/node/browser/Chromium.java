@@ -1,6 +1,7 @@
 package dev.likewise.node.browser;
 
 import dev.likewise.testkit.Prerequisites;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -10,8 +11,13 @@ import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
-/** The browser of the operating system and its driver: Debian's {@code chromium} and {@code chromium-driver}. */
+/** The browser of the operating system and its driver: Debian's {@code chromium-headless-shell} and {@code chromium-driver}. */
 final class Chromium {
+    /** Chromium without the browser's own user interface, which would take more CPU time than the pages under test. */
+    private static final String SHELL = "chromium-headless-shell";
+
+    private static final Path DEBIAN = Path.of("/usr/lib/chromium");
+
     /** Warns at each start that it has no types for this version's protocol; none are used. Held, or its level is forgotten. */
     private static final Logger PROTOCOL_VERSIONS = Logger.getLogger("org.openqa.selenium.devtools.CdpVersionFinder");
 
@@ -28,25 +34,25 @@ final class Chromium {
     }
 
     private static Path binary() {
-        return Prerequisites.program("chromium", "chromium");
+        // Debian's launcher script does not pass signals on, so the driver could not stop the browser through it.
+        Path unwrapped = DEBIAN.resolve(SHELL);
+        return Files.isExecutable(unwrapped) ? unwrapped : Prerequisites.program(SHELL, SHELL);
     }
 
     private static Path driver() {
-        return Prerequisites.program("chromedriver", "chromium-driver", Path.of("/usr/lib/chromium"));
+        return Prerequisites.program("chromedriver", "chromium-driver", DEBIAN);
     }
 
     /**
      * Starts a browser of its own. Both paths are given, so that Selenium looks for and fetches nothing; nor does the browser
      * for itself.
      *
-     * @param profile an empty directory for all that the browser keeps
      * @param flags further flags of the browser
      */
-    static ChromeDriver start(Path profile, String... flags) {
+    static ChromeDriver start(String... flags) {
         ChromeOptions options = new ChromeOptions();
         options.setBinary(binary().toString());
         options.addArguments(
-                "--headless=new",
                 "--no-sandbox",
                 "--disable-gpu",
                 "--disable-dev-shm-usage",
@@ -55,8 +61,7 @@ final class Chromium {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync",
-                "--window-size=1280,900",
-                "--user-data-dir=" + profile);
+                "--window-size=1280,900");
         options.addArguments(flags);
         LoggingPreferences logged = new LoggingPreferences();
         logged.enable(LogType.BROWSER, Level.ALL);

@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,9 +17,13 @@ import java.util.Map;
 public final class RawClient implements AutoCloseable {
     private static final int PATIENCE_MILLIS = 20_000;
 
+    /** Small, so that a client that stops reading exerts back pressure soon. */
+    private static final int BUFFER_BYTES = 1_024;
+
     private static final String EVENTS = "text/event-stream";
 
     private final Socket socket;
+    private final InputStream in;
     /** Of a body in chunks, what was read beyond the last event. */
     private final StringBuilder unread = new StringBuilder();
 
@@ -31,6 +36,7 @@ public final class RawClient implements AutoCloseable {
         try {
             socket.setSoTimeout(PATIENCE_MILLIS);
             socket.setTcpNoDelay(true);
+            in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -118,7 +124,7 @@ public final class RawClient implements AutoCloseable {
                 return new Answer(200, headers, first.contains("data:") ? first : first + nextEvent());
             }
             int length = withBody ? Integer.parseInt(headers.getOrDefault("content-length", "0")) : 0;
-            byte[] body = socket.getInputStream().readNBytes(length);
+            byte[] body = in.readNBytes(length);
             if (body.length < length) {
                 throw new EOFException("in a body");
             }
@@ -131,7 +137,6 @@ public final class RawClient implements AutoCloseable {
     }
 
     private String head() throws IOException {
-        InputStream in = socket.getInputStream();
         ByteArrayOutputStream head = new ByteArrayOutputStream();
         int matched = 0;
         while (matched < 4) {
@@ -159,7 +164,6 @@ public final class RawClient implements AutoCloseable {
     /** The next chunk of a body; an {@link EOFException} behind the last one. */
     String nextChunk() {
         try {
-            InputStream in = socket.getInputStream();
             StringBuilder size = new StringBuilder();
             for (int b = in.read(); b != '\n'; b = in.read()) {
                 if (b < 0) {
@@ -181,7 +185,7 @@ public final class RawClient implements AutoCloseable {
     /** The next bytes, however they come. */
     public byte[] bytes(int length) {
         try {
-            byte[] bytes = socket.getInputStream().readNBytes(length);
+            byte[] bytes = in.readNBytes(length);
             if (bytes.length < length) {
                 throw new EOFException("after " + bytes.length + " of " + length + " bytes");
             }
@@ -194,7 +198,7 @@ public final class RawClient implements AutoCloseable {
     /** All that comes until the server closes. */
     String rest() {
         try {
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+            return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

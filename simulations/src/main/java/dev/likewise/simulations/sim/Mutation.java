@@ -430,7 +430,7 @@ enum Mutation {
     private static final long NEVER = 1L << 40;
 
     /** The laws must notice most mutations within the seeds from 1 to this one. */
-    static final long SEEDS = 40;
+    private static final long SEEDS = 40;
 
     private final BrokenRule rule;
     private final Course course;

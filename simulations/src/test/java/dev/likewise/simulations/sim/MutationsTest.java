@@ -1,29 +1,23 @@
 package dev.likewise.simulations.sim;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.testkit.Slow;
-import java.util.Arrays;
-import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import org.junit.jupiter.api.Test;
 
-/**
- * A law guards something only if it can be broken: each broken rule must be noticed, and within few seeds or by its
- * scenario. Those that need more seeds are tried by {@code likewise sim --mutations}.
- */
+/** An invariant is useful only if it can fail, so each mutation must be caught. This is {@code likewise sim --mutations}. */
 @Slow
 class MutationsTest {
-    @ParameterizedTest
-    @MethodSource("quick")
-    void brokenRuleIsNoticed(Mutation mutation) {
-        assertThat(Swarm.noticed(mutation))
-                .as("within %s seeds", mutation.seeds())
-                .isPresent();
-    }
+    @Test
+    void everyMutationIsCaught() {
+        ByteArrayOutputStream report = new ByteArrayOutputStream();
 
-    static Stream<Mutation> quick() {
-        return Arrays.stream(Mutation.values())
-                .filter(mutation -> mutation != Mutation.NONE && mutation.seeds() <= Mutation.SEEDS);
+        boolean allCaught = new Swarm(new PrintStream(report, true, UTF_8)).runMutations();
+
+        assertThat(allCaught).as(report.toString(UTF_8)).isTrue();
+        assertThat(report.toString(UTF_8).lines()).hasSizeGreaterThanOrEqualTo(Mutation.values().length - 1);
     }
 }

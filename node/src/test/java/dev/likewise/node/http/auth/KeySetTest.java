@@ -95,10 +95,10 @@ class KeySetTest {
         unfit.add(new RSAKeyGenerator(1_024, true).keyID("short").generate());
         unfit.add(oct("short", 31));
         unfit.add(new ECKeyGenerator(Curve.P_384).keyID("curve").generate());
-        unfit.add(new RSAKey.Builder(TestTokens.RSA.toRSAPublicKey())
+        unfit.add(new RSAKey.Builder(TestTokens.rsa().toRSAPublicKey())
                 .keyUse(KeyUse.ENCRYPTION)
                 .build());
-        unfit.add(new RSAKey.Builder(TestTokens.RSA.toRSAPublicKey())
+        unfit.add(new RSAKey.Builder(TestTokens.rsa().toRSAPublicKey())
                 .algorithm(JWSAlgorithm.PS256)
                 .build());
         for (JWK key : unfit) {
@@ -111,7 +111,7 @@ class KeySetTest {
 
     @Test
     void aSetMayHoldAllThreeKinds() throws IOException {
-        assertThat(set(TestTokens.RSA, TestTokens.EC, oct("o1", 32)).size()).isEqualTo(3);
+        assertThat(set(TestTokens.rsa(), TestTokens.EC, oct("o1", 32)).size()).isEqualTo(3);
     }
 
     @Test

@@ -27,14 +27,21 @@ import javax.crypto.spec.SecretKeySpec;
 public final class TestTokens {
     public static final String SECRET = "correct horse battery staple, twice over";
     public static final long NOW_SECONDS = 1_800_000_000L;
-    /** Made once: a key takes long. */
-    static final RSAKey RSA = rsa("r1");
-
     static final ECKey EC = ec("e1");
 
     private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
+    private static RSAKey sharedRsa;
+
     private TestTokens() {}
+
+    /** Generated on first use, because that takes seconds and most tests do not need it. */
+    static synchronized RSAKey rsa() {
+        if (sharedRsa == null) {
+            sharedRsa = rsa("r1");
+        }
+        return sharedRsa;
+    }
 
     static RSAKey rsa(String id) {
         try {
@@ -88,7 +95,7 @@ public final class TestTokens {
 
     static String rs256(String id, Map<String, Object> claims) {
         try {
-            return signed(JWSAlgorithm.RS256, id, claims, new RSASSASigner(RSA));
+            return signed(JWSAlgorithm.RS256, id, claims, new RSASSASigner(rsa()));
         } catch (JOSEException e) {
             throw new AssertionError(e);
         }

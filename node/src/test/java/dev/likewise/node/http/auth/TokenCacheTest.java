@@ -182,13 +182,13 @@ class TokenCacheTest {
     void aKeyMayBeAddedToASetBeforeItIsUsedAndTakenOutAfter() throws Exception {
         JwtSettings settings =
                 new JwtSettings(Optional.empty(), Optional.of(jwksFile), Optional.empty(), Optional.empty(), 0, 1, 1);
-        Files.writeString(jwksFile, new JWKSet(TestTokens.RSA).toString());
+        Files.writeString(jwksFile, new JWKSet(TestTokens.rsa()).toString());
         files = watch(List.of(jwksFile), settings);
         String old = TestTokens.rs256("r1", TestTokens.claims("u1"));
         String young = TestTokens.es256("e1", TestTokens.claims("u1"));
         check(old);
 
-        rewrite(jwksFile, new JWKSet(List.of(TestTokens.RSA, TestTokens.EC)).toString());
+        rewrite(jwksFile, new JWKSet(List.of(TestTokens.rsa(), TestTokens.EC)).toString());
         files.look();
         assertThat(check(old).user()).isEqualTo(check(young).user());
         rewrite(jwksFile, new JWKSet(TestTokens.EC).toString());
@@ -201,11 +201,11 @@ class TokenCacheTest {
     void callerIsRevokedOnlyWhenItsOwnKeyIsRemoved() throws Exception {
         JwtSettings settings =
                 new JwtSettings(Optional.empty(), Optional.of(jwksFile), Optional.empty(), Optional.empty(), 0, 1, 1);
-        Files.writeString(jwksFile, new JWKSet(TestTokens.RSA).toString());
+        Files.writeString(jwksFile, new JWKSet(TestTokens.rsa()).toString());
         files = watch(List.of(jwksFile), settings);
         Caller old = check(TestTokens.rs256("r1", TestTokens.claims("u1")));
 
-        rewrite(jwksFile, new JWKSet(List.of(TestTokens.EC, TestTokens.RSA)).toString());
+        rewrite(jwksFile, new JWKSet(List.of(TestTokens.EC, TestTokens.rsa())).toString());
         files.look();
         Caller young = check(TestTokens.es256("e1", TestTokens.claims("u2")));
         assertThat(old.whyInvalid(clock.millis())).isEmpty();

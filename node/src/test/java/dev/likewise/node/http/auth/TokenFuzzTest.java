@@ -31,7 +31,7 @@ class TokenFuzzTest {
         JwtSettings settings = new JwtSettings(
                 Optional.of(Files.writeString(dir.resolve("s"), TestTokens.SECRET)),
                 Optional.of(Files.writeString(
-                        dir.resolve("k"), new JWKSet(List.of(TestTokens.RSA, TestTokens.EC)).toString())),
+                        dir.resolve("k"), new JWKSet(List.of(TestTokens.rsa(), TestTokens.EC)).toString())),
                 Optional.empty(),
                 Optional.empty(),
                 0,

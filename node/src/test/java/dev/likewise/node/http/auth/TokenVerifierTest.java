@@ -50,7 +50,7 @@ class TokenVerifierTest {
     void writeKeys() throws IOException {
         secretFile = Files.writeString(dir.resolve("secret"), TestTokens.SECRET + "\n");
         jwksFile = Files.writeString(
-                dir.resolve("jwks.json"), new JWKSet(List.of(TestTokens.RSA, TestTokens.EC)).toString());
+                dir.resolve("jwks.json"), new JWKSet(List.of(TestTokens.rsa(), TestTokens.EC)).toString());
     }
 
     private Caller believe(String token) throws RejectedToken, KeyFileException {
@@ -128,13 +128,13 @@ class TokenVerifierTest {
     void aPublicKeyIsNoSecret() throws Exception {
         String pem = "-----BEGIN PUBLIC KEY-----\n"
                 + Base64.getMimeEncoder(64, new byte[] {'\n'})
-                        .encodeToString(TestTokens.RSA.toRSAPublicKey().getEncoded())
+                        .encodeToString(TestTokens.rsa().toRSAPublicKey().getEncoded())
                 + "\n-----END PUBLIC KEY-----\n";
         List<byte[]> known = List.of(
                 pem.getBytes(StandardCharsets.US_ASCII),
-                TestTokens.RSA.toRSAPublicKey().getEncoded(),
-                TestTokens.RSA.getModulus().decode(),
-                TestTokens.RSA.toPublicJWK().toJSONString().getBytes(StandardCharsets.UTF_8),
+                TestTokens.rsa().toRSAPublicKey().getEncoded(),
+                TestTokens.rsa().getModulus().decode(),
+                TestTokens.rsa().toPublicJWK().toJSONString().getBytes(StandardCharsets.UTF_8),
                 TestTokens.EC.toECPublicKey().getEncoded());
 
         for (byte[] secret : known) {

@@ -126,10 +126,22 @@ final class PartialCounts {
     /**
      * Offers a fetch of a part to concurrent reads, until it completes.
      *
-     * @return the fetch that is already in flight, in which case the offered one is ignored, or else {@code null}
+     * @return the part if another read is fetching it or has just done so, or {@code null} if the caller must fetch it
      */
     CompletableFuture<Part> share(UserRange range, Subject subject, CompletableFuture<Part> fetch) {
-        return inFlight.putIfAbsent(new Key(range, subject), fetch);
+        Key key = new Key(range, subject);
+        CompletableFuture<Part> other = inFlight.putIfAbsent(key, fetch);
+        if (other != null) {
+            return other;
+        }
+        // Another fetch may have ended since the caller missed the cache. It has then already stored its part.
+        Part cached = cache.getIfPresent(key);
+        if (cached == null || !isFresh(cached, System.nanoTime())) {
+            return null;
+        }
+        inFlight.remove(key);
+        fetch.complete(cached);
+        return fetch;
     }
 
     /** Ends {@link #share}. Call it before completing the fetch, so that a retry does not join its own failure. */

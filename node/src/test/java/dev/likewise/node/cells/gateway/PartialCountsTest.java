@@ -11,6 +11,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.work.Supervisor;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,6 +54,23 @@ class PartialCountsTest {
 
             parts.arrived(UserRange.ALL, notAdmitted(parts, later), part(link, 3, 7, later));
             assertThat(notAdmitted(parts, later).caching).isEqualTo(Total.Caching.BYPASS);
+        }
+    }
+
+    @Test
+    void readDoesNotRequestAPartThatHasArrivedSinceItMissedTheCache() throws Exception {
+        try (Cells cells = new Cells(GatewayConfig.of("us"), 1, (link, push) -> {}, new Supervisor())) {
+            PartialCounts parts = new PartialCounts(cells, TimeUnit.HOURS.toMillis(1));
+            Total total = new Total(POST);
+            parts.fill(total, MAP, System.nanoTime(), subject -> true);
+            keep(parts, new CellLink("http://127.0.0.1:1", 1_000, cells), 1, 5);
+
+            CellRead read = new CellRead(parts, MAP.cells().get(0), 0);
+            read.addMissing(total);
+            read.send(cells, null, Map.of(), new ArrayList<>());
+
+            assertThat(parts.misses.sum()).as("requested parts").isZero();
+            assertThat(total.counterEntries().count()).isEqualTo(5);
         }
     }
 

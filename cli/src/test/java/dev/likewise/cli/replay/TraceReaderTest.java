@@ -99,7 +99,7 @@ class TraceReaderTest {
 
     @Test
     void corruptInputAlwaysFailsWithALineNumber() throws IOException {
-        long seed = new SplittableRandom().nextLong();
+        long seed = Long.getLong("seed", 1);
         SplittableRandom random = new SplittableRandom(seed);
         byte[] good = "ts_ms,user,post,action\n5,u1,p1,like\n6,u2,p1,unlike\n".getBytes(StandardCharsets.UTF_8);
         for (int i = 0; i < 300; i++) {

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.TestInfo;
  * Runs an invariant over many seeds. The first that fails ends the test, with the seed on the first line, the smallest
  * counterexample that was found, and the command that runs it again.
  *
- * <p>The seeds are 1, 2, 3, …, as many as the test says. {@code -Druns=100000} runs more or fewer, {@code -Dseed=4711} runs
- * that one, and both together run that many from there.
+ * <p>The seeds are 1, 2, 3, …, as many as the test says. {@code -Druns=100000} runs more or fewer, and
+ * {@code -Dseed=4711} starts from that seed.
  */
 public final class Property {
     private static final int SHRINK_ATTEMPTS_MAX = 20_000;
@@ -46,7 +46,7 @@ public final class Property {
      */
     public LongStream seeds(int defaultRuns) {
         long first = firstSeed == null ? 1 : firstSeed;
-        int n = runs != null ? runs : firstSeed != null ? 1 : defaultRuns;
+        int n = runs != null ? runs : defaultRuns;
         return LongStream.range(first, first + n);
     }
 

@@ -319,7 +319,7 @@ class BearerTokenTest {
     @Test
     @Slow
     void mutatedTokensGetAtMost401AndTheNextValidTokenIsAccepted() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("seed", 1);
         SplittableRandom random = new SplittableRandom(seed);
         String good = TestTokens.longLived("u1", "inspect");
         try (RawClient client = running.raw()) {

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 /**
  * Sends valid HTTP requests with arbitrary content in their parameters, headers and bodies: ids, lists, cursors,
  * session tokens, ages, keys, preferences, tags, JSON and JSON lines. Each request must get a response that is not a
- * server error, and so must the next one. {@code -Dfuzz.seed} reproduces a run, and {@code -Dfuzz.fields} extends it.
+ * server error, and so must the next one. {@code -Dseed} reproduces a run, and {@code -Dfuzz.fields} extends it.
  */
 @Slow
 class FieldFuzzTest {
-    private static final long SEED = Long.getLong("fuzz.seed", 20_261_130);
+    private static final long SEED = Long.getLong("seed", 20_261_130);
     private static final int INPUTS = Integer.getInteger("fuzz.fields", 50_000);
     /** The number of pipelined requests, which is below the limit of outstanding requests per connection. */
     private static final int PIPELINED = 32;

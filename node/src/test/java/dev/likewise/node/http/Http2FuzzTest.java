@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Sends randomly mutated frames and random bytes. No input may cause a server error, every connection must end, and the
- * next client must be served. Set the seed with {@code -Dfuzz.seed=…} and the number of inputs with
+ * next client must be served. Set the seed with {@code -Dseed=…} and the number of inputs with
  * {@code -Dfuzz.inputs=…}.
  */
 @Slow
 class Http2FuzzTest {
-    private static final long SEED = Long.getLong("fuzz.seed", 20_260_201);
+    private static final long SEED = Long.getLong("seed", 20_260_201);
     private static final int INPUTS = Integer.getInteger("fuzz.inputs", 20_000);
     private static final int CHECK_EVERY = 50;
     private static final int INTERNAL_ERROR = 2;

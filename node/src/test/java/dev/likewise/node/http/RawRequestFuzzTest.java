@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Sends requests with randomly mutated bytes. No input may cause a server error, and the next client must be served.
- * Set the seed with {@code -Dfuzz.seed=…} and the number of inputs with {@code -Dfuzz.inputs=…}.
+ * Set the seed with {@code -Dseed=…} and the number of inputs with {@code -Dfuzz.inputs=…}.
  */
 @Slow
 class RawRequestFuzzTest {
-    private static final long SEED = Long.getLong("fuzz.seed", 20_260_131);
+    private static final long SEED = Long.getLong("seed", 20_260_131);
     private static final int INPUTS = Integer.getInteger("fuzz.inputs", 20_000);
     private static final int CHECK_EVERY = 50;
     private static final Pattern RESPONSE = Pattern.compile("HTTP/1\\.1 (\\d{3}) ");

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow
 class KillTest {
     private static final int KILLS = Integer.getInteger("kills", 4);
-    private static final long SEED = Long.getLong("seed", System.nanoTime());
+    private static final long SEED = Long.getLong("seed", 1);
     private static final int POSTS = 12;
     private static final int USERS = 300;
 

@@ -26,7 +26,7 @@ class TokenFuzzTest {
 
     @Test
     void mutatedTokensAreRejectedAndTheNextValidTokenIsAccepted() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("seed", 1);
         SplittableRandom random = new SplittableRandom(seed);
         JwtSettings settings = new JwtSettings(
                 Optional.of(Files.writeString(dir.resolve("s"), TestTokens.SECRET)),

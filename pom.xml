@@ -82,8 +82,6 @@
     <test.jdk.args/>
     <test.os.args/>
     <test.forks>2</test.forks>
-    <!-- For the module simulations, where one test keeps several processes busy. -->
-    <test.process.forks>${test.forks}</test.process.forks>
     <!-- JUnit tag expressions. The profiles at the end select other tiers; see docs/internals/testing.md. -->
     <test.groups/>
     <test.excluded.groups>slow</test.excluded.groups>

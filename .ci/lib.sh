@@ -3,17 +3,17 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-root=$PWD
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/likewise-ci.XXXXXX")
 # Programs that Debian does not package. They are kept between runs.
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/likewise-ci
 PATH=$PATH:/usr/sbin:/sbin
 # The optimizing compiler costs more CPU time than it saves in a JVM that runs for a minute.
 short_lived_jvm=-XX:TieredStopAtLevel=1
-# Huge pages save a JVM about a tenth of its CPU time in a virtual machine.
-huge_pages=
-if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then huge_pages=-XX:+UseTransparentHugePages; fi
-# The processes to stop on exit. A negative number is a process group.
+# The seed for steps that explore fresh random inputs. The steps of the merge gate ignore it.
+export SEED=${SEED:-$((RANDOM * 32768 + RANDOM + 1))}
+# The exit status of a step that cannot run on this machine, as in Automake.
+skipped_status=77
+# The processes to stop on exit.
 children=()
 
 clean_up() {
@@ -24,10 +24,13 @@ clean_up() {
 trap clean_up EXIT
 trap 'exit 143' INT TERM
 
-# stop PID: terminates a process, or with -PID a process group, and waits until it has exited.
+# Java would silently use the default in place of a seed that is not a number.
+[[ $SEED =~ ^[1-9][0-9]{0,9}$ ]] || { echo "SEED: $SEED (expected: 1 to 9999999999)" >&2; exit 2; }
+
+# stop PID: terminates a process and waits until it has exited.
 stop() {
-    kill -- "$1" 2>/dev/null || true
-    while kill -0 -- "${1#-}" 2>/dev/null; do sleep 0.2; done
+    kill "$1" 2>/dev/null || true
+    while kill -0 "$1" 2>/dev/null; do sleep 0.2; done
 }
 
 is_root() {
@@ -38,23 +41,16 @@ is_root() {
 skip() {
     echo "skipped: $1" >&2
     if [ "${CI:-}" = true ]; then exit 1; fi
-    exit 0
+    exit $skipped_status
 }
 
 # install COMMAND PACKAGE: installs a Debian package unless the command exists.
 install() {
     if command -v "$1" >/dev/null; then return; fi
     if ! is_root || ! command -v apt-get >/dev/null; then skip "$1 is missing: install $2"; fi
-    mkdir -p "$tools"
-    (
-        # Scripts run concurrently, and apt fails instead of waiting for its locks.
-        flock 9
-        if [ -z "$(find "$tools" -maxdepth 1 -name apt-updated -mmin -60)" ]; then
-            apt-get update -qq && touch "$tools/apt-updated"
-        fi
-        echo "installing $2"
-        DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$2" >/dev/null 9>&-
-    ) 9>"$tools/apt.lock"
+    if [ ! -e "$scratch/apt-updated" ]; then apt-get update -qq && touch "$scratch/apt-updated"; fi
+    echo "installing $2"
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$2" >/dev/null
 }
 
 # install_from_conda COMMAND PACKAGE…: puts the packages of conda-forge on the path, unless the command exists.
@@ -82,39 +78,19 @@ install_node_js() {
     install npm npm
 }
 
-# After .ci/verify has built everything, the compiler's change detection would only rebuild whole modules needlessly.
 maven() {
-    mvn -B -Dstyle.color=never ${TRACES:+"-Dtraces=$TRACES"} \
-        ${LIKEWISE_NO_BUILD:+-Dmaven.compiler.useIncrementalCompilation=false} "$@"
+    mvn -B -Dstyle.color=never ${TRACES:+"-Dtraces=$TRACES"} "$@"
 }
 
-# run_tests NAME ARGUMENT…: runs tests, with their reports in MODULE/target/surefire-reports-NAME. It stops before the
-# package phase, so the jars do not change under a script that runs concurrently. Maven would skip the remaining modules
-# after a failed test, so the reports decide the result.
+# run_tests NAME ARGUMENT…: runs Maven, with the test reports in MODULE/target/surefire-reports-NAME. Maven would skip
+# the remaining modules after a failed test, so the reports decide the result.
 run_tests() {
-    local reports=surefire-reports-$1
+    local reports=surefire-reports-$1 status=0
     shift
+    install python3 python3
     rm -rf ./*/target/"$reports"
-    if ! maven test -Denforcer.skip -Dmaven.test.failure.ignore "-Dtest.reports=$reports" "$@" \
-        || [ -n "$(failed_reports "$reports")" ]; then
-        print_logs_of_failed_tests "$reports"
-        return 1
-    fi
-}
-
-# failed_reports DIRECTORY: lists the reports of test classes that failed.
-failed_reports() {
-    grep -lsE '^ *<(failure|error)\b' ./*/target/"$1"/TEST-*.xml || true
-}
-
-# print_logs_of_failed_tests DIRECTORY: CI keeps only its output, so the logs must be part of it.
-print_logs_of_failed_tests() {
-    local report
-    for report in $(failed_reports "$1"); do
-        grep -E -m 3 -A 30 '^ *<(failure|error)\b' "$report" | cut -c 1-500
-        report=${report/TEST-/}
-        tail -v -n 60 "${report%.xml}-output.txt" 2>/dev/null || true
-    done
+    maven -Dmaven.test.failure.ignore "-Dtest.reports=$reports" "$@" || status=$?
+    .ci/check-reports --failures "$reports" && return "$status"
 }
 
 # start_node ADDRESS SETTING…: starts a single node on a loopback address, with the default ports, until the script ends.
@@ -134,28 +110,6 @@ start_node() {
         fi
         sleep 0.5
     done
-}
-
-# child_options: prints a system property that halves the CPU time with which tests start a node, which they do about a
-# hundred times. The nodes then run from the built jars, with an archive of parsed classes (AppCDS).
-child_options() {
-    local jar=$root/simulations/target/likewise-simulations.jar archive=$root/target/child.jsa trainee
-    # Builds the jars if they are stale.
-    ./likewise sim --help >/dev/null
-    if [ "$jar" -nt "$archive" ]; then
-        mkdir -p target
-        mkfifo "$scratch/trainee"
-        java "$short_lived_jvm" "-XX:ArchiveClassesAtExit=$archive" -Xlog:disable -cp "$jar" dev.likewise.cli.Main node \
-            --json --cluster ci --region us --name us-1 --bootstrap --data "$scratch/trainee-data" \
-            --http 127.0.0.1:0 --admin 127.0.0.1:0 --gossip 127.0.0.1:0 >"$scratch/trainee" 2>"$scratch/trainee.log" &
-        trainee=$!
-        read -r -t 300 <"$scratch/trainee" || cat "$scratch/trainee.log" >&2
-        kill "$trainee"
-        wait "$trainee" || true
-    fi
-    printf '"%s"\n' $huge_pages "-XX:SharedArchiveFile=$archive" "-Djava.library.path=$root/cli/target/native" \
-        -cp "$jar" >"$scratch/child.options"
-    echo "-Dlikewise.child.options=$scratch/child.options"
 }
 
 # use_newest_java: switches to the newest LTS release of Java. Fails if it is not installed.
@@ -186,10 +140,18 @@ start_docker() {
     return 1
 }
 
-# require_packages: starts the container engine, and builds the packages and images unless .ci/full has done so.
-require_packages() {
+# build_packages KIND…: starts the container engine, and builds packages in target/dist. The image is likewise:ci.
+build_packages() {
+    install curl curl
+    install zip zip
+    install unzip unzip
+    install objcopy binutils
+    install asciidoctor asciidoctor
+    install debootstrap debootstrap
     start_docker
-    if [ -z "${PACKAGES_BUILT:-}" ]; then .ci/build-packages; fi
+    # The check of the Debian package needs systemd and curl.
+    docker/base.sh likewise-base:ci systemd,curl
+    BASE=likewise-base:ci IMAGE=likewise:ci packaging/build "$@"
 }
 
 # Every script builds or runs the product.

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The reader's terminals, in a directory that stands in for both the checkout and the home directory. The ports of a
@@ -39,11 +38,7 @@ final class Terminal implements AutoCloseable {
     Terminal(Path home) throws IOException {
         this.home = home;
         // The real launcher runs the packaged jars, which do not exist yet while Maven runs the tests.
-        // In CI, a file with further JVM options makes each command start faster.
-        String[] options = Stream.ofNullable(System.getProperty("likewise.child.options"))
-                .map(file -> "@" + file)
-                .toArray(String[]::new);
-        String java = Jvm.command(Main.class.getName(), options).stream()
+        String java = Jvm.command(Main.class.getName()).stream()
                 .map(word -> "'" + word + "'")
                 .collect(Collectors.joining(" "));
         write("likewise", "#!/bin/sh\nexec " + java + " \"$@\"\n");

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -32,8 +31,7 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /**
-     * Starts a {@code likewise} command from this class path. The system property {@code likewise.child.options} may name
-     * a file with further JVM options, which override the defaults.
+     * Starts a {@code likewise} command from this class path.
      *
      * @param wrapper a command prefix that execs the rest, such as {@code env}; may be empty
      */
@@ -49,7 +47,6 @@ public final class ChildProcess implements AutoCloseable {
                 "-Djava.library.path=" + System.getProperty("java.library.path"),
                 "-cp",
                 System.getProperty("java.class.path")));
-        Optional.ofNullable(System.getProperty("likewise.child.options")).ifPresent(file -> command.add("@" + file));
         command.add("dev.likewise.cli.Main");
         command.addAll(arguments);
         return start(output, command);

@@ -230,7 +230,7 @@ groups:
           description: "The peer will have to fetch a snapshot, which is slower but just as exact. Start the lagging peer, or repair its link."
           runbook_url: docs/how-to/operate/runbooks/replication.md#likewiselognearlimit
       - alert: LikewiseDiskNearFull
-        expr: likewise_disk_free_bytes < 0.1 * likewise_disk_size_bytes
+        expr: likewise_disk_free_bytes < likewise_disk_free_min_bytes
         for: 5m
         labels:
           severity: critical

@@ -88,13 +88,13 @@ tests:
               summary: 'us-1 rejects an address that exceeds its share of connections'
               description: "Clients at other addresses are still served. The log names the address. If it is your proxy, add it to trusted-proxies. Otherwise consider blocking it."
               runbook_url: docs/how-to/operate/runbooks/load.md#likewiseaddressshareexceeded
-  - name: a disk with less than a tenth free fires
+  - name: a disk with less than the required free space fires
     interval: 1m
     input_series:
       - series: 'likewise_disk_free_bytes{instance="us-1"}'
         values: '200x3 99x10'
-      - series: 'likewise_disk_size_bytes{instance="us-1"}'
-        values: '1000x20'
+      - series: 'likewise_disk_free_min_bytes{instance="us-1"}'
+        values: '100x20'
     alert_rule_test:
       - eval_time: 6m
         alertname: LikewiseDiskNearFull

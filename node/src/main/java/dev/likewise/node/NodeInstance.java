@@ -146,6 +146,7 @@ final class NodeInstance implements AutoCloseable {
         ReplicaId self = store.identity().replica();
         engine = new Engine(
                 config.settings().engine(),
+                config.api().serving().pauseThresholdMillis(),
                 config.placement(),
                 self,
                 clock,
@@ -277,6 +278,7 @@ final class NodeInstance implements AutoCloseable {
                 config.settings().audit().intervalMillis(),
                 () -> (RocksNodeStore) engine.store(),
                 home.files().dir(),
+                config.settings().node().diskFreePercentMin(),
                 this::logBytesMax,
                 this::certificates,
                 () -> fileIssues().size(),

@@ -47,7 +47,7 @@ public final class DemoCommand extends BaseCommand {
     protected int run(Output output) {
         long start = shell.time().nanos();
         try (Logs logs = Logs.inBackground(output.isVerbose());
-                LocalCluster cluster = new LocalCluster(null)) {
+                LocalCluster cluster = new LocalCluster(null, Map.of())) {
             shell.stop().onStop(logs::report);
             shell.stop().onStop(cluster::close);
             cluster.start(REGIONS, 1, Hosts.LOOPBACK, Ports.of(0, REGIONS.size()), shell.time());

@@ -48,6 +48,7 @@ import picocli.CommandLine.Option;
             "  likewise dev --nodes 2",
             "  likewise dev --cells 2",
             "  likewise dev --redis 6380",
+            "  likewise dev --set link-timeout=30s",
             "  likewise dev --regions us,eu --port 0 --quiet-start",
             "  likewise dev --wan --data ./dev-data"
         })
@@ -139,6 +140,13 @@ public final class DevCommand extends BaseCommand {
     @Option(names = "--quiet-start", description = "Send no simulated likes to the posts named dev-….")
     boolean quietStart;
 
+    @Option(
+            names = "--set",
+            paramLabel = "NAME=VALUE",
+            description =
+                    "Change a node setting on every node, and on the gateways if they have it too. May be repeated.")
+    Map<String, String> settings = new LinkedHashMap<>();
+
     public DevCommand(Shell shell) {
         super(shell);
     }
@@ -148,7 +156,7 @@ public final class DevCommand extends BaseCommand {
         check();
         warnOfNodesLeftOut(output);
         try (Logs logs = Logs.inBackground(output.isVerbose());
-                LocalCluster cluster = new LocalCluster(data)) {
+                LocalCluster cluster = new LocalCluster(data, settings)) {
             shell.stop().onStop(logs::report);
             shell.stop().onStop(cluster::close);
             Hosts hosts = new Hosts(bind, adminBind, insecure);

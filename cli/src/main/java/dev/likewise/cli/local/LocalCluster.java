@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -37,14 +38,19 @@ final class LocalCluster implements AutoCloseable {
     private static final String NO_CELL = "";
 
     private final Path given;
+    private final Map<String, String> settings;
     private final List<LocalGateway> gateways = new ArrayList<>();
     private final List<LocalNode> nodes = new ArrayList<>();
     private final LocalRegions regions = new LocalRegions();
     private Path temporary;
     private boolean closed;
 
-    /** @param data where nodes keep their data; null for a temporary directory, removed on close */
-    LocalCluster(Path data) {
+    /**
+     * @param data where nodes keep their data; null for a temporary directory, removed on close
+     * @param settings settings of a node by name, which override those chosen here, also in gateways that have them
+     */
+    LocalCluster(Path data, Map<String, String> settings) {
+        this.settings = settings;
         this.given = data;
     }
 
@@ -134,6 +140,9 @@ final class LocalCluster implements AutoCloseable {
                     .with("http", hosts.clients() + ":" + ports.http(k))
                     .with("admin", hosts.operators() + ":" + ports.admin(k))
                     .with("drain-notice", "0ms");
+            Map<String, String> shared = new TreeMap<>(settings);
+            shared.keySet().retainAll(config.effective().keySet());
+            config = config.with(shared);
             return ports.redisBase() == null ? config : config.with("redis", hosts.clients() + ":" + ports.redis(k));
         } catch (IllegalArgumentException e) {
             throw Failure.usage(e.getMessage(), e);
@@ -202,7 +211,10 @@ final class LocalCluster implements AutoCloseable {
                 config = config.with("cell", cell);
             }
             return small(
-                    ports.redisBase() == null ? config : config.with("redis", hosts.clients() + ":" + ports.redis(k)));
+                            ports.redisBase() == null
+                                    ? config
+                                    : config.with("redis", hosts.clients() + ":" + ports.redis(k)))
+                    .with(settings);
         } catch (IllegalArgumentException e) {
             throw Failure.usage(e.getMessage(), e);
         }

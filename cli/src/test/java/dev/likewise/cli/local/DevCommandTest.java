@@ -47,6 +47,28 @@ class DevCommandTest {
     }
 
     @Test
+    void setChangesTheSettingsOfNodesAndGateways() throws IOException {
+        try (RunningCommand dev = new RunningCommand(
+                "dev", "--port=0", "--regions=us", "--cells=1", "--quiet-start", "--json", "--set=live-tick=7s")) {
+            for (String kind : List.of("nodes", "gateways")) {
+                URI config = URI.create(dev.json().list(kind).get(0).text("admin") + "/v1/admin/config");
+                assertThat(config.toURL().openStream())
+                        .asString(StandardCharsets.UTF_8)
+                        .as(kind)
+                        .contains("\"live-tick\":\"7s\"");
+            }
+        }
+    }
+
+    @Test
+    void setRejectsAMisspelledNameWithASuggestion() {
+        CommandRun run = run("dev --port 0 --set link-timout=30s");
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains("perhaps link-timeout");
+    }
+
+    @Test
     void theRedisPortTakesTheSameLikes() throws IOException {
         try (RunningCommand dev = new RunningCommand(
                 "dev", "--port", "0", "--redis", "0", "--regions", "us", "--quiet-start", "--json")) {

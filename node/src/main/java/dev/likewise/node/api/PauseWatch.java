@@ -17,13 +17,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class PauseWatch {
     /**
-     * A write that may have waited longer than this in its socket is rejected, because its age is unknown. Event loops
-     * know the earliest possible arrival to within a second, so this also catches a series of short pauses.
+     * A write that may have waited in its socket for more than this many thresholds is rejected, because its age is
+     * unknown. Event loops know the earliest possible arrival to within a second, so this also catches a series of
+     * short pauses.
      */
-    private static final long UNREAD_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
-
-    /** Shorter pauses are indistinguishable from a busy machine. */
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int UNREAD_THRESHOLDS_MAX = 3;
 
     /** Must be less than half of a pause, because {@link #recordPause} assumes that the pause has begun by then. */
     private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(250);
@@ -31,6 +29,7 @@ public final class PauseWatch {
     private static final Logger LOG = LoggerFactory.getLogger(PauseWatch.class);
 
     private final LongSupplier nanos;
+    private final long thresholdNanos;
 
     private volatile long lastSampleNanos;
     /** A time within the last pause; initially a time before any write. */
@@ -38,9 +37,11 @@ public final class PauseWatch {
 
     /**
      * @param nanos a clock like {@link System#nanoTime}
+     * @param thresholdMillis the longest gap that is attributed to a busy machine; at least 1,000
      */
-    public PauseWatch(LongSupplier nanos) {
+    public PauseWatch(LongSupplier nanos, long thresholdMillis) {
         this.nanos = nanos;
+        this.thresholdNanos = TimeUnit.MILLISECONDS.toNanos(thresholdMillis);
         this.lastSampleNanos = nanos.getAsLong();
         this.lastPauseNanos = lastSampleNanos - TimeUnit.DAYS.toNanos(1);
     }
@@ -54,7 +55,7 @@ public final class PauseWatch {
     /** Samples the clock, and records a pause if the previous sample is too old. */
     public void sample() {
         long now = nanos.getAsLong();
-        if (now - lastSampleNanos > PAUSE_NANOS) {
+        if (now - lastSampleNanos > thresholdNanos) {
             recordPause(now);
         }
         lastSampleNanos = now;
@@ -62,9 +63,9 @@ public final class PauseWatch {
 
     private synchronized void recordPause(long now) {
         long gap = now - lastSampleNanos;
-        if (gap > PAUSE_NANOS) {
+        if (gap > thresholdNanos) {
             // The order matters: other threads must not see the new sample without also seeing the pause.
-            lastPauseNanos = lastSampleNanos + PAUSE_NANOS / 2;
+            lastPauseNanos = lastSampleNanos + thresholdNanos / 2;
             lastSampleNanos = now;
             LOG.warn(
                     "This process was paused for {} ms; rejecting writes that may have been waiting during the pause",
@@ -74,7 +75,8 @@ public final class PauseWatch {
 
     /** Returns whether it is known how long a write has waited. Call {@link #sample} first. */
     public boolean isAgeKnown(TapRequest.Age age) {
-        return !pausedAfter(age.arrivedAfter()) && age.readAt() - age.arrivedAfter() <= UNREAD_NANOS_MAX;
+        return !pausedAfter(age.arrivedAfter())
+                && age.readAt() - age.arrivedAfter() <= UNREAD_THRESHOLDS_MAX * thresholdNanos;
     }
 
     /** Returns whether the process was paused after the given time. Call {@link #sample} first. */

@@ -248,6 +248,15 @@ public record ApiSettings(
             int eventsFollowersMax,
 
             @Setting(
+                    name = "pause-threshold",
+                    value = "1s",
+                    range = "1s to 1h",
+                    help = "How long the process may be suspended before it rejects, with 503, the writes that may"
+                            + " have waited in their sockets meanwhile. After a shorter pause, such a write can"
+                            + " overwrite a newer one that its user has made in another region.")
+            long pauseThresholdMillis,
+
+            @Setting(
                     name = "drain-notice",
                     value = "2s",
                     range = "0ms to 1h",

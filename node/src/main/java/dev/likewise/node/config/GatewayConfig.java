@@ -125,6 +125,11 @@ public final class GatewayConfig {
         return new GatewayConfig(values.givenWith(name, changed));
     }
 
+    /** Returns a copy with new values for several settings, by name. Throws like {@link #parse}. */
+    public GatewayConfig with(Map<String, String> changes) {
+        return new GatewayConfig(values.givenWith(changes));
+    }
+
     public String region() {
         return sections.identity().region();
     }

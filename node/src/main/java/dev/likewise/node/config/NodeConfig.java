@@ -66,6 +66,11 @@ public final class NodeConfig {
         return new NodeConfig(values.givenWith(name, changed));
     }
 
+    /** Returns a copy with new values for several settings, by name. Throws like {@link #parse}. */
+    public NodeConfig with(Map<String, String> changes) {
+        return new NodeConfig(values.givenWith(changes));
+    }
+
     /** Validates the constraints between settings. */
     private void validate() {
         NodeSettings node = settings.node();

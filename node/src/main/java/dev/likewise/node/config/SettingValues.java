@@ -135,6 +135,15 @@ final class SettingValues {
         return copy;
     }
 
+    /** Returns the given values with several changes, whose names are checked like those of flags. */
+    Map<String, RawValue> givenWith(Map<String, String> changes) {
+        Map<String, List<String>> flags = new TreeMap<>();
+        changes.forEach((name, value) -> flags.put(name, List.of(value)));
+        Map<String, RawValue> copy = new TreeMap<>(given);
+        copy.putAll(new SettingSources(items, flags, Map.of()).given);
+        return copy;
+    }
+
     /** Returns the formatted value of every setting that is not fixed; an empty string if it has no value. */
     SortedMap<String, String> effective() {
         return Collections.unmodifiableSortedMap(effective);

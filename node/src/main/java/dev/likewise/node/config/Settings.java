@@ -111,6 +111,14 @@ public record Settings(
             Optional<Path> backupDir,
 
             @Setting(
+                    name = "disk-free-percent-min",
+                    value = "10",
+                    range = "0 to 100",
+                    help = "The percentage of the data directory's disk that must be free. With less, the node's"
+                            + " health and the Prometheus rules report LikewiseDiskNearFull; 0 disables that alert.")
+            int diskFreePercentMin,
+
+            @Setting(
                     name = "chaos",
                     value = "false",
                     help = "Allow link, clock and disk faults to be injected through the admin port.")

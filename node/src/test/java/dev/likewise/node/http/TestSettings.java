@@ -17,6 +17,7 @@ import dev.likewise.node.config.NewPostSettings;
 import dev.likewise.node.config.RateSettings;
 import dev.likewise.node.config.RateSettings.Rate;
 import dev.likewise.node.security.TlsFiles;
+import dev.likewise.testkit.Waits;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -51,6 +52,7 @@ final class TestSettings {
                         SERVING.readQueueMax(),
                         SERVING.batchesMax(),
                         SERVING.eventsFollowersMax(),
+                        SERVING.pauseThresholdMillis(),
                         SERVING.drainNoticeMillis(),
                         SERVING.drainMillis()));
     }
@@ -156,7 +158,14 @@ final class TestSettings {
 
     private static ServingSettings serving(int readThreads, int readQueueMax, int followersMax) {
         return new ServingSettings(
-                2, readThreads, readQueueMax, 2, followersMax, SERVING.drainNoticeMillis(), SERVING.drainMillis());
+                2,
+                readThreads,
+                readQueueMax,
+                2,
+                followersMax,
+                Waits.TIMEOUT.toMillis(),
+                SERVING.drainNoticeMillis(),
+                SERVING.drainMillis());
     }
 
     private static ApiSettings replace(ApiSettings base, Record... sections) {

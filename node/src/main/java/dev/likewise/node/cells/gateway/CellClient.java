@@ -30,7 +30,7 @@ public final class CellClient implements AutoCloseable {
     private final GatewayView view;
     private final RemoteReads reads;
     private final RemoteWrites writes;
-    private final PauseWatch pauses = new PauseWatch(System::nanoTime);
+    private final PauseWatch pauses;
     private final Worker pauseWorker;
     private final Worker ticker;
 
@@ -50,6 +50,7 @@ public final class CellClient implements AutoCloseable {
                 Math.max(PUSH_MILLIS_MIN, Math.min(cacheMillis, settings.live().tickMillis())));
         view = new GatewayView(config, admissionRules, cells, supervisor);
         reads = new RemoteReads(cells, parts, subscriptions, cacheMillis);
+        pauses = new PauseWatch(System::nanoTime, settings.serving().pauseThresholdMillis());
         writes = new RemoteWrites(cells, parts, reads, view, pauses);
         pauseWorker = supervisor.worker("pauses");
         ticker = supervisor.worker("gateway");

@@ -289,7 +289,6 @@ public enum Alert {
         SHEDS_PER_SECOND(1, SHEDDING),
         LOG_USED_SHARE(0.9, LOG_NEAR_LIMIT),
         LOG_LAG_SECONDS(300, LOG_NEAR_LIMIT),
-        DISK_FREE_SHARE(0.1, DISK_NEAR_FULL),
         /** The age of the last audit, as a multiple of {@code audit-interval}. */
         AUDIT_AGE_INTERVALS(2, AUDIT_OVERDUE),
         SPLIT_IDLE_SECONDS(600, SPLIT_STUCK),

@@ -141,9 +141,9 @@ final class LocalChecks {
     }
 
     private void checkDisk() {
-        double size = samples.value("likewise_disk_size_bytes").orElse(0);
-        double free = samples.value("likewise_disk_free_bytes").orElse(size);
-        if (free < Threshold.DISK_FREE_SHARE.value() * size) {
+        double required = samples.value("likewise_disk_free_min_bytes").orElse(0);
+        double free = samples.value("likewise_disk_free_bytes").orElse(required);
+        if (free < required) {
             add(Alert.DISK_NEAR_FULL, "", List.of(diskSpaceStep()), node, Formats.binaryPrefixed(free));
         }
         double limit = samples.value("likewise_log_limit_bytes").orElse(Double.MAX_VALUE);

@@ -136,6 +136,8 @@ final class MaintenanceMetrics {
                     .is(disk.getUsableSpace());
             out.gauge("likewise_disk_size_bytes", "Size of the disk of the data directory.")
                     .is(disk.getTotalSpace());
+            out.gauge("likewise_disk_free_min_bytes", "Free space below which the disk counts as nearly full.")
+                    .is(disk.getTotalSpace() / 100 * sources.diskFreePercentMin());
         } catch (IOException e) {
             LOG.debug("Cannot read the disk metrics", e);
         }

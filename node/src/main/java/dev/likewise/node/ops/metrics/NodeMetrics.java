@@ -116,6 +116,7 @@ public final class NodeMetrics extends ProcessMetrics {
      * @param auditIntervalMillis the interval between full audits; 0 if they are disabled
      * @param store the current store
      * @param dir the data directory
+     * @param diskFreePercentMin the percentage of the disk that must be free
      * @param logBytesMax the combined size limit of all delta logs
      * @param certificates the certificates that this node presents
      * @param unusableFiles the number of changed sets of key or certificate files that cannot be loaded
@@ -138,6 +139,7 @@ public final class NodeMetrics extends ProcessMetrics {
             long auditIntervalMillis,
             Supplier<RocksNodeStore> store,
             Path dir,
+            int diskFreePercentMin,
             LongSupplier logBytesMax,
             Supplier<List<CertificateValidity>> certificates,
             IntSupplier unusableFiles,

@@ -72,6 +72,7 @@ public final class Engine {
     /**
      * Creates an engine, which rejects writes until it is started and opened.
      *
+     * @param pauseThresholdMillis see {@link PauseWatch}
      * @param placement maps keys to shards
      * @param replicas creates the state machine of each shard
      * @param store an open store whose content is durable; {@link #stop} closes it
@@ -79,6 +80,7 @@ public final class Engine {
      */
     public Engine(
             EngineSettings settings,
+            long pauseThresholdMillis,
             ShardPlacement placement,
             ReplicaId self,
             SystemClock clock,
@@ -92,7 +94,7 @@ public final class Engine {
         this.listener = listener;
         this.clock = clock;
         availability.refuse(Availability.Cause.STARTING, "the node is starting");
-        pauses = new PauseWatch(clock::nanos);
+        pauses = new PauseWatch(clock::nanos, pauseThresholdMillis);
         counters = new EngineCounters(placement.shards(), listener);
 
         faults = new FaultLog(clock);

@@ -96,7 +96,7 @@ class ChecksTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            _disk_size_bytes 20480; _disk_free_bytes ? | 2048 | 1536 | the disk of us/us-1 has 1.5 KiB left
+            _disk_free_min_bytes 2048; _disk_free_bytes ? | 2048 | 1536 | the disk of us/us-1 has 1.5 KiB left
             _backup_age_seconds ? | 172800 | 260000 | the newest backup of us/us-1 is 3 days old
             _count_drift_posts ? | 0 | 2 | (posts: 2)
             _digest_mismatches_total ? | 0 | 1 | have different likes

@@ -9,6 +9,7 @@ import dev.likewise.replication.driver.Effects.ShardSend;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.Stepper;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,9 @@ import java.util.concurrent.atomic.AtomicReference;
 /** An engine on an in-memory store. */
 final class EngineFixture implements AutoCloseable {
     static final ReplicaId SELF = ReplicaId.parse("eu/eu-1/a");
+
+    /** Only a simulated pause is this long. */
+    static final Duration PAUSE_THRESHOLD = Duration.ofMinutes(1);
 
     final ControlledStore.Disk disk = new ControlledStore.Disk();
     /** The total duration of simulated process pauses, in nanoseconds. */
@@ -35,6 +39,7 @@ final class EngineFixture implements AutoCloseable {
         ControlledStore store = ControlledStore.create(placement.shards(), disk);
         engine = new Engine(
                 settings,
+                PAUSE_THRESHOLD.toMillis(),
                 placement,
                 SELF,
                 clock,

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that taps which waited during a process pause are not treated as new. */
 class PauseTest {
-    private static final long PAUSE = TimeUnit.SECONDS.toNanos(4);
+    private static final long PAUSE = 2 * EngineFixture.PAUSE_THRESHOLD.toNanos();
 
     private static TestTap like(EngineFixture node, String user, long arrivedAfter) {
         TestTap tap = new TestTap();
@@ -37,7 +37,7 @@ class PauseTest {
     void shortStallIsNotAPause() throws Exception {
         try (EngineFixture node = EngineFixture.running()) {
             long before = node.clock.nanos();
-            node.stoodStill.addAndGet(TimeUnit.MILLISECONDS.toNanos(100));
+            node.stoodStill.addAndGet(EngineFixture.PAUSE_THRESHOLD.toNanos() / 2);
             like(node, "u1", before).response.get(10, TimeUnit.SECONDS);
         }
     }

@@ -59,13 +59,13 @@ public final class CommandRun {
                 Map.of("NO_COLOR", "1"), true, new SkippingTime(), question -> Optional.of(response), arguments);
     }
 
-    /** Runs against real nodes, which need real time between polls. Only pauses meant for the reader are skipped. */
+    /** Runs against real nodes, which need real time between polls. */
     public static CommandRun withNodes(String... arguments) {
         return withNodes(Map.of(), arguments);
     }
 
     public static CommandRun withNodes(Map<String, String> environment, String... arguments) {
-        return new CommandRun(environment, false, new ShortPauses(), arguments);
+        return new CommandRun(environment, false, Time.SYSTEM, arguments);
     }
 
     public int exitCode() {

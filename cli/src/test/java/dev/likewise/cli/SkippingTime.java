@@ -4,21 +4,17 @@ import dev.likewise.cli.shell.Time;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Real time, except that pauses return immediately and advance the clock by their duration. */
+/** A clock that only pauses advance. They return immediately, so the speed of the machine has no effect on it. */
 public final class SkippingTime implements Time {
     private final AtomicLong skipped = new AtomicLong();
 
     @Override
     public long nanos() {
-        return System.nanoTime() + skipped.get();
+        return skipped.get();
     }
 
     @Override
     public void pause(Duration duration) {
         skipped.addAndGet(duration.toNanos());
-    }
-
-    public Duration skipped() {
-        return Duration.ofNanos(skipped.get());
     }
 }

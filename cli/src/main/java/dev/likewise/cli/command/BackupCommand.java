@@ -88,7 +88,7 @@ public final class BackupCommand extends ClientCommand {
         output.result(json, description);
     }
 
-    private NodeResponse<Backup> backUp(AdminClient node) {
+    NodeResponse<Backup> backUp(AdminClient node) {
         try {
             return node.backUp(name, timeoutOr(NO_TIMEOUT));
         } catch (Unreachable e) {

@@ -1,18 +1,26 @@
 package dev.likewise.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.FakeNode.Request;
+import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.CallerIdentity;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Shell;
+import java.net.URI;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 class BackupCommandTest {
     private final FakeNode us = new FakeNode("us");
@@ -118,12 +126,20 @@ class BackupCommandTest {
     @Test
     void timeoutReportsThatTheBackupContinues() {
         slow = true;
-        CommandRun run = run("backup", "--yes", "us-7", "--timeout", "300ms");
+        BackupCommand command = new BackupCommand(Shell.ofProcess());
+        new CommandLine(command)
+                .registerConverter(Duration.class, Duration::parse)
+                .parseArgs("us-7", "--timeout=PT0.05S");
 
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err())
-                .isEqualTo("likewise: the backup is still running, and is complete when its directory 'us-7' contains a"
-                        + " file named 'backup'; or specify a longer --timeout\n");
+        // Sends only the last request, because the short timeout also applies to those that must succeed before it.
+        try (AdminClient node =
+                new AdminClient(URI.create(us.url()), CallerIdentity.ANONYMOUS, Duration.ofHours(1), line -> {})) {
+            assertThatThrownBy(() -> command.backUp(node))
+                    .isInstanceOfSatisfying(
+                            Failure.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.REFUSED))
+                    .hasMessage("the backup is still running, and is complete when its directory 'us-7' contains a"
+                            + " file named 'backup'; or specify a longer --timeout");
+        }
     }
 
     @Test

@@ -13,7 +13,6 @@ import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -70,7 +69,7 @@ class CellsCommandTest {
     }
 
     private CommandRun split(String urls, String... more) {
-        String line = "cells split --into c --yes --timeout 10h --admin " + admin(a) + " --cell-url " + urls;
+        String line = "cells split --into c --yes --timeout 2m --admin " + admin(a) + " --cell-url " + urls;
         return CommandRun.withNodes(
                 Stream.concat(Stream.of(line.split(" ")), Stream.of(more)).toArray(String[]::new));
     }
@@ -81,33 +80,29 @@ class CellsCommandTest {
         long ofA = TestCluster.count(a, "p");
         assertThat(split("http://c:7080", "--no-check").err()).contains("cell c has no node in eu");
         Node c = first.start(first.config("eu", "eu-c").with("cell", "c"));
-        await().atMost(Duration.ofSeconds(60))
-                .until(() -> a.cell().map().equals(c.cell().map()));
+        await().until(() -> a.cell().map().equals(c.cell().map()));
         assertThat(split("ftp://c", "--dry-run").exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(split("http://127.0.0.1:1").err()).contains("--cell-url http://127.0.0.1:1", "--no-check");
         assertThat(split(admin(c) + "," + admin(a)).err()).contains("this node is in cell a");
         assertThat(a.cell().map().entry("c")).isEmpty();
         c.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
         a.cell().change(a.cell().map().with("c", a.cell().range().middle(), List.of()));
-        await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(
-                                succeeds("cells", "status", "--admin", admin(a)).out())
-                        .contains("cell a is splitting into c: handing-over", "waiting: eu/eu-c/"));
+        await().untilAsserted(() -> assertThat(
+                        succeeds("cells", "status", "--admin", admin(a)).out())
+                .contains("cell a is splitting into c: handing-over", "waiting: eu/eu-c/"));
 
-        CommandRun impatient = CommandRun.withNodes("cells", "abort", "--admin", admin(a), "--timeout", "1s");
+        CommandRun impatient = CommandRun.withNodes("cells", "abort", "--admin", admin(a), "--timeout", "10s");
         assertThat(impatient.exitCode()).isEqualTo(ExitCode.NO);
         assertThat(impatient.err()).contains("aborting");
         c.faults().orElseThrow().healLink("eu");
-        await().atMost(Duration.ofSeconds(60)).until(() -> !a.cell().isSplitting());
+        await().until(() -> !a.cell().isSplitting());
 
-        await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(split(admin(c)).out()).contains("cell c has 40000000-7fffffff"));
+        await().untilAsserted(() -> assertThat(split(admin(c)).out()).contains("cell c has 40000000-7fffffff"));
         assertThat(split(admin(c)).exitCode())
                 .as("repeating the split request succeeds")
                 .isZero();
         assertThat(split("http://c:7080").err()).contains("cell c already owns users, at " + admin(c));
-        await().atMost(Duration.ofSeconds(60))
-                .until(() -> TestCluster.count(a, "p") + TestCluster.count(c, "p") == ofA);
+        await().until(() -> TestCluster.count(a, "p") + TestCluster.count(c, "p") == ofA);
         assertThat(TestCluster.count(a, "p")).isLessThan(ofA);
     }
 
@@ -117,7 +112,7 @@ class CellsCommandTest {
         assertThat(TestCluster.count(a, "p")).isBetween(1L, 39L).isEqualTo(40 - TestCluster.count(b, "p"));
         assertThat(succeeds("export", "--admin", admin(a)).lines()).hasSize(41).doesNotHaveDuplicates();
 
-        CommandRun erase = succeeds("erase", "--post", "p", "--yes", "--timeout", "10h", "--admin", admin(a));
+        CommandRun erase = succeeds("erase", "--post", "p", "--yes", "--timeout", "2m", "--admin", admin(a));
 
         assertThat(erase.lines()).contains("removed 40 likes of 1 post");
         assertThat(TestCluster.count(a, "p") + TestCluster.count(b, "p")).isZero();
@@ -130,7 +125,6 @@ class CellsCommandTest {
         // Each cell has timestamped its own copy of the erasure proof.
         Path export = dir.resolve("export.csv");
         Awaitility.await()
-                .atMost(Duration.ofSeconds(60))
                 .until(() -> succeeds("export", "--admin", admin(a)).lines().stream()
                                 .filter(line -> line.contains(proof))
                                 .count()

@@ -92,7 +92,7 @@ class CompareCommandTest {
                 CommandRun.of("compare", "p1", "--wait", "10s", "--json", "--url", us.url(), "--url", eu.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
-        assertThat(run.json().number("waited_ms")).isBetween(10_000L, 60_000L);
+        assertThat(run.json().number("waited_ms")).isEqualTo(10_000);
     }
 
     @Test

@@ -19,12 +19,12 @@ import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.store.Tampering;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -162,10 +162,12 @@ class ExportCommandTest {
             String admin = "--admin " + url(node.adminAddress());
             importDump(admin);
             node.faults().orElseThrow().putDiskFault(new DiskFault(0, true));
-            assertThat(TestCluster.tap(node, "q", "ann", true)).failsWithin(Duration.ofSeconds(30));
+            assertThat(TestCluster.tap(node, "q", "ann", true)).failsWithin(Waits.TIMEOUT);
 
             assertThat(succeeds("export --timeout 20s " + admin).lines()).containsAll(dump());
-            assertThat(run("export --of likes --timeout 1s " + admin).err()).contains("503");
+            assertThat(CommandRun.of(("export --of likes --timeout 10s " + admin).split(" "))
+                            .err())
+                    .contains("503");
         }
     }
 

@@ -54,14 +54,14 @@ class WaitCommandTest {
         eu.responding(request -> state("eu/eu-1/b", "e0", "fedcba9876543210"));
 
         CommandRun run = CommandRun.of(
-                "cluster", "wait", "--converged", "--timeout", "3s", "--admin", us.url(), "--admin", eu.url());
+                "cluster", "wait", "--converged", "--timeout", "20s", "--admin", us.url(), "--admin", eu.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
         assertThat(run.lines().subList(0, 2))
                 .containsExactly(
                         "SHARD  FIELD      us/us-1/a      eu/eu-1/b", //
                         "    1  registers  0123456789ab…  fedcba987654…");
-        assertThat(run.lines().get(2)).startsWith("not converged after 3.");
+        assertThat(run.lines().get(2)).startsWith("not converged after 20.0");
     }
 
     @Test

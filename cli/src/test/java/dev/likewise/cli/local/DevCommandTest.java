@@ -9,6 +9,7 @@ import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -75,7 +76,7 @@ class DevCommandTest {
             JsonObject node = dev.json().list("nodes").get(0);
             URI redis = URI.create("redis://" + node.text("redis"));
             try (Socket socket = new Socket(redis.getHost(), redis.getPort())) {
-                socket.setSoTimeout(30_000);
+                socket.setSoTimeout((int) Waits.TIMEOUT.toMillis());
                 socket.getOutputStream().write("SADD p ann\nQUIT\n".getBytes(StandardCharsets.UTF_8));
                 assertThat(socket.getInputStream()).hasContent(":1\r\n+OK\r\n");
             }
@@ -100,7 +101,7 @@ class DevCommandTest {
                     .isEqualTo(ExitCode.NO);
 
             run("fault us --heal --admin " + nodes.get(1).text("admin"));
-            CommandRun healed = run("compare p1 --wait 20s --url " + us + " --url " + eu);
+            CommandRun healed = run("compare p1 --wait 60s --url " + us + " --url " + eu);
             assertThat(healed.exitCode()).as(healed.toString()).isEqualTo(ExitCode.OK);
             CommandRun converged = run("cluster wait --converged --admin "
                     + nodes.get(0).text("admin") + " --admin " + nodes.get(1).text("admin"));
@@ -152,7 +153,7 @@ class DevCommandTest {
     void recordedTraceVerifiesInAllRegions() {
         Path trace = Prerequisites.trace("klout-viral.csv");
         try (RunningCommand dev = dev()) {
-            List<String> arguments = new ArrayList<>(List.of("replay", trace.toString(), "--verify"));
+            List<String> arguments = new ArrayList<>(List.of("replay", trace.toString(), "--verify", "--settle=60s"));
             dev.json().list("nodes").forEach(node -> arguments.addAll(List.of("--url", node.text("http"))));
 
             CommandRun run = CommandRun.withNodes(arguments.toArray(String[]::new));

@@ -13,7 +13,6 @@ import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -73,7 +72,7 @@ class EraseCommandTest {
         assertThat(likes("p1", "ann")).isTrue();
 
         CommandRun erase =
-                CommandRun.withNodes("erase", "--user", "ann", "--yes", "--timeout", "10h", "--admin", us.admin());
+                CommandRun.withNodes("erase", "--user", "ann", "--yes", "--timeout", "2m", "--admin", us.admin());
 
         assertThat(erase.exitCode()).as(erase.toString()).isZero();
         assertThat(erase.lines()).startsWith("proof " + PROOF_OF_ANN, "removed 2 likes of 1 user");
@@ -97,7 +96,7 @@ class EraseCommandTest {
         CommandRun.of("fault", "eu", "--partition", "--admin", us.admin());
 
         CommandRun run = CommandRun.withNodes(
-                "erase", "--users", bots.toString(), "--yes", "--timeout", "10h", "--admin", us.admin());
+                "erase", "--users", bots.toString(), "--yes", "--timeout", "2m", "--admin", us.admin());
 
         CommandRun.of("fault", "eu", "--heal", "--admin", us.admin());
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
@@ -105,18 +104,11 @@ class EraseCommandTest {
         List<String> all = Files.readAllLines(proofs);
         assertThat(all).as("the proofs of an earlier run stay").hasSize(3).startsWith(PROOF_OF_ANN);
         Files.write(proofs, all.subList(1, 3));
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(CommandRun.of(
-                                        "cluster",
-                                        "audit",
-                                        "--proofs",
-                                        bots + ".proofs",
-                                        "--json",
-                                        "--admin",
-                                        eu.admin())
+        await().untilAsserted(() -> assertThat(
+                        CommandRun.of("cluster", "audit", "--proofs", bots + ".proofs", "--json", "--admin", eu.admin())
                                 .out())
-                        .contains("\"state\":\"removed\"")
-                        .doesNotContain("open", "unknown"));
+                .contains("\"state\":\"removed\"")
+                .doesNotContain("open", "unknown"));
         await().until(() -> us.node().view().freshness().behind().isEmpty());
     }
 

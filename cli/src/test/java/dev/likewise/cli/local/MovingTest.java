@@ -242,14 +242,12 @@ class MovingTest {
         String file = file("post,user\np,ann\n");
         ok(run(us, "fault", "eu", "--partition"));
 
-        CommandRun cut = run(us, "import", file, "--admin", admin(eu), "--timeout", "2s");
+        CommandRun cut = run(us, "import", file, "--admin", admin(eu), "--timeout", "10s");
         ok(run(us, "fault", "eu", "--heal"));
 
         assertThat(cut.exitCode()).as(cut.toString()).isEqualTo(ExitCode.NO);
         assertThat(cut.out()).containsPattern("missing +0 +1 +see line 2");
-        assertThat(ok(run(us, "import", file, "--admin", admin(eu), "--timeout", "1h"))
-                        .out())
-                .contains("nothing is missing from us, eu");
+        assertThat(ok(run(us, "import", file, "--admin", admin(eu))).out()).contains("nothing is missing from us, eu");
     }
 
     @Test
@@ -257,11 +255,11 @@ class MovingTest {
         NodeConfig config = config("us").with("chaos", "true");
         Node us = start(config);
         Path file = generated(17_000);
+        List<?> empty = logs(us);
         // A slow disk keeps the import running until the node stops.
         us.faults().orElseThrow().putDiskFault(new DiskFault(300, false));
-        CompletableFuture<CommandRun> importing = CompletableFuture.supplyAsync(
-                () -> run(us, "import", file.toString(), "--strict", "--timeout", "99999h"));
-        List<?> empty = logs(us);
+        CompletableFuture<CommandRun> importing =
+                CompletableFuture.supplyAsync(() -> run(us, "import", file.toString(), "--strict"));
         await().atMost(WAIT).until(() -> !logs(us).equals(empty));
 
         String address = NodeCommand.text(us.adminAddress());

@@ -64,7 +64,7 @@ class TokenCommandTest {
         assertThat(claims.text("iss")).isEqualTo("i");
         assertThat(claims.text("aud")).isEqualTo("a");
         assertThat(claims.number("exp") - claims.number("iat")).isEqualTo(900);
-        assertThat(claims.number("iat")).isBetween(before, before + 60);
+        assertThat(claims.number("iat")).isBetween(before, Instant.now().getEpochSecond());
     }
 
     @Test

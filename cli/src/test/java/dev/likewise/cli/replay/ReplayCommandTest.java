@@ -171,7 +171,7 @@ class ReplayCommandTest {
                     "--verify",
                     "--json",
                     "--timeout",
-                    "5s",
+                    "10s",
                     "--url",
                     us.url(),
                     "--url",
@@ -182,7 +182,7 @@ class ReplayCommandTest {
             assertThat(verification.flag("regions_agree")).isFalse();
             assertThat(verification.list("differences").get(0).toString())
                     .isEqualTo("{\"post\":\"p1\",\"region\":\"ap\",\"expected\":2,\"shown\":0}");
-            assertThat(verification.number("waited_ms")).isGreaterThanOrEqualTo(5000);
+            assertThat(verification.number("waited_ms")).isEqualTo(10_000);
         }
     }
 
@@ -220,7 +220,7 @@ class ReplayCommandTest {
         AtomicInteger taken = new AtomicInteger();
         eu.responding(request -> {
             if (taken.incrementAndGet() == 50) {
-                new Thread(eu::close).start();
+                eu.close();
             }
             return null;
         });
@@ -276,7 +276,7 @@ class ReplayCommandTest {
         eu.close();
 
         CommandRun run = CommandRun.of(
-                "replay", file.toString(), "--verify", "--timeout", "2s", "--url", us.url(), "--url", eu.url());
+                "replay", file.toString(), "--verify", "--timeout", "10s", "--url", us.url(), "--url", eu.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
         assertThat(run.out()).contains("taps").contains("users");

@@ -136,7 +136,7 @@ class ColdStorageTest {
         eu.call("both", "PUT /v1/me/likes/p0");
         catchUp(eu);
         us.node().faults().orElseThrow().healLink("eu");
-        us.ok("cluster", "wait", "--converged", "--admin", eu.admin(), "--timeout", "99h");
+        us.ok("cluster", "wait", "--converged", "--admin", eu.admin(), "--timeout", "2m");
         catchUp(us);
 
         // The archive gets taps that are then lost with their disk.

@@ -89,7 +89,7 @@ class NotifyCommandTest {
             String us = nodes.get(0).text("http");
             String eu = nodes.get(1).text("http");
             String euAdmin = nodes.get(1).text("admin");
-            String converged = "cluster wait --converged --timeout 10h --admin " + euAdmin + " --admin "
+            String converged = "cluster wait --converged --timeout 2m --admin " + euAdmin + " --admin "
                     + nodes.get(0).text("admin");
             String options = "--url " + us + " --hold 300ms --update-after 1ms --webhook " + receiver.url()
                     + " --secret-file " + Files.writeString(dir.resolve("secret"), Receiver.SECRET)

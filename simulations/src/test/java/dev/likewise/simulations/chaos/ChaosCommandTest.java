@@ -1,7 +1,6 @@
 package dev.likewise.simulations.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.likewise.simulations.chaos.check.HistoryEvent;
 import dev.likewise.simulations.chaos.check.HistoryFile;
@@ -12,11 +11,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,8 +34,12 @@ class ChaosCommandTest {
     private final StringWriter printed = new StringWriter();
 
     private int run(String... arguments) {
+        return run(new ChaosCommand(), arguments);
+    }
+
+    private int run(ChaosCommand command, String... arguments) {
         PrintWriter out = new PrintWriter(printed, true);
-        return new CommandLine(new ChaosCommand()).setOut(out).setErr(out).execute(arguments);
+        return new CommandLine(command).setOut(out).setErr(out).execute(arguments);
     }
 
     @Test
@@ -107,17 +109,19 @@ class ChaosCommandTest {
         Path out = directory.resolve("run");
         String arguments = "--duration 4s --regions us,eu --workload hot --seed 1 --faults " + faults + " --out " + out;
         List<ProcessHandle> others = ProcessHandle.current().children().toList();
-        CompletableFuture<Integer> code = CompletableFuture.supplyAsync(() -> run(arguments.split(" ")));
-        await().atMost(Duration.ofSeconds(60))
-                .pollInterval(Duration.ofMillis(10))
-                .until(() -> Files.exists(out.resolve("history.jsonl")));
+        // The command reads the clock after the nodes have started and before the first fault.
+        ChaosCommand command = new ChaosCommand(() -> {
+            ProcessHandle.current()
+                    .children()
+                    .filter(child -> !others.contains(child))
+                    .forEach(node -> {
+                        node.destroyForcibly();
+                        node.onExit().join();
+                    });
+            return Instant.now();
+        });
 
-        ProcessHandle.current()
-                .children()
-                .filter(child -> !others.contains(child))
-                .forEach(ProcessHandle::destroyForcibly);
-
-        assertThat(code.get()).as(printed.toString()).isEqualTo(1);
+        assertThat(run(command, arguments.split(" "))).as(printed.toString()).isEqualTo(1);
         assertThat(printed.toString())
                 .containsPattern("First anomaly, at .* s: " + (faults.equals("kill") ? "kill" : "a node is not running")
                         + ": .*the process exited with status 137. ..-1.log ends with:")

@@ -23,7 +23,10 @@ final class ConnectionFlood {
 
     private ConnectionFlood() {}
 
-    /** Runs until its input ends. The arguments are the port and the numbers of idle and of slow connections. */
+    /**
+     * Runs until it receives input and the node has closed all slow connections. The arguments are the port and the
+     * numbers of idle and of slow connections.
+     */
     public static void main(String[] args) throws IOException {
         InetSocketAddress node = new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(args[0]));
         List<SocketChannel> idle = connect(node, Integer.parseInt(args[1]));
@@ -34,7 +37,7 @@ final class ConnectionFlood {
                 .repeat(ASKED_AT_ONCE)
                 .getBytes(StandardCharsets.US_ASCII));
         long asked = 0;
-        for (int round = 0; System.in.available() == 0; round++) {
+        for (int round = 0; System.in.available() == 0 || !slow.isEmpty(); round++) {
             byte next = (byte) (round < SLOW_REQUEST.length() ? SLOW_REQUEST.charAt(round) : 'x');
             slow.removeIf(channel -> !send(channel, ByteBuffer.wrap(new byte[] {next})));
             for (int wrote = 1; wrote > 0 && greedy.isOpen(); asked += wrote) {

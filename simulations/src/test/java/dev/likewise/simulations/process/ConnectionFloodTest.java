@@ -11,15 +11,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -29,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Opens ten thousand idle connections, a thousand that send their requests a byte at a time, and one that keeps sending
  * requests and never reads. The node's memory must stay bounded, the slow connections must be closed, and taps must
- * continue. The test prints the effect on tap latency.
+ * continue.
  */
 @Slow
 class ConnectionFloodTest {
@@ -38,7 +34,6 @@ class ConnectionFloodTest {
     private static final int CLIENTS = 4;
     private static final int TAPS = Integer.getInteger("crowd.taps", 500);
     private static final long GROWTH_MAX_KIB = 512L << 10;
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path home;
@@ -58,26 +53,24 @@ class ConnectionFloodTest {
     @Test
     void memoryStaysBoundedAndTapsContinue() throws Exception {
         try (NodeProcess node = new NodeProcess(home, "us")) {
-            node.start(List.of());
+            // The idle connections must outlast the test, although a crowded node shortens this timeout.
+            node.with("--http-idle-timeout=1h").start(List.of());
             node.awaitReady();
             tap(node.url());
-            long alone = p99Micros(tap(node.url()));
+
             long memory = residentKib(node.pid());
             BufferedReader output = gather(node.url());
             assertThat(output.readLine()).isEqualTo("open " + (IDLE + SLOW + 1));
 
-            long among = p99Micros(tap(node.url()));
+            tap(node.url());
             // Until the slow connections have been closed, after http-request-timeout.
-            await().atMost(TIMEOUT).until(() -> connections(node.pid()) < IDLE + SLOW / 2);
-            long later = p99Micros(tap(node.url()));
+            await().until(() -> connections(node.pid()) < IDLE + SLOW / 2);
+            tap(node.url());
             long grown = residentKib(node.pid()) - memory;
             crowd.getOutputStream().write('\n');
             crowd.getOutputStream().flush();
+            await().until(output::ready);
             List<String> end = List.of(output.readLine(), output.readLine(), output.readLine());
-            System.out.printf(
-                    "ConnectionFloodTest: p99 of a tap alone %d us, among %,d connections %d us, once the slow were gone %d us;"
-                            + " grown by %d MiB; %s%n",
-                    alone, IDLE + SLOW + 1, among, later, grown >> 10, end);
 
             assertThat(end).contains("slow 0").contains("idle " + IDLE);
             assertThat(grown).isLessThan(GROWTH_MAX_KIB);
@@ -94,18 +87,15 @@ class ConnectionFloodTest {
         return crowd.inputReader(StandardCharsets.UTF_8);
     }
 
-    /** Likes as new users from several threads, and returns the latencies in nanoseconds. */
-    private List<Long> tap(String url) throws Exception {
+    /** Likes as new users from several threads. */
+    private void tap(String url) throws Exception {
         LikeClient client = new LikeClient();
-        List<Long> nanos = Collections.synchronizedList(new ArrayList<>());
         List<Future<?>> running = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
             running.add(threads.submit(() -> {
                 for (int n = 0; n < TAPS; n++) {
-                    long begun = System.nanoTime();
                     assertThat(client.like(url, "p", "u" + users.incrementAndGet()))
                             .isTrue();
-                    nanos.add(System.nanoTime() - begun);
                 }
                 return null;
             }));
@@ -113,13 +103,6 @@ class ConnectionFloodTest {
         for (Future<?> one : running) {
             one.get();
         }
-        return nanos;
-    }
-
-    private static long p99Micros(List<Long> nanos) {
-        long[] sorted = nanos.stream().mapToLong(Long::longValue).toArray();
-        Arrays.sort(sorted);
-        return TimeUnit.NANOSECONDS.toMicros(sorted[sorted.length * 99 / 100]);
     }
 
     private static long residentKib(long pid) throws IOException {

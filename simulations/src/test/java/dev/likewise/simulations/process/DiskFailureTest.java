@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("privileged")
 @Slow
 class DiskFailureTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final Duration A_WHILE = Duration.ofSeconds(3);
     private static final int DISK_MIB = 128;
 
@@ -39,7 +38,7 @@ class DiskFailureTest {
 
     private static void awaitMore(AcknowledgedLikes likes) {
         int before = likes.size();
-        await().atMost(TIMEOUT).until(() -> likes.size() > before + 200);
+        await().until(() -> likes.size() > before + 200);
     }
 
     /**
@@ -51,21 +50,29 @@ class DiskFailureTest {
         int responded = reader.responded();
         int refused = reader.refusals();
         AtomicInteger acknowledged = new AtomicInteger(-1);
-        await().during(A_WHILE).atMost(TIMEOUT).until(() -> {
+        await().during(A_WHILE).until(() -> {
             again.run();
             int now = likes.size();
             return acknowledged.getAndSet(now) == now;
         });
-        assertThat(reader.responded()).isGreaterThan(responded);
+        await().until(() -> reader.responded() > responded);
         assertThat(reader.refusals()).isEqualTo(refused);
     }
 
+    /** Filling once is not enough, because the store may delete some of its files before it next needs space. */
+    private static void fillUntilRefused(LoopDisk disk, AcknowledgedLikes likes) {
+        await().until(() -> {
+            disk.fill();
+            return likes.lastRefusal().contains("no space left");
+        });
+        awaitRefusal(likes, "no space left");
+    }
+
     private static void awaitRefusal(AcknowledgedLikes likes, String reason) {
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(likes.lastRefusal())
-                        .contains("\"status\":503")
-                        .contains("not-writable")
-                        .contains(reason));
+        await().untilAsserted(() -> assertThat(likes.lastRefusal())
+                .contains("\"status\":503")
+                .contains("not-writable")
+                .contains(reason));
     }
 
     private static void end(AcknowledgedLikes likes, CheckingReader reader) throws Exception {
@@ -95,8 +102,7 @@ class DiskFailureTest {
                 AcknowledgedLikes likes = new AcknowledgedLikes("p1")) {
             startAndTap(node, likes);
             try (CheckingReader reader = CheckingReader.of(node.url(), "p1", likes)) {
-                disk.fill();
-                awaitRefusal(likes, "no space left");
+                fillUntilRefused(disk, likes);
                 // Free space fluctuates, because RocksDB deletes its own files.
                 verifyOnlyReads(likes, reader, disk::fill);
                 disk.freeSpace();
@@ -117,8 +123,7 @@ class DiskFailureTest {
                 NodeProcess node = node(disk);
                 AcknowledgedLikes likes = new AcknowledgedLikes("p1")) {
             startAndTap(node, likes);
-            disk.fill();
-            awaitRefusal(likes, "no space left");
+            fillUntilRefused(disk, likes);
             node.freeze();
             disk.losePower();
             node.kill();

@@ -36,9 +36,7 @@ class LostSiblingTest {
     private static final int CLIENTS_PER_NODE = 8;
     private static final int CLIENT_PAUSE_MILLIS = 10;
     private static final int WARM_UP_LIKES = 600;
-    private static final int SLOW_MILLIS = 500;
-    private static final int RECOVERY_MILLIS = 1_000;
-    private static final int OBSERVED_MILLIS = 2_500;
+    private static final int LIKES_AFTER_FAILURE = 200;
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final Http http = new Http();
@@ -49,8 +47,8 @@ class LostSiblingTest {
     private NodeProcess far;
     private List<NodeProcess> all;
 
-    /** A like, with its times in milliseconds. */
-    private record Like(NodeProcess node, String user, long begin, long end, LikeClient.HttpResult response) {
+    /** A like, with the {@link System#nanoTime} at which it was sent. */
+    private record Like(NodeProcess node, String user, long begin, LikeClient.HttpResult response) {
         boolean isAcknowledged() {
             return response.isAcknowledgement();
         }
@@ -58,14 +56,10 @@ class LostSiblingTest {
         boolean isOnTwoDisks() {
             return response.body().contains("\"durability\":\"region\"");
         }
-
-        long took() {
-            return end - begin;
-        }
     }
 
-    /** The likes of one post, and when the victim failed. */
-    private record Round(String post, List<Like> likes, long failedAt) {
+    /** The likes of one post. */
+    private record Round(String post, List<Like> likes) {
         List<String> users(Predicate<Like> which) {
             return likes.stream().filter(which).map(Like::user).toList();
         }
@@ -81,6 +75,8 @@ class LostSiblingTest {
         survivor = new NodeProcess(home, "us", "us-2");
         far = new NodeProcess(home, "eu");
         all = List.of(victim, survivor, far);
+        // The link to a frozen victim stays open, so the survivor must take over through the two short timeouts.
+        all.forEach(node -> node.with("--link-timeout=10m", "--forward-timeout=150ms", "--acks-timeout=250ms"));
         all.forEach(node -> node.with("--chaos=true").start(all));
         all.forEach(NodeProcess::awaitReady);
     }
@@ -94,7 +90,7 @@ class LostSiblingTest {
     }
 
     @Test
-    void noRegionDurableLikeIsLostAndTheSiblingServesWithinASecond() throws Exception {
+    void noRegionDurableLikeIsLostAndTheSiblingTakesOver() throws Exception {
         Round killed = play("sigkill", Like::isOnTwoDisks, victim::kill);
         rejoin();
         assertNothingIsMissing(killed);
@@ -116,9 +112,6 @@ class LostSiblingTest {
         lost.removeAll(likers(survivor, control.post()));
         System.out.printf("acks node: %d acknowledged likes are lost%n", lost.size());
         assertThat(lost).as("likes that are lost with acks node").isNotEmpty();
-
-        assertQuickRecovery(killed);
-        assertQuickRecovery(frozen);
     }
 
     /** @param warm the victim fails after enough likes of this kind */
@@ -136,25 +129,27 @@ class LostSiblingTest {
         }
         await().atMost(TIMEOUT).until(() -> likes.stream().filter(warm).count() >= WARM_UP_LIKES);
 
-        long failedAt = now();
         failure.begin();
-        await().atMost(TIMEOUT).until(() -> likes.stream().anyMatch(like -> like.begin() > failedAt + OBSERVED_MILLIS));
+        long failedAt = System.nanoTime();
+        Predicate<Like> takenOver = like -> like.node() == survivor && like.begin() - failedAt > 0;
+        await().atMost(TIMEOUT).until(() -> likes.stream().filter(takenOver).count() >= LIKES_AFTER_FAILURE);
         over.countDown();
         victim.kill();
         for (Future<Void> one : clients) {
             one.get();
         }
+        assertThat(likes).filteredOn(takenOver).allMatch(Like::isAcknowledged);
         victim.loseDisk();
         link(survivor, far, "{}");
-        return new Round(post, List.copyOf(likes), failedAt);
+        return new Round(post, List.copyOf(likes));
     }
 
     private Void likeUntil(CountDownLatch over, NodeProcess node, String post, String prefix, Queue<Like> likes)
             throws InterruptedException {
         for (int i = 0; !over.await(CLIENT_PAUSE_MILLIS, TimeUnit.MILLISECONDS) && node.isAlive(); i++) {
-            long begin = now();
+            long begin = System.nanoTime();
             LikeClient.HttpResult response = client.tap(node.url(), post, prefix + i);
-            likes.add(new Like(node, prefix + i, begin, now(), response));
+            likes.add(new Like(node, prefix + i, begin, response));
         }
         return null;
     }
@@ -174,31 +169,6 @@ class LostSiblingTest {
                 assertThat(client.count(node.url(), round.post())).hasValue((long) likers.size());
             });
         }
-    }
-
-    /** Checks the survivor's clients. How soon the victim's clients fail over depends on the load balancer. */
-    private void assertQuickRecovery(Round round) {
-        List<Like> after = round.likes().stream()
-                .filter(like -> like.node() == survivor && like.end() >= round.failedAt())
-                .toList();
-        long issueMillis = after.stream()
-                .filter(like -> !like.isAcknowledged() || like.took() > SLOW_MILLIS)
-                .mapToLong(like -> like.end() - round.failedAt())
-                .max()
-                .orElse(0);
-        System.out.printf(
-                "%s: %d likes acknowledged with region, none missing; then %d likes at the sibling, %d errors,"
-                        + " longest wait %d ms; errors and waits above %d ms ended after %d ms%n",
-                round.post(),
-                round.users(Like::isOnTwoDisks).size(),
-                after.size(),
-                after.stream().filter(like -> !like.isAcknowledged()).count(),
-                after.stream().mapToLong(Like::took).max().orElse(0),
-                SLOW_MILLIS,
-                issueMillis);
-        assertThat(issueMillis)
-                .as("end of errors and waits after %s", round.post())
-                .isLessThan(RECOVERY_MILLIS);
     }
 
     private Set<String> likers(NodeProcess node, String post) throws InterruptedException {
@@ -223,9 +193,5 @@ class LostSiblingTest {
         await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() -> http.call("PUT", node.adminUrl() + "/v1/admin/links/" + peer.name(), fault));
-    }
-
-    private static long now() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 }

@@ -6,15 +6,12 @@ import dev.likewise.node.json.JsonObject;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 
 /** A command that runs until it is stopped. */
 public final class RunningCommand implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
     private final TestStop stop = new TestStop();
@@ -25,9 +22,7 @@ public final class RunningCommand implements AutoCloseable {
         Shell shell =
                 new Shell(new PrintWriter(out), new PrintWriter(err, true), Map.of(), false, false, Time.SYSTEM, stop);
         exitCode = CompletableFuture.supplyAsync(() -> Main.run(shell, arguments));
-        Awaitility.await()
-                .atMost(TIMEOUT)
-                .until(() -> exitCode.isDone() || out.toString().contains("ready"));
+        Awaitility.await().until(() -> exitCode.isDone() || out.toString().contains("ready"));
         if (exitCode.isDone()) {
             throw new AssertionError("exit code " + exitCode.join() + ": " + err);
         }

@@ -3,6 +3,7 @@ package dev.likewise.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class HttpPoolTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String OK = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
 
     private final Script server = new Script();
@@ -49,7 +49,7 @@ class HttpPoolTest {
     void requestIsValidHttp() throws IOException {
         server.connection(OK);
 
-        pool.send(new HttpCall("POST", "/v1/x?y=1").withHeader("A", "b").withJson("{\"é\":1}"), TIMEOUT);
+        pool.send(new HttpCall("POST", "/v1/x?y=1").withHeader("A", "b").withJson("{\"é\":1}"), Waits.TIMEOUT);
 
         assertThat(server.requests().get(0))
                 .isEqualTo("POST /base/v1/x?y=1 HTTP/1.1\r\nHost: 127.0.0.1:" + server.port()
@@ -148,7 +148,7 @@ class HttpPoolTest {
     }
 
     private RawResponse get() throws IOException {
-        return pool.send(new HttpCall("GET", "/"), TIMEOUT);
+        return pool.send(new HttpCall("GET", "/"), Waits.TIMEOUT);
     }
 
     private static String text(RawResponse response) {
@@ -219,9 +219,11 @@ class HttpPoolTest {
                 silent |= response.isEmpty();
                 connection.getOutputStream().write(response.getBytes(StandardCharsets.UTF_8));
             }
-            if (!silent) {
-                connection.close();
+            if (silent) {
+                // Until the client gives up.
+                connection.getInputStream().readAllBytes();
             }
+            connection.close();
         }
 
         private static String head(InputStream in) throws IOException {

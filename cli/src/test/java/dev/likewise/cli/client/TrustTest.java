@@ -8,6 +8,7 @@ import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.TlsServer;
 import dev.likewise.cli.TlsServer.Certificate;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,7 +18,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +36,7 @@ class TrustTest {
 
     private static int status(TlsServer server, Trust trust) throws IOException {
         try (HttpPool pool = new HttpPool(server.url(), trust)) {
-            return pool.send(new HttpCall("GET", "/"), Duration.ofSeconds(20)).status();
+            return pool.send(new HttpCall("GET", "/"), Waits.TIMEOUT).status();
         }
     }
 

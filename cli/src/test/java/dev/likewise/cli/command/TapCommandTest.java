@@ -10,11 +10,11 @@ import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -145,7 +145,7 @@ class TapCommandTest {
 
         assertThat(several.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
         assertThat(several.err()).doesNotContain("likewise dev").contains("), could not reach http://");
-        try (NodeClient assumed = new NodeClient(url, true, Trust.DEFAULT, Duration.ofSeconds(5), call -> {})) {
+        try (NodeClient assumed = new NodeClient(url, true, Trust.DEFAULT, Waits.TIMEOUT, call -> {})) {
             assertThatThrownBy(assumed::ping)
                     .hasMessage("could not reach " + url
                             + " (connection refused): start a node with 'likewise dev', or specify another with --url");

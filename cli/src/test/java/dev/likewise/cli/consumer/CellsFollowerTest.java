@@ -13,6 +13,7 @@ import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.URI;
@@ -30,8 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A follower and its view, against a gateway over real cells. */
 @Slow
 class CellsFollowerTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-
     @TempDir
     Path dir;
 
@@ -74,15 +73,13 @@ class CellsFollowerTest {
 
         b.stop("us");
         like(a, "a", 10, 13);
-        await().atMost(LIMIT)
-                .until(() -> moves.stream()
-                                .filter(move -> gateway.map()
-                                        .rangeOf("a")
-                                        .contains(move.change().key()))
-                                .count()
-                        == 13);
-        await().atMost(LIMIT)
-                .until(() -> meters.get("likewise.consumer.lag.seconds").gauge().value() > 1);
+        await().until(() -> moves.stream()
+                        .filter(move -> gateway.map()
+                                .rangeOf("a")
+                                .contains(move.change().key()))
+                        .count()
+                == 13);
+        await().until(() -> meters.get("likewise.consumer.lag.seconds").gauge().value() > 1);
         like(b.start(b.config("us").with("cell", "b").with("bootstrap", "true").with("admin", admin)), "b", 15, 17);
 
         awaitSum(30);
@@ -103,19 +100,17 @@ class CellsFollowerTest {
         like(a, "a", 40, 41);
         awaitSum(41);
 
-        await().atMost(LIMIT)
-                .ignoreExceptionsInstanceOf(ExecutionException.class)
-                .until(() -> {
-                    a.splits()
-                            .split("b", List.of(TestCells.adminUrl(b)))
-                            .toCompletableFuture()
-                            .get();
-                    return true;
-                });
-        await().atMost(LIMIT).until(() -> exports() >= 2 && b.view().notReady().isEmpty());
+        await().ignoreExceptionsInstanceOf(ExecutionException.class).until(() -> {
+            a.splits()
+                    .split("b", List.of(TestCells.adminUrl(b)))
+                    .toCompletableFuture()
+                    .get();
+            return true;
+        });
+        await().until(() -> exports() >= 2 && b.view().notReady().isEmpty());
         like(a, "a", 100, 105);
         like(b, "b", 100, 105);
-        await().atMost(LIMIT).until(() -> !a.cell().isSplitting() && !b.cell().isSplitting());
+        await().until(() -> !a.cell().isSplitting() && !b.cell().isSplitting());
         like(a, "a", 105, 106);
         like(b, "b", 105, 106);
 
@@ -128,8 +123,7 @@ class CellsFollowerTest {
 
     /** A node that is splitting may briefly reject taps. */
     private void like(Node node, String cell, int from, int to) {
-        await().atMost(LIMIT)
-                .pollDelay(Duration.ZERO)
+        await().pollDelay(Duration.ZERO)
                 .untilAsserted(() -> TestCluster.await(TestCells.usersOf(gateway.map(), cell)
                         .skip(from)
                         .limit(to - from)
@@ -139,7 +133,7 @@ class CellsFollowerTest {
 
     private void follow() {
         NodeClient client = new NodeClient(
-                URI.create("http://127.0.0.1:" + gateway.httpAddress().getPort()), LIMIT, line -> {});
+                URI.create("http://127.0.0.1:" + gateway.httpAddress().getPort()), Waits.TIMEOUT, line -> {});
         follower = new Follower(List.of(client), () -> CallerIdentity.ANONYMOUS, Time.SYSTEM, meters);
         running = CompletableFuture.runAsync(
                 () -> {
@@ -153,10 +147,8 @@ class CellsFollowerTest {
     }
 
     private void awaitSum(long sum) {
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(
-                                moves.stream().mapToLong(LikeDelta::delta).sum())
-                        .isEqualTo(sum));
+        await().untilAsserted(() ->
+                assertThat(moves.stream().mapToLong(LikeDelta::delta).sum()).isEqualTo(sum));
     }
 
     private double exports() {

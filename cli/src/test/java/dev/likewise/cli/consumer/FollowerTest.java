@@ -21,13 +21,13 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.runtime.disk.Trees;
 import dev.likewise.node.runtime.store.Tampering;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A follower and its view, against real nodes. */
 @Slow
 class FollowerTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 
     @TempDir
@@ -114,7 +113,7 @@ class FollowerTest {
         Node us = cluster.bootstrap("us");
         Node eu = cluster.bootstrap("eu");
         follow(us, eu);
-        await().atMost(LIMIT).until(() -> exports() == 1);
+        await().until(() -> exports() == 1);
         likes(us, 0, 100);
         awaitSum(100);
 
@@ -211,7 +210,7 @@ class FollowerTest {
         awaitGone(eu);
 
         follow(eu);
-        await().atMost(LIMIT).until(() -> failures() > 1 || exports() > 0);
+        await().until(() -> failures() > 1 || exports() > 0);
         assertThat(exports()).isZero();
         us.faults().orElseThrow().healLink("eu");
         us.faults().orElseThrow().healLink("ap");
@@ -237,7 +236,7 @@ class FollowerTest {
         cluster.stop("us");
 
         follow(clients);
-        await().atMost(LIMIT).until(() -> failures() > 1 || exports() > 0);
+        await().until(() -> failures() > 1 || exports() > 0);
         cluster.start(cluster.config("us").with("bootstrap", "true").with("http", port));
 
         awaitSum(20);
@@ -257,8 +256,7 @@ class FollowerTest {
         try (NodeClient client = client(node);
                 MaterializedView view = MaterializedView.open(dir.resolve("view"), (moved, batch) -> {})) {
             String cursor = view.cursor().orElseThrow();
-            await().atMost(LIMIT)
-                    .untilAsserted(
+            await().untilAsserted(
                             () -> assertThatThrownBy(() -> client.changes(CallerIdentity.ANONYMOUS, cursor, false))
                                     .hasMessageContaining("410"));
         }
@@ -285,7 +283,7 @@ class FollowerTest {
 
         follow(us);
 
-        await().atMost(LIMIT).until(() -> moves.size() == 10);
+        await().until(() -> moves.size() == 10);
         awaitSum(8);
     }
 
@@ -364,24 +362,21 @@ class FollowerTest {
 
     private static NodeClient client(Node node) {
         return new NodeClient(
-                URI.create("http://127.0.0.1:" + node.httpAddress().getPort()), LIMIT, line -> {});
+                URI.create("http://127.0.0.1:" + node.httpAddress().getPort()), Waits.TIMEOUT, line -> {});
     }
 
     private void stopFollowing() {
         if (follower != null) {
-            await().atMost(LIMIT)
-                    .until(() ->
-                            meters.get("likewise.consumer.exporting").gauge().value() == 0);
+            await().until(() ->
+                    meters.get("likewise.consumer.exporting").gauge().value() == 0);
             follower.stop();
             running.join();
         }
     }
 
     private void awaitSum(long sum) {
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(
-                                moves.stream().mapToLong(LikeDelta::delta).sum())
-                        .isEqualTo(sum));
+        await().untilAsserted(() ->
+                assertThat(moves.stream().mapToLong(LikeDelta::delta).sum()).isEqualTo(sum));
     }
 
     private double failures() {

@@ -15,6 +15,7 @@ import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.json.JsonText;
 import dev.likewise.node.redis.RedisSocket;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -49,7 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Slow
 class ArbitraryIdsTest {
-    private static final Duration WAIT = Duration.ofSeconds(60);
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
@@ -242,8 +242,7 @@ class ArbitraryIdsTest {
     }
 
     private static void awaitRows(Forum forum, Set<Row> expected, String stage) {
-        await().atMost(WAIT)
-                .pollInterval(Duration.ofMillis(500))
+        await().pollInterval(Duration.ofMillis(500))
                 .untilAsserted(() -> assertThat(rows(forum)).as(stage).hasSameElementsAs(expected));
     }
 
@@ -406,7 +405,7 @@ class ArbitraryIdsTest {
                 socket.sendText(JsonText.of(Map.of("type", "like", "post", id, "id", plain)), true)
                         .join();
                 recordExpected(
-                        reply.orTimeout(WAIT.toSeconds(), TimeUnit.SECONDS)
+                        reply.orTimeout(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                                 .join()
                                 .equals("ack"),
                         "a socket",

@@ -26,7 +26,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +44,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CommentCommandsTest {
     private static final String SOME_ID = "019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11";
     private static final String TIME = "[0-9T:.-]+Z";
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -134,10 +132,9 @@ class CommentCommandsTest {
                 .isEqualTo(id + " is now liked by bob: 1 like (us/us-1, on one disk)\n");
         assertThat(as("owner", "comment", "story", "--pin", id).out()).isEqualTo(id + " is pinned\n");
 
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(as("cy", "comments", "story", "--url", eu.http())
-                                .out())
-                        .matches(id + "  " + TIME + "  ann  pinned, edited, 1 like, 2 replies\n  \\| Very nice!\n"));
+        await().untilAsserted(() -> assertThat(
+                        as("cy", "comments", "story", "--url", eu.http()).out())
+                .matches(id + "  " + TIME + "  ann  pinned, edited, 1 like, 2 replies\n  \\| Very nice!\n"));
         assertThat(as("cy", "comments", "story", "--replies", id).out())
                 .matches(reply + "  " + TIME + "  bob\n  \\| Yes\n\\S+  " + TIME + "  ann  to bob\n  \\| Thanks\n");
 

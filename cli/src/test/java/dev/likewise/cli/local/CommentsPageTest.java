@@ -100,7 +100,6 @@ class CommentsPageTest {
 
     private static void awaitValue(String expression, Object expected) {
         await(expression)
-                .atMost(Browser.TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(
                         () -> assertThat(browser.script("return " + expression)).isEqualTo(expected));

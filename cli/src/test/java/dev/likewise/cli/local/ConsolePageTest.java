@@ -487,16 +487,13 @@ class ConsolePageTest {
         browser.open(URI.create(us.text("admin") + "/"));
         browser.awaitText(".headline", "Healthy");
 
-        Awaitility.await()
-                .atMost(Browser.TIMEOUT)
-                .pollInterval(Duration.ofMillis(500))
-                .untilAsserted(() -> {
-                    CommandRun.withNodes("like", "charted", "--user", "ana", "--url", us.text("http"));
-                    assertThat(textOf(".trends"))
-                            .matches(
-                                    "Write rate .* per second [\\d.]*[1-9]\\d* Write latency .* median [\\d.]+ m?s p99 [\\d.]+ m?s"
-                                            + " Replication lag .* slowest peer [\\d.]*[1-9]\\d* m?s");
-                });
+        Awaitility.await().pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
+            CommandRun.withNodes("like", "charted", "--user", "ana", "--url", us.text("http"));
+            assertThat(textOf(".trends"))
+                    .matches(
+                            "Write rate .* per second [\\d.]*[1-9]\\d* Write latency .* median [\\d.]+ m?s p99 [\\d.]+ m?s"
+                                    + " Replication lag .* slowest peer [\\d.]*[1-9]\\d* m?s");
+        });
 
         assertThat(browser.all(".trend canvas")).hasSize(3);
         for (String tab : List.of("replication", "hot", "members", "settings")) {

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -25,8 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code dev --cells}, its page, {@code gateway}, and the commands against a gateway. */
 @Slow
 class DevCellsTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @RegisterExtension
     static final Browser browser = new Browser();
 
@@ -71,12 +68,11 @@ class DevCellsTest {
     }
 
     private static CommandRun eventually(String line) {
-        return Awaitility.await().atMost(TIMEOUT).until(() -> run(line), run -> run.exitCode() == ExitCode.OK);
+        return Awaitility.await().until(() -> run(line), run -> run.exitCode() == ExitCode.OK);
     }
 
     private static void awaitCount(String post, String url, int count) {
         Awaitility.await()
-                .atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(
                                 run("count " + post + " -q --url " + url).out())
                         .isEqualTo(count + "\n"));

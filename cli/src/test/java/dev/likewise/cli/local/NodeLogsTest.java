@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -23,8 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The log output of a node's process, with the production logback.xml. */
 @Slow
 class NodeLogsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-
     @TempDir
     Path dir;
 
@@ -42,10 +40,11 @@ class NodeLogsTest {
                 .start();
         try (BufferedReader out = process.inputReader()) {
             assertThat(out.readLine()).isEqualTo("ready");
-            Awaitility.await().atMost(LIMIT).until(() -> Files.readString(log).contains(wanted));
+            Awaitility.await().until(() -> Files.readString(log).contains(wanted));
             // Uses the handle, because Process.destroy would also close the output that is still unread.
             process.toHandle().destroy();
-            assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
             assertThat(out.readLine())
                     .as("nothing but ready on standard output")
                     .isNull();

@@ -12,7 +12,6 @@ import dev.likewise.cli.shell.Time;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,8 +29,7 @@ class OperatorCommandsTest {
             LocalNode us = cluster.nodes().get(0);
             String replica = us.node().view().self().toString();
 
-            CommandRun status = await().atMost(Duration.ofSeconds(60))
-                    .until(
+            CommandRun status = await().until(
                             () -> CommandRun.of("status", "--admin", us.admin()),
                             run -> run.out().startsWith("Healthy\nNo data is at risk."));
             assertThat(status.exitCode()).as(status.toString()).isEqualTo(ExitCode.OK);

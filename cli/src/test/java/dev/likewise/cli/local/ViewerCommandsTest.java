@@ -14,7 +14,6 @@ import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -23,8 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code view}, the viewers in {@code count}, {@code trending} and the import of sketches, against a real node. */
 @Slow
 class ViewerCommandsTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     private static CommandRun run(Node node, String line) {
         String url = "http://127.0.0.1:" + node.httpAddress().getPort();
         CommandRun run = CommandRun.with(Map.of("LIKEWISE_URL", url), line.split(" "));
@@ -42,7 +39,7 @@ class ViewerCommandsTest {
                 .with("shards", "1")
                 .with("views-interval", "20ms");
         try (Node node = Node.start(config)) {
-            await().atMost(TIMEOUT).until(() -> node.view().notReady().isEmpty());
+            await().until(() -> node.view().notReady().isEmpty());
             assertThat(run(node, "trending").out()).isEqualTo("no likes in the last minute\n");
             assertThat(run(node, "count p1").out()).doesNotContain("VIEWERS");
 
@@ -50,7 +47,7 @@ class ViewerCommandsTest {
             assertThat(run(node, "view p1 p2 --user ann").out()).endsWith(" accepted 2 views\n");
             run(node, "view p1 --user bob");
 
-            await().atMost(TIMEOUT).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 assertThat(run(node, "count p1").out()).containsPattern("~VIEWERS\np1 +1 +1 +2\n");
                 assertThat(run(node, "count p2 --json").out()).contains("\"viewers_approx\":1");
                 assertThat(run(node, "trending").out()).containsPattern("CHANGE\np1 +1 +\\+1\n");
@@ -63,7 +60,7 @@ class ViewerCommandsTest {
                     node.writes(),
                     List.of(new BackdatedWrite(RegisterKey.hideCount("p1"), 1, HybridTimestamp.ofMicros(1))));
             String admin = "trending --admin 127.0.0.1:" + node.adminAddress().getPort();
-            await().atMost(TIMEOUT).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 run(node, "unlike p3 --user ann");
                 assertThat(run(node, admin).out())
                         .containsPattern("CHANGE\np3 +(?!0\\.0)[0-9.]+ +0 +\\+0\np1 +[0-9.]+ +1 +\\+1\n");
@@ -106,9 +103,8 @@ class ViewerCommandsTest {
     }
 
     private static void awaitViewers(Forum forum, int viewers) {
-        await().atMost(TIMEOUT)
-                .untilAsserted(() ->
-                        assertThat(forum.ok("count", "p1", "--json").out()).contains("\"viewers_approx\":" + viewers));
+        await().untilAsserted(() ->
+                assertThat(forum.ok("count", "p1", "--json").out()).contains("\"viewers_approx\":" + viewers));
     }
 
     private static String export(Forum forum, Path file) throws IOException {

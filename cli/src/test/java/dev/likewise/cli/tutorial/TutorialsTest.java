@@ -149,7 +149,7 @@ class TutorialsTest {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(Browser.TIMEOUT).pollInSameThread().untilAsserted(assertion);
+        await().pollInSameThread().untilAsserted(assertion);
     }
 
     private static void assertMatches(String what, String documented, Object actual) {

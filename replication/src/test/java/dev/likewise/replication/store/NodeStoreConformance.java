@@ -23,7 +23,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.Test;
  * here keep the driver's contract.
  */
 public abstract class NodeStoreConformance extends DurabilityConformance {
-    private static final int WAIT_SECONDS = 30;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
@@ -196,7 +194,7 @@ public abstract class NodeStoreConformance extends DurabilityConformance {
                 return false;
             }
         });
-        assertThat(begun.await(WAIT_SECONDS, TimeUnit.SECONDS)).isTrue();
+        begun.await();
         store.close();
         int seen = visited.size();
         boolean whole = await(visit);
@@ -236,7 +234,7 @@ public abstract class NodeStoreConformance extends DurabilityConformance {
 
     private static <T> T await(Future<T> work) {
         try {
-            return work.get(WAIT_SECONDS, TimeUnit.SECONDS);
+            return work.get();
         } catch (Exception e) {
             throw new AssertionError("the other thread did not end well", e);
         }

@@ -29,7 +29,6 @@ import org.testcontainers.utility.DockerImageName;
 
 /** One node in a container, with a volume that outlives it. */
 final class ContainerRegion implements Site, AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int HTTP = 8080;
     private static final int ADMIN = 7080;
     private static final long MEMORY_BYTES = 640L << 20;
@@ -149,8 +148,7 @@ final class ContainerRegion implements Site, AutoCloseable {
 
     void awaitReady() {
         try {
-            await().atMost(TIMEOUT)
-                    .pollInterval(Duration.ofMillis(200))
+            await().pollInterval(Duration.ofMillis(200))
                     .until(() ->
                             client.ask(adminUrl() + "/readyz?for=writes", "").isAcknowledgement());
         } catch (ConditionTimeoutException e) {

@@ -7,7 +7,6 @@ import dev.likewise.simulations.process.LikeClient;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Slow
 class ContainersTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern REPLICA = Pattern.compile("(eu/eu-1/[0-9a-z]+).*this node");
 
     private static final String IMAGE = System.getProperty("likewise.image");
@@ -68,10 +66,9 @@ class ContainersTest {
 
     private void awaitCount(String post, long expected) {
         for (ContainerRegion region : cluster.sites()) {
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(client.count(region.url(), post))
-                            .as("%s in %s", post, region.region())
-                            .contains(expected));
+            await().untilAsserted(() -> assertThat(client.count(region.url(), post))
+                    .as("%s in %s", post, region.region())
+                    .contains(expected));
         }
     }
 
@@ -150,9 +147,8 @@ class ContainersTest {
         like(eu(), "lost", 25, 40);
         awaitCount("lost", 40);
         assertThat(replicaOfEu()).isNotEqualTo(before);
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() ->
-                        assertThat(us().run("likewise", "cluster", "members")).containsPattern(before + " +retired"));
+        await().untilAsserted(() ->
+                assertThat(us().run("likewise", "cluster", "members")).containsPattern(before + " +retired"));
         us().run("likewise", "cluster", "audit", "lost");
     }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.http.auth.DevelopmentToken;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -48,6 +49,8 @@ class AbuseTest {
     private static final long ROUND_MILLIS = 3_000;
     private static final int HONEST_CLIENTS = 3;
     private static final int HONEST_REQUESTS = 1_200;
+
+    /** An honest request that takes longer counts as starved, which is a denial of service. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final String[] SIGNS_OF_FAILURE = {".OutOf", "ERROR", "\tat "};
@@ -128,8 +131,7 @@ class AbuseTest {
     }
 
     private void attack(String url, String adminUrl, Runnable requireAlive) throws Exception {
-        await().atMost(TIMEOUT.multipliedBy(6))
-                .until(() -> send("GET", adminUrl + "/readyz", "", "").statusCode() == 200);
+        await().until(() -> send("GET", adminUrl + "/readyz", "", "").statusCode() == 200);
         addLargeComments(url);
         behaveHonestly(url, "before", 60);
         assertThat(failures).as("without an attack").isEmpty();
@@ -148,7 +150,7 @@ class AbuseTest {
         String metrics = send("GET", adminUrl + "/metrics", "", "").body();
         stopAttacks();
         for (Future<?> attack : running) {
-            attack.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            attack.get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
         System.out.printf(
                 "%d rounds of attacks; %d failures; slowest response %d ms%n",
@@ -165,14 +167,12 @@ class AbuseTest {
             assertThat(metrics)
                     .containsPattern("rejections_total\\{cause=\"share\",resource=\"" + resource + "\"} [1-9]");
         }
-        await().atMost(TIMEOUT.multipliedBy(6))
-                .untilAsserted(() -> assertThat(send("GET", adminUrl + "/metrics", "", "")
-                                .body()
-                                .lines())
-                        .filteredOn(line -> line.startsWith("likewise_budget_used")
-                                && !line.matches(".*\"(connections|view_bytes)\".*"))
-                        .isNotEmpty()
-                        .allMatch(line -> line.endsWith(" 0.0") || line.endsWith(" 0")));
+        await().untilAsserted(() -> assertThat(
+                        send("GET", adminUrl + "/metrics", "", "").body().lines())
+                .filteredOn(line ->
+                        line.startsWith("likewise_budget_used") && !line.matches(".*\"(connections|view_bytes)\".*"))
+                .isNotEmpty()
+                .allMatch(line -> line.endsWith(" 0.0") || line.endsWith(" 0")));
     }
 
     private void addLargeComments(String url) throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -246,8 +247,8 @@ class EndToEndTest {
 
     @Test
     void redisClientLikesInOneRegionAndCountsInAnother() throws Exception {
-        try (Jedis inUs = new Jedis(HOST, usRedisPort, 10_000);
-                Jedis inEu = new Jedis(HOST, euRedisPort, 10_000)) {
+        try (Jedis inUs = new Jedis(HOST, usRedisPort, (int) Waits.TIMEOUT.toMillis());
+                Jedis inEu = new Jedis(HOST, euRedisPort, (int) Waits.TIMEOUT.toMillis())) {
             assertThat(inUs.sadd("redis", "alice", "bob", "alice")).isEqualTo(2);
 
             eventually(() -> assertThat(inEu.scard("redis")).isEqualTo(2));

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,15 +32,12 @@ class KeyedTapsAcrossKillTest {
     private static final int KILLS = Integer.getInteger("kills", 5);
     private static final int THREADS = 8;
     private static final int TAPS_PER_PROCESS = 200;
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path home;
 
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(5))
-            .build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     private final Map<String, String> responded = new ConcurrentHashMap<>();
     private final AtomicInteger users = new AtomicInteger();
@@ -52,7 +49,7 @@ class KeyedTapsAcrossKillTest {
 
     private HttpResponse<String> like(String url, String user) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/v1/posts/p/likes"))
-                .timeout(TIMEOUT)
+                .timeout(Waits.TIMEOUT)
                 .header("X-User-Id", user)
                 .header("Idempotency-Key", "like of " + user)
                 .POST(HttpRequest.BodyPublishers.noBody())
@@ -88,7 +85,7 @@ class KeyedTapsAcrossKillTest {
                 for (int i = 0; i < THREADS; i++) {
                     running.add(threads.submit(() -> likeUntilItDies(us.url())));
                 }
-                await().atMost(TIMEOUT).until(() -> users.get() - first > TAPS_PER_PROCESS);
+                await().until(() -> users.get() - first > TAPS_PER_PROCESS);
                 us.kill();
                 for (Future<?> one : running) {
                     one.get();
@@ -100,8 +97,7 @@ class KeyedTapsAcrossKillTest {
             sendElsewhere(eu.url());
             LikeClient client = new LikeClient();
             for (NodeProcess node : List.of(us, eu)) {
-                await().atMost(TIMEOUT)
-                        .untilAsserted(
+                await().untilAsserted(
                                 () -> assertThat(client.count(node.url(), "p")).hasValue((long) users.get()));
             }
             System.out.println("KeyedTapsAcrossKillTest: " + users + " taps, " + KILLS + " kills, " + replayedUnseen

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 class KilledNodeTest {
     private static final int KILLS = Integer.getInteger("kills", 8);
     private static final long SEED = Long.getLong("seed", 1);
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path home;
@@ -32,7 +31,7 @@ class KilledNodeTest {
             for (int kill = 1; kill <= KILLS; kill++) {
                 int killAt = likes.size() + 1 + random.nextInt(200);
                 List<Future<?>> running = likes.likeUntilItDies(node.url());
-                await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(1)).until(() -> likes.size() >= killAt);
+                await().pollInterval(Duration.ofMillis(1)).until(() -> likes.size() >= killAt);
                 node.kill();
                 AcknowledgedLikes.join(running);
                 node.start(List.of());

@@ -1,11 +1,11 @@
 package dev.likewise.simulations.process;
 
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,10 +14,8 @@ import java.util.regex.Pattern;
 public final class LikeClient {
     private static final Pattern COUNT = Pattern.compile("\"count\":(\\d+)");
 
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(5))
-            .build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     /**
      * A node's response.
@@ -75,7 +73,7 @@ public final class LikeClient {
     }
 
     private static HttpRequest.Builder request(String url, String user) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url)).timeout(Duration.ofSeconds(10));
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url)).timeout(Waits.TIMEOUT);
         return user.isEmpty() ? request : request.header("X-User-Id", user);
     }
 }

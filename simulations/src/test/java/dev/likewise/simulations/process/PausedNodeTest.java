@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -28,7 +29,6 @@ class PausedNodeTest {
     private static final int USERS = 50;
     private static final long PAUSE_MILLIS = 4_000;
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path home;
@@ -55,8 +55,7 @@ class PausedNodeTest {
     }
 
     private void awaitCount(NodeProcess node, String post, long count) {
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(client.count(node.url(), post)).hasValue(count));
+        await().untilAsserted(() -> assertThat(client.count(node.url(), post)).hasValue(count));
     }
 
     /** Each user's like gets no response, is retried elsewhere with the same key, and is then undone there. */
@@ -67,14 +66,18 @@ class PausedNodeTest {
             inVain.add(begin(tap(us, "POST", "p", user, SHORT_TIMEOUT, "Idempotency-Key", "k" + user)));
         }
         for (CompletableFuture<HttpResponse<String>> one : inVain) {
-            assertThat(one).failsWithin(TIMEOUT).withThrowableThat().withCauseInstanceOf(HttpTimeoutException.class);
+            assertThat(one)
+                    .failsWithin(Waits.TIMEOUT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(HttpTimeoutException.class);
         }
         for (int user = 0; user < USERS; user++) {
             String age = Long.toString(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - touched));
             HttpRequest again =
-                    tap(eu, "POST", "p", user, TIMEOUT, "Idempotency-Key", "k" + user, "Likewise-Tap-Age", age);
+                    tap(eu, "POST", "p", user, Waits.TIMEOUT, "Idempotency-Key", "k" + user, "Likewise-Tap-Age", age);
             assertThat(send(again).statusCode()).isEqualTo(201);
-            assertThat(send(tap(eu, "DELETE", "p", user, TIMEOUT)).statusCode()).isEqualTo(200);
+            assertThat(send(tap(eu, "DELETE", "p", user, Waits.TIMEOUT)).statusCode())
+                    .isEqualTo(200);
         }
     }
 
@@ -91,14 +94,13 @@ class PausedNodeTest {
 
             long stopped = System.nanoTime();
             us.freeze();
-            CompletableFuture<HttpResponse<String>> undated = begin(tap(us, "POST", "undated", 1, TIMEOUT));
+            CompletableFuture<HttpResponse<String>> undated = begin(tap(us, "POST", "undated", 1, Waits.TIMEOUT));
             String now = Long.toString(System.currentTimeMillis());
             CompletableFuture<HttpResponse<String>> backdated =
-                    begin(tap(us, "POST", "dated", 1, TIMEOUT, "Likewise-Tap-Time", now));
+                    begin(tap(us, "POST", "dated", 1, Waits.TIMEOUT, "Likewise-Tap-Time", now));
             // Both requests reach the sockets of us long before this timeout.
             likeWithoutResponseThenRetryAndUnlike(us, eu);
-            await().atMost(TIMEOUT)
-                    .until(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - stopped) > PAUSE_MILLIS);
+            await().until(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - stopped) > PAUSE_MILLIS);
             us.thaw();
 
             assertThat(undated.get().statusCode()).as(undated.get().body()).isEqualTo(503);
@@ -107,7 +109,7 @@ class PausedNodeTest {
             assertThat(backdated.get().statusCode()).as(backdated.get().body()).isEqualTo(201);
 
             // This is ordered after all queued requests, so each region has the other's writes.
-            await().atMost(TIMEOUT).until(() -> client.like(us.url(), "after", "u1"));
+            await().until(() -> client.like(us.url(), "after", "u1"));
             assertThat(client.like(eu.url(), "after", "u2")).isTrue();
             awaitCount(us, "after", 2);
             awaitCount(eu, "after", 2);

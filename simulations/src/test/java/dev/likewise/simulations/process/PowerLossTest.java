@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("privileged")
 @Slow
 class PowerLossTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int ROUNDS = 3;
 
     @TempDir
@@ -32,7 +30,7 @@ class PowerLossTest {
             for (int round = 1; round <= ROUNDS; round++) {
                 int powerLossAt = likes.size() + 300;
                 List<Future<?>> running = likes.likeUntilItDies(node.url());
-                await().atMost(TIMEOUT).until(() -> likes.size() >= powerLossAt);
+                await().until(() -> likes.size() >= powerLossAt);
                 // Freeze the node first, because a sync that is in progress during the shutdown may report success.
                 node.freeze();
                 disk.losePower();

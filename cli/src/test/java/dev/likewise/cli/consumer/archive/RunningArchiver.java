@@ -6,6 +6,7 @@ import dev.likewise.cli.consumer.Follower;
 import dev.likewise.cli.consumer.archive.Archiver.Schedule;
 import dev.likewise.cli.local.Forum;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.testkit.Waits;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -49,7 +50,7 @@ final class RunningArchiver implements AutoCloseable {
     private final CompletableFuture<Void> running;
 
     RunningArchiver(ArchiveStorage target, Schedule schedule, Clock clock, Fault fault, Forum node) {
-        NodeClient client = new NodeClient(URI.create(node.url()), Duration.ofSeconds(30), line -> {});
+        NodeClient client = new NodeClient(URI.create(node.url()), Waits.TIMEOUT, line -> {});
         follower = new Follower(List.of(client), () -> CallerIdentity.ANONYMOUS, HASTY, meters);
         Archiver archiver =
                 new Archiver(new Archive(new Faulty(target, fault)), schedule, follower, clock, HASTY, meters);

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import software.amazon.awssdk.regions.Region;
@@ -52,7 +51,7 @@ final class S3Server implements AutoCloseable {
                 .region(Region.US_EAST_1)
                 .forcePathStyle(true)
                 .build()) {
-            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(client::listBuckets);
+            await().ignoreExceptions().untilAsserted(client::listBuckets);
             client.createBucket(bucket -> bucket.bucket("cold"));
         } catch (RuntimeException e) {
             close();

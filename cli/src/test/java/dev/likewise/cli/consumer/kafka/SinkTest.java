@@ -19,6 +19,7 @@ import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -518,7 +519,7 @@ class SinkTest {
             List<NodeClient> clients = nodes.stream()
                     .map(node ->
                             URI.create("http://127.0.0.1:" + node.httpAddress().getPort()))
-                    .map(url -> new NodeClient(url, false, Trust.DEFAULT, Duration.ofSeconds(30), detail -> {}))
+                    .map(url -> new NodeClient(url, false, Trust.DEFAULT, Waits.TIMEOUT, detail -> {}))
                     .toList();
             follower = new Follower(clients, () -> CallerIdentity.ANONYMOUS, new FastTime(), meters);
             Sink sink = new Sink(settings, to, dir.resolve("sink-" + directory), spreadAbove, time, meters);

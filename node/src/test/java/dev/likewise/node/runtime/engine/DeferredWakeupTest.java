@@ -2,6 +2,7 @@ package dev.likewise.node.runtime.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.testkit.Waits;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,7 @@ class DeferredWakeupTest {
     private final AtomicBoolean hasWork = new AtomicBoolean();
     private final Thread consumer = new Thread(() -> {
         while (!hasWork.get()) {
-            wakeup.await(TimeUnit.MINUTES.toNanos(1), () -> !hasWork.get());
+            wakeup.await(TimeUnit.HOURS.toNanos(1), () -> !hasWork.get());
         }
     });
 
@@ -43,7 +44,7 @@ class DeferredWakeupTest {
                     return consumer.isAlive();
                 })
                 .get();
-        consumer.join(10_000);
+        consumer.join(Waits.TIMEOUT.toMillis());
 
         assertThat(sleptDuringTurn).isTrue();
         assertThat(consumer.isAlive()).isFalse();
@@ -52,7 +53,7 @@ class DeferredWakeupTest {
     @Test
     void signalOnAnotherThreadDoesNotDependOnTheLoop() throws Exception {
         var wokeWhileLoopWasBusy = loop.submit(() -> {
-            consumer.join(10_000);
+            consumer.join(Waits.TIMEOUT.toMillis());
             return !consumer.isAlive();
         });
         wakeup.signalAfterTurnOf(loop);

@@ -12,22 +12,21 @@ import dev.likewise.replication.replica.Stepper;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.awaitility.Awaitility;
 
 /** An engine on an in-memory store. */
 final class EngineFixture implements AutoCloseable {
     static final ReplicaId SELF = ReplicaId.parse("eu/eu-1/a");
 
-    /** Only a simulated pause is this long. */
     static final Duration PAUSE_THRESHOLD = Duration.ofMinutes(1);
 
     final ControlledStore.Disk disk = new ControlledStore.Disk();
-    /** The total duration of simulated process pauses, in nanoseconds. */
-    final AtomicLong stoodStill = new AtomicLong();
+    /** The engine's monotonic clock. Only tests advance it, so no tick, pause or overload happens by itself. */
+    final AtomicLong nanos = new AtomicLong(System.nanoTime());
 
-    final SystemClock clock = new SystemClock(() -> System.nanoTime() + stoodStill.get());
+    final SystemClock clock = new SystemClock(nanos::get);
     final List<ShardSend> sent = new ArrayList<>();
     final ShardPlacement placement;
     final Supervisor supervisor = new Supervisor();
@@ -94,6 +93,11 @@ final class EngineFixture implements AutoCloseable {
         sent.addAll(sends);
     }
 
+    /** Drains on another thread, because the engine's own timeout never expires on this clock. */
+    boolean drain() {
+        return Awaitility.await().until(() -> engine.drain(1), drained -> true);
+    }
+
     synchronized int sentCount() {
         return sent.size();
     }
@@ -118,7 +122,7 @@ final class EngineFixture implements AutoCloseable {
 
     static void responded(List<TestTap> taps) throws Exception {
         for (TestTap tap : taps) {
-            tap.response.get(10, TimeUnit.SECONDS);
+            tap.response.get();
         }
     }
 

@@ -36,7 +36,7 @@ class OverloadTest {
         }
         TestTap tap = new TestTap(respond -> {
             respond.run();
-            node.stoodStill.addAndGet(LIKE_NANOS);
+            node.nanos.addAndGet(LIKE_NANOS);
             like();
             like();
         });
@@ -51,7 +51,7 @@ class OverloadTest {
     void overloadedWriterShedsSingleWritesButNotBulkWrites() throws Exception {
         like();
 
-        assertThat(last.get(1, TimeUnit.MINUTES)).containsExactly(SubmitResult.OVERLOADED, SubmitResult.ACCEPTED);
+        assertThat(last.get()).containsExactly(SubmitResult.OVERLOADED, SubmitResult.ACCEPTED);
         assertThat(node.engine.counters().writesShed()).isOne();
     }
 }

@@ -21,15 +21,14 @@ class PauseTest {
     void tapThatMayHaveWaitedThroughAPauseFailsAndTheNextSucceeds() throws Exception {
         try (EngineFixture node = EngineFixture.running()) {
             long before = node.clock.nanos();
-            like(node, "u1", before).response.get(10, TimeUnit.SECONDS);
+            like(node, "u1", before).response.get();
 
-            node.stoodStill.addAndGet(PAUSE);
+            node.nanos.addAndGet(PAUSE);
             TestTap late = like(node, "u2", before);
-            assertThatThrownBy(() -> late.response.get(10, TimeUnit.SECONDS)).hasMessageContaining("was paused");
+            assertThatThrownBy(() -> late.response.get()).hasMessageContaining("was paused");
 
             TestTap next = like(node, "u3", node.clock.nanos());
-            assertThat(next.response.get(10, TimeUnit.SECONDS).counterEntries().count())
-                    .isEqualTo(2);
+            assertThat(next.response.get().counterEntries().count()).isEqualTo(2);
         }
     }
 
@@ -37,8 +36,8 @@ class PauseTest {
     void shortStallIsNotAPause() throws Exception {
         try (EngineFixture node = EngineFixture.running()) {
             long before = node.clock.nanos();
-            node.stoodStill.addAndGet(EngineFixture.PAUSE_THRESHOLD.toNanos() / 2);
-            like(node, "u1", before).response.get(10, TimeUnit.SECONDS);
+            node.nanos.addAndGet(EngineFixture.PAUSE_THRESHOLD.toNanos() / 2);
+            like(node, "u1", before).response.get();
         }
     }
 }

@@ -9,11 +9,12 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Writes.SubmitResult;
+import dev.likewise.node.config.Settings.EngineSettings;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.PeerView;
+import dev.likewise.testkit.Waits;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +24,9 @@ class StoreFailureTest {
 
     @Test
     void tapWhoseSyncFailsIsNeitherAcknowledgedNorCounted() throws Exception {
-        try (EngineFixture node = EngineFixture.running()) {
+        // A recovery attempt would replace the reason of the refusal.
+        EngineSettings noRecovery = new EngineSettings(1, 100, 50, 100, 1 << 20, 100, 15, 2, 1_000, 3_600_000);
+        try (EngineFixture node = EngineFixture.running(noRecovery)) {
             EngineFixture.responded(node.likes("p1", 5));
             node.disk.syncsFail = true;
             TestTap lost = node.like("p1", "lost");
@@ -222,7 +225,7 @@ class StoreFailureTest {
 
     private static void assertFails(TestTap tap, String reason) {
         assertThat(tap.response)
-                .failsWithin(10, TimeUnit.SECONDS)
+                .failsWithin(Waits.TIMEOUT)
                 .withThrowableOfType(ExecutionException.class)
                 .withMessageContaining(reason);
     }

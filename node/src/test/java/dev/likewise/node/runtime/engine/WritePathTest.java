@@ -13,6 +13,7 @@ import dev.likewise.node.config.Settings.EngineSettings;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.replica.Stepper;
+import dev.likewise.testkit.Waits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -52,7 +53,7 @@ class WritePathTest {
             assertThat(taken).isEqualTo(50);
             EngineFixture.responded(taps.subList(0, taken));
             assertThat(ownSeq(node)).isOne();
-            assertThat(node.engine.drain(10_000)).isTrue();
+            assertThat(node.drain()).isTrue();
             assertThat(node.engine.writes().submit(List.of(taps.get(taken).like("p1", "late"))))
                     .isZero();
         }
@@ -94,7 +95,7 @@ class WritePathTest {
             assertThat(ownSeq(node)).isEqualTo(seqBefore);
 
             node.disk.releaseSyncs();
-            late.response.get(10, TimeUnit.SECONDS);
+            late.response.get();
             await().until(() -> node.sentCount() > sentBefore);
             assertThat(node.engine.reads().publishedEntries(Subject.post("p1")).count())
                     .isEqualTo(2);
@@ -181,6 +182,7 @@ class WritePathTest {
         EngineSettings two = new EngineSettings(2, 100, 50, 100, 1 << 20, 100, 15, 2, 100, 10);
         try (EngineFixture node = new EngineFixture(two, new ShardPlacement(64, 1), EngineFixture.replicas())) {
             node.start();
+            node.nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(two.tickMillis()));
             await().until(() -> node.engine.views().stream()
                     .allMatch(view -> view.includedUntil().micros() > 0));
 
@@ -214,7 +216,7 @@ class WritePathTest {
     void shutdownCompletesAllAcceptedWrites() throws Exception {
         EngineFixture node = EngineFixture.running();
         List<TestTap> taps = node.likes("p1", 60);
-        assertThat(node.engine.drain(10_000)).isTrue();
+        assertThat(node.drain()).isTrue();
         assertThat(node.engine.writes().submit(new TestTap().like("p1", "late")))
                 .isEqualTo(SubmitResult.NOT_WRITABLE);
         node.close();
@@ -232,7 +234,7 @@ class WritePathTest {
             TestTap last = node.like("p1", BreakingStepper.POISON);
 
             assertThat(last.response)
-                    .failsWithin(10, TimeUnit.SECONDS)
+                    .failsWithin(Waits.TIMEOUT)
                     .withThrowableOfType(ExecutionException.class)
                     .withMessageContaining("invariant broken: poison");
             assertThat(node.engine.writes().refusal())

@@ -19,13 +19,11 @@ import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +36,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Corrupts the store of one region, and checks that the audit finds the damage and repairs what it safely can. */
 @Slow
 class AuditRepairTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Subject POST = Subject.post("p1");
     private static final RegisterKey OF_US = RegisterKey.like("p1", "u0");
     private static final int USERS = 30;
@@ -91,12 +88,8 @@ class AuditRepairTest {
     static AuditReport audit(Node node, boolean repair, String... posts) {
         Audits.Started started = node.audits().start(new Audits.AuditRequest(List.of(posts), repair));
         assertThat(started.fresh()).isTrue();
-        await().atMost(LIMIT)
-                .until(() -> node.audits()
-                        .find(started.id())
-                        .orElseThrow()
-                        .finishedAt()
-                        .isPresent());
+        await().until(() ->
+                node.audits().find(started.id()).orElseThrow().finishedAt().isPresent());
         AuditReport report = node.audits().find(started.id()).orElseThrow();
         assertThat(report.state()).as(report.detail()).isEqualTo(AuditReport.AuditState.DONE);
         return report;
@@ -202,10 +195,10 @@ class AuditRepairTest {
                 responses.add(response);
             }
         });
-        await().atMost(LIMIT).until(() -> responses.size() > 20);
+        await().until(() -> responses.size() > 20);
         AuditReport report = audit(us, true, "p1");
         repaired.set(true);
-        tapping.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        tapping.get();
         assertThat(only(report, FindingKind.OWN_ENTRY).repaired()).isTrue();
 
         cluster.awaitConverged();
@@ -333,11 +326,11 @@ class AuditRepairTest {
         partition(eu, "us");
         partition(eu, "ap");
         TestCluster.await(List.of(tap(us, "p1", "both", true)));
-        await().atMost(LIMIT).until(() -> count(ap, "p1") == USERS - 2);
+        await().until(() -> count(ap, "p1") == USERS - 2);
         TestCluster.await(List.of(tap(eu, "p1", "both", true)));
         partition(us, "ap");
         eu.faults().orElseThrow().healLink("ap");
-        await().atMost(LIMIT).until(() -> count(eu, "p1") == USERS - 1);
+        await().until(() -> count(eu, "p1") == USERS - 1);
 
         AuditReport first = audit(eu, false);
         assertThat(first.drift()).isEmpty();

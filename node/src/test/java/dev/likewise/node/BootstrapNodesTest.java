@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests nodes that are started with {@code --bootstrap}, both for the first time and after the loss of a disk. */
 @Slow
 class BootstrapNodesTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int LIKES = 200;
     private static final LinkFault PARTITIONED = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final LinkFault SLOW = new LinkFault(LinkFault.Direction.BOTH, false, 400, 0, 0, 0, 0);
@@ -53,9 +52,8 @@ class BootstrapNodesTest {
             us.faults().orElseThrow().putLinkFault("eu/eu-1", PARTITIONED);
 
             try (Node eu = Node.start(same)) {
-                await().atMost(LIMIT)
-                        .until(() -> eu.view().peers().stream()
-                                .anyMatch(peer -> !peer.reason().isEmpty()));
+                await().until(() -> eu.view().peers().stream()
+                        .anyMatch(peer -> !peer.reason().isEmpty()));
                 HttpResponse<String> partitioned = read(eu);
                 assertThat(partitioned.statusCode()).isEqualTo(503);
                 assertThat(partitioned.headers().firstValue("Cache-Control").orElse("no-store"))
@@ -64,8 +62,7 @@ class BootstrapNodesTest {
                         .hasValueSatisfying(why -> assertThat(why).contains("has not reached a peer yet"));
                 us.faults().orElseThrow().healLink("eu/eu-1");
 
-                HttpResponse<String> first =
-                        await().atMost(LIMIT).until(() -> read(eu), response -> response.statusCode() == 200);
+                HttpResponse<String> first = await().until(() -> read(eu), response -> response.statusCode() == 200);
                 assertThat(first.body()).contains("\"count\":" + LIKES + ",");
                 assertThat(count(eu, "p")).isEqualTo(LIKES);
             }
@@ -91,11 +88,9 @@ class BootstrapNodesTest {
             eu.faults().orElseThrow().putLinkFault("us/us-1", SLOW);
 
             try (Node us = Node.start(same)) {
-                await().atMost(LIMIT)
-                        .pollInterval(Duration.ofMillis(5))
+                await().pollInterval(Duration.ofMillis(5))
                         .until(() -> us.view().peers().stream().anyMatch(PeerStatus::isUp));
-                HttpResponse<String> served = await().atMost(LIMIT)
-                        .pollInterval(Duration.ofMillis(5))
+                HttpResponse<String> served = await().pollInterval(Duration.ofMillis(5))
                         .until(() -> read(us), response -> response.statusCode() != 503);
 
                 assertThat(served.body()).contains("\"count\":" + LIKES + ",");
@@ -123,13 +118,12 @@ class BootstrapNodesTest {
                             .with("gossip", gossip.get(i))
                             .with("peer", gossip.toArray(new String[0]))));
                 }
-                await().atMost(LIMIT)
-                        .until(() -> nodes.stream()
-                                .allMatch(node -> node.view().notReady().isEmpty()));
+                await().until(() ->
+                        nodes.stream().allMatch(node -> node.view().notReady().isEmpty()));
                 TestCluster.await(nodes.stream()
                         .map(node -> tap(node, "p", node.view().self().region(), true))
                         .toList());
-                await().atMost(LIMIT).until(() -> nodes.stream().allMatch(node -> count(node, "p") == nodes.size()));
+                await().until(() -> nodes.stream().allMatch(node -> count(node, "p") == nodes.size()));
             } finally {
                 nodes.forEach(Node::close);
             }

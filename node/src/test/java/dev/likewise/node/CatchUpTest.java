@@ -11,7 +11,6 @@ import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests nodes that retain almost none of their logs, so that a node that was offline catches up by snapshot. */
 @Slow
 class CatchUpTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir
     Path dir;
@@ -70,7 +68,7 @@ class CatchUpTest {
             cluster.stop("ap");
             TestCluster.await(taps(us, 100, 1_500));
             TestCluster.await(taps(eu, 1_400, 2_500));
-            await().atMost(LIMIT).until(() -> hasTrimmed(us) && hasTrimmed(eu));
+            await().until(() -> hasTrimmed(us) && hasTrimmed(eu));
             TestCluster.await(taps(us, 2_500, 2_600));
             Node ap = cluster.start(withMinimalRetention(cluster.config("ap")));
             TestCluster.await(taps(ap, 2_600, 2_700));
@@ -118,7 +116,7 @@ class CatchUpTest {
             Node us = bootstrap(cluster, "us");
             TestCluster.await(taps(us, 0, 3_000));
             Node ap = cluster.start(withMinimalRetention(cluster.config("ap")));
-            await().atMost(LIMIT).until(() -> ap.view().notReady().isEmpty());
+            await().until(() -> ap.view().notReady().isEmpty());
             assertThat(total(ap)).isEqualTo(3_000);
             TestCluster.await(taps(ap, 3_000, 3_010));
             cluster.awaitConverged();
@@ -138,12 +136,12 @@ class CatchUpTest {
             Node us = bootstrap(cluster, "us");
             Node eu = bootstrap(cluster, "eu");
             // A node without known peers retains nothing for them, so eu would get a snapshot without the unlikes.
-            await().atMost(LIMIT).until(() -> us.view().members().active().size() == 2);
+            await().until(() -> us.view().members().active().size() == 2);
             for (int round = 0; round < 50; round++) {
                 TestCluster.await(List.of(tap(us, "p", "u" + round, true)));
                 TestCluster.await(List.of(tap(us, "p", "u" + round, false)));
             }
-            await().atMost(LIMIT).until(() -> purged(us) == 50 && purged(eu) == 50);
+            await().until(() -> purged(us) == 50 && purged(eu) == 50);
             assertThat(count(us, "p")).isZero();
             TestCluster.await(List.of(tap(eu, "p", "u1", true)));
             cluster.awaitConverged();

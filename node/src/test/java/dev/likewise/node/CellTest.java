@@ -26,6 +26,7 @@ import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -53,7 +54,6 @@ import redis.clients.jedis.Jedis;
 /** Tests real nodes that form a cell: how they store the cell map, and whose writes they accept. */
 @Slow
 class CellTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final List<String> URLS = List.of("http://127.0.0.1:1");
     private static final CellMap ONE = CellMap.even(Map.of("a", URLS));
     private static final CellMap TWO = CellMap.even(Map.of("a", URLS, "b", URLS));
@@ -80,7 +80,7 @@ class CellTest {
 
     private Node join(String region, String cell) {
         Node node = cluster.start(cluster.config(region).with("cell", cell));
-        await().atMost(LIMIT).until(() -> node.view().notReady().isEmpty());
+        await().until(() -> node.view().notReady().isEmpty());
         return node;
     }
 
@@ -106,7 +106,7 @@ class CellTest {
         eu.cell().mergeMap(TWO);
 
         assertThat(eu.writes().range()).isEqualTo(UPPER);
-        await().atMost(LIMIT).until(() -> us.writes().range().equals(UPPER));
+        await().until(() -> us.writes().range().equals(UPPER));
         Node guest = join("ap", "c");
         assertThat(guest.writes().range())
                 .as("a node that joins for a split serves the range of its parent cell")
@@ -197,7 +197,7 @@ class CellTest {
                         .statusCode())
                 .isEqualTo(421);
         try (Jedis redis =
-                new Jedis("127.0.0.1", eu.redisAddress().orElseThrow().getPort(), (int) LIMIT.toMillis())) {
+                new Jedis("127.0.0.1", eu.redisAddress().orElseThrow().getPort(), (int) Waits.TIMEOUT.toMillis())) {
             assertThatThrownBy(() -> redis.sadd("r", foreign, own)).hasMessageStartingWith("MISDIRECTED");
             assertThatThrownBy(() -> redis.sismember("p", foreign)).hasMessageStartingWith("MISDIRECTED");
             assertThat(redis.scard("r")).isOne();
@@ -243,7 +243,7 @@ class CellTest {
         join("ap", "a");
         cluster.stop("ap");
         eu.cell().change(TWO);
-        await().atMost(LIMIT).until(() -> us.writes().range().equals(UPPER));
+        await().until(() -> us.writes().range().equals(UPPER));
 
         for (String post : posts) {
             // The first read scans while these taps are between their commit and their sync.
@@ -253,7 +253,6 @@ class CellTest {
             }
             await().pollInSameThread()
                     .pollInterval(Duration.ofNanos(1))
-                    .atMost(LIMIT)
                     .until(() -> eu.reads()
                             .registers(List.of(RegisterKey.like(post, lower.get(0))))
                             .get(0)
@@ -282,13 +281,11 @@ class CellTest {
         List<Erasure> post = List.of(new Erasure(Erasure.ErasureKind.POST, "p"));
 
         eu.erasures().erase(post).toCompletableFuture().join();
-        await().atMost(LIMIT).until(() -> TestCluster.count(eu, "p") == 0);
-        await().atMost(LIMIT)
-                .during(Duration.ofSeconds(2))
-                .until(() -> stateOf(eu, post) == Erasures.ErasureState.OPEN);
+        await().until(() -> TestCluster.count(eu, "p") == 0);
+        await().during(Duration.ofSeconds(2)).until(() -> stateOf(eu, post) == Erasures.ErasureState.OPEN);
 
         eu.cell().change(TWO.with("b", UserRange.POSITIONS, URLS));
-        await().atMost(LIMIT).until(() -> stateOf(eu, post) == Erasures.ErasureState.REMOVED);
+        await().until(() -> stateOf(eu, post) == Erasures.ErasureState.REMOVED);
         assertThat(TestCluster.count(eu, "p")).isZero();
     }
 
@@ -302,15 +299,15 @@ class CellTest {
         join("ap", "a");
         cluster.stop("ap");
         eu.cell().change(TWO);
-        await().atMost(LIMIT).until(() -> us.cell().isSplitting() && TestCluster.count(us, "p") == 3);
+        await().until(() -> us.cell().isSplitting() && TestCluster.count(us, "p") == 3);
         List<Erasure> post = List.of(new Erasure(Erasure.ErasureKind.POST, "p"));
 
         eu.erasures().erase(post).toCompletableFuture().join();
 
-        await().atMost(LIMIT).until(() -> TestCluster.count(eu, "p") + TestCluster.count(us, "p") == 0);
+        await().until(() -> TestCluster.count(eu, "p") + TestCluster.count(us, "p") == 0);
         join("ap", "a");
         for (Node node : List.of(eu, us)) {
-            await().atMost(LIMIT.multipliedBy(3)).until(() -> stateOf(node, post) == Erasures.ErasureState.REMOVED);
+            await().atMost(Duration.ofSeconds(90)).until(() -> stateOf(node, post) == Erasures.ErasureState.REMOVED);
         }
     }
 
@@ -406,7 +403,7 @@ class CellTest {
 
         eu.cell().change(TWO);
 
-        await().atMost(LIMIT).until(() -> eu.reads().publishedEntries(Subject.post("large")) != null);
+        await().until(() -> eu.reads().publishedEntries(Subject.post("large")) != null);
         assertThat(TestCluster.count(eu, "large")).isEqualTo(1_300);
     }
 
@@ -425,15 +422,14 @@ class CellTest {
         CompletableFuture<WriteResult> last = null;
         for (RegisterKey key : List.of(RegisterKey.like("q", users.get(0)), RegisterKey.like("p", users.get(1)))) {
             last = TestCluster.tap(eu, key.subject().id(), key.element(), true);
-            await().atMost(LIMIT)
-                    .until(() ->
-                            eu.reads().registers(List.of(key)).get(0).register().present());
+            await().until(() ->
+                    eu.reads().registers(List.of(key)).get(0).register().present());
         }
         faults.putDiskFault(new DiskFault(0, true));
-        await().atMost(LIMIT).until(last::isDone);
+        await().until(last::isDone);
         faults.putDiskFault(DiskFault.NONE);
 
-        await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> like(eu, "p", users.subList(1, 2)));
-        await().atMost(LIMIT).until(() -> TestCluster.count(eu, "p") == 2);
+        await().ignoreExceptions().untilAsserted(() -> like(eu, "p", users.subList(1, 2)));
+        await().until(() -> TestCluster.count(eu, "p") == 2);
     }
 }

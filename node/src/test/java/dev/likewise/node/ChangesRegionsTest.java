@@ -18,7 +18,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -169,8 +168,7 @@ class ChangesRegionsTest {
             tap(us, "p", "ann", true).get();
             tap(us, "p", "ann", false).get();
             List<RegisterKey> key = List.of(RegisterKey.like("p", "ann"));
-            await().atMost(Duration.ofSeconds(60))
-                    .until(() -> us.reads().registers(key).get(0).isNone());
+            await().until(() -> us.reads().registers(key).get(0).isNone());
 
             assertThat(read("/v1/changes?of=likes", "0", us).changes())
                     .extracting(Change::present)

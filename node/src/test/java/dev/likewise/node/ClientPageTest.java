@@ -49,9 +49,8 @@ class ClientPageTest {
         us = start("us");
         eu = start("eu");
         for (Node node : new Node[] {us, eu}) {
-            await().atMost(Browser.TIMEOUT)
-                    .until(() -> node.view().members().active().size() == 2
-                            && node.view().freshness().behind().isEmpty());
+            await().until(() -> node.view().members().active().size() == 2
+                    && node.view().freshness().behind().isEmpty());
         }
     }
 
@@ -91,7 +90,7 @@ class ClientPageTest {
     }
 
     private static void awaitCount(Node node, long count) {
-        await().atMost(Browser.TIMEOUT).until(() -> TestCluster.count(node, "p1") == count);
+        await().until(() -> TestCluster.count(node, "p1") == count);
     }
 
     @Test

@@ -19,7 +19,6 @@ import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,7 +28,6 @@ import org.openqa.selenium.Keys;
 /** Injects failures into real nodes, and checks the health that another node reports. */
 @Slow
 class ClusterHealthTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final String TOKEN = "a-token-of-the-admin-port";
 
@@ -128,8 +126,7 @@ class ClusterHealthTest {
     }
 
     private static Health awaitAlerts(Node node, String... alerts) {
-        return await().atMost(LIMIT)
-                .until(
+        return await().until(
                         node.view()::health,
                         health -> health.nodes().size() == 3
                                 && health.issues().stream()

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Measures the traffic that real nodes send from one region to another. */
 @Slow
 class CrossRegionTrafficTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int LIKES = 4_000;
 
     /** The maximum number of likes in flight. A slow machine may send them twice. */
@@ -43,12 +42,11 @@ class CrossRegionTrafficTest {
         long withOne = bytesOfLikes(us, 0);
         start("us", 2);
         start("eu", 2);
-        await().atMost(LIMIT)
-                .until(() -> us.view().shards().stream()
-                        .allMatch(shard -> shard.peers().values().stream()
-                                        .filter(peer -> !peer.passesTo().isEmpty())
-                                        .count()
-                                == 3));
+        await().until(() -> us.view().shards().stream()
+                .allMatch(shard -> shard.peers().values().stream()
+                                .filter(peer -> !peer.passesTo().isEmpty())
+                                .count()
+                        == 3));
         long withTwo = bytesOfLikes(us, LIKES);
 
         assertThat(toEu(PeerStatus::registersOut))
@@ -66,7 +64,7 @@ class CrossRegionTrafficTest {
     private long bytesOfLikes(Node at, int before) throws Exception {
         // Reports newer than this instant show that the peers have completed their initial sync.
         Instant joined = Instant.now();
-        await().atMost(LIMIT).until(() -> at.view().freshness().asOf().isAfter(joined));
+        await().until(() -> at.view().freshness().asOf().isAfter(joined));
         long bytes = toEu(PeerStatus::bytesOut);
         for (int first = before; first < before + LIKES; first += IN_FLIGHT_MAX) {
             // Long ids make the deltas much larger than the reports, even on a slow machine.
@@ -74,12 +72,10 @@ class CrossRegionTrafficTest {
                     .mapToObj(user -> TestCluster.tap(at, "p" + user % 5, user + "u".repeat(58), true))
                     .toList());
             int total = first + IN_FLIGHT_MAX;
-            await().atMost(LIMIT)
-                    .pollInterval(Duration.ofMillis(10))
+            await().pollInterval(Duration.ofMillis(10))
                     .until(() -> nodes.stream().allMatch(node -> TestCluster.total(node) == total));
         }
-        await().atMost(LIMIT)
-                .until(() -> toEu(PeerStatus::registersOut) >= before + LIKES && toEu(PeerStatus::lagDeltas) == 0);
+        await().until(() -> toEu(PeerStatus::registersOut) >= before + LIKES && toEu(PeerStatus::lagDeltas) == 0);
         return toEu(PeerStatus::bytesOut) - bytes;
     }
 
@@ -109,7 +105,7 @@ class CrossRegionTrafficTest {
                                 .toArray(String[]::new));
         Node node = Node.start(config);
         nodes.add(node);
-        await().atMost(LIMIT).until(() -> node.view().notReady().isEmpty());
+        await().until(() -> node.view().notReady().isEmpty());
         return node;
     }
 }

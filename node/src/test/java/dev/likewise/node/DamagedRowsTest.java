@@ -27,6 +27,7 @@ import dev.likewise.node.runtime.store.Tampering;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.replication.store.UnreadableRowException;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -34,7 +35,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +49,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real nodes with one bad row: the work around it completes, and health reports it. */
 @Slow
 class DamagedRowsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final RegisterKey BAD = RegisterKey.like("p0", "u5");
 
     @TempDir
@@ -79,8 +78,7 @@ class DamagedRowsTest {
     }
 
     private static HealthIssue awaitAlert(Node node, String alert) {
-        return await().atMost(LIMIT)
-                .until(
+        return await().until(
                         () -> node.view().health().issues().stream()
                                 .filter(issue -> issue.alert().equals(alert))
                                 .findFirst(),
@@ -95,15 +93,14 @@ class DamagedRowsTest {
 
     private static void erase(Node node, Erasure erasure) {
         node.erasures().erase(List.of(erasure)).toCompletableFuture().join();
-        await().atMost(LIMIT)
-                .until(() -> node.erasures()
-                                .status(List.of(erasure))
-                                .toCompletableFuture()
-                                .join()
-                                .erasures()
-                                .get(0)
-                                .state()
-                        == Erasures.ErasureState.REMOVED);
+        await().until(() -> node.erasures()
+                        .status(List.of(erasure))
+                        .toCompletableFuture()
+                        .join()
+                        .erasures()
+                        .get(0)
+                        .state()
+                == Erasures.ErasureState.REMOVED);
     }
 
     @Test
@@ -146,7 +143,7 @@ class DamagedRowsTest {
 
         // The shard has trimmed its log by the time the health check has run again.
         awaitAlert(us, "LikewiseRowsUnreadable");
-        assertThat(tap(us, "other", "ann", true)).succeedsWithin(LIMIT);
+        assertThat(tap(us, "other", "ann", true)).succeedsWithin(Waits.TIMEOUT);
     }
 
     @Test
@@ -156,8 +153,7 @@ class DamagedRowsTest {
         cluster.awaitConverged();
         Node us = withUnreadableRegister("us", config -> config.with("anti-entropy-interval", "200ms"));
 
-        await().atMost(LIMIT)
-                .ignoreException(UnreadableRowException.class)
+        await().ignoreException(UnreadableRowException.class)
                 .until(() ->
                         us.reads().registers(List.of(BAD)).get(0).register().present());
         assertThat(total(us)).isEqualTo(20);

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a real node with injected disk delays and failures. */
 class DiskFaultTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
 
     private TestCluster cluster;
     private Node node;
@@ -49,17 +48,17 @@ class DiskFaultTest {
         put(new DiskFault(0, true));
 
         CompletableFuture<WriteResult> lost = TestCluster.tap(node, "p0", "lost", true);
-        assertThatThrownBy(() -> lost.get(LIMIT.toSeconds(), TimeUnit.SECONDS))
+        assertThatThrownBy(lost::get)
                 .isInstanceOf(ExecutionException.class)
-                .hasMessageContaining("injected disk fault");
+                .hasMessageContainingAll("the store cannot", "injected disk fault");
         assertThat(node.writes().refusal())
-                .hasValueSatisfying(why -> assertThat(why).contains("the store cannot"));
+                .hasValueSatisfying(why -> assertThat(why).contains("injected disk fault"));
         assertThat(TestCluster.total(node)).isEqualTo(20);
         assertThat(node.view().notReadable()).as("the node remains readable").isEmpty();
 
         put(DiskFault.NONE);
-        await().atMost(LIMIT).until(() -> node.writes().refusal().isEmpty());
-        TestCluster.tap(node, "p0", "found", true).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        await().until(() -> node.writes().refusal().isEmpty());
+        TestCluster.tap(node, "p0", "found", true).get();
         assertThat(TestCluster.total(node)).isEqualTo(21);
     }
 
@@ -69,11 +68,10 @@ class DiskFaultTest {
         put(new DiskFault(0, true));
         TestCluster.tap(node, "p0", "lost", true)
                 .handle((result, failure) -> failure)
-                .get(30, TimeUnit.SECONDS);
+                .get();
 
         // Recovery has hit the fault too, not only the tap, and it did so without closing the store.
-        await().atMost(LIMIT)
-                .until(() -> node.writes().refusal().orElse("").contains("disk failure: injected disk fault"));
+        await().until(() -> node.writes().refusal().orElse("").contains("disk failure: injected disk fault"));
         assertThat(TestCluster.total(node)).isEqualTo(20);
     }
 
@@ -81,7 +79,7 @@ class DiskFaultTest {
     void slowDiskDelaysResponses() throws Exception {
         put(new DiskFault(300, false));
         long begun = System.nanoTime();
-        TestCluster.tap(node, "p0", "u0", true).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        TestCluster.tap(node, "p0", "u0", true).get();
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThanOrEqualTo(Duration.ofMillis(300));
     }
 
@@ -92,7 +90,7 @@ class DiskFaultTest {
         CompletableFuture<WriteResult> tap = TestCluster.tap(node, "p0", "u0", true);
         assertDelayed(tap);
         put(DiskFault.NONE);
-        tap.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        tap.get();
         assertThat(Duration.ofNanos(System.nanoTime() - begun))
                 .isLessThan(Duration.ofMillis(DiskFault.DELAY_MILLIS_MAX));
     }
@@ -103,7 +101,7 @@ class DiskFaultTest {
         CompletableFuture<WriteResult> tap = TestCluster.tap(node, "p0", "u0", true);
         assertDelayed(tap);
         put(new DiskFault(0, true));
-        assertThatThrownBy(() -> tap.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
+        assertThatThrownBy(tap::get).isInstanceOf(ExecutionException.class);
         assertThat(node.writes().refusal()).isPresent();
     }
 }

@@ -42,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -444,7 +443,7 @@ class ErasureAcrossRegionsTest {
         return node.erasures()
                 .audit(BOTH.stream().map(Erasure::proof).toList(), false)
                 .toCompletableFuture()
-                .get(30, TimeUnit.SECONDS)
+                .get()
                 .erasures();
     }
 
@@ -502,6 +501,6 @@ class ErasureAcrossRegionsTest {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        Awaitility.await().atMost(Duration.ofSeconds(60)).ignoreExceptions().untilAsserted(assertion);
+        Awaitility.await().ignoreExceptions().untilAsserted(assertion);
     }
 }

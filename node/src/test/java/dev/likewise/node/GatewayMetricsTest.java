@@ -13,7 +13,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow
 class GatewayMetricsTest {
     private static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -61,7 +59,7 @@ class GatewayMetricsTest {
     }
 
     private static void awaitIn(InetSocketAddress admin, Consumer<Scrape> wanted) {
-        Awaitility.await().atMost(LIMIT).untilAsserted(() -> wanted.accept(Scrape.of(admin)));
+        Awaitility.await().untilAsserted(() -> wanted.accept(Scrape.of(admin)));
     }
 
     @Test

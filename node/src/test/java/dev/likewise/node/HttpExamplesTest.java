@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,13 +73,11 @@ class HttpExamplesTest {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrapServingAll("us");
             Node eu = cluster.bootstrap("eu");
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> us.view().peers().stream()
-                            .anyMatch(peer -> peer.state().equals("up")));
+            await().until(() ->
+                    us.view().peers().stream().anyMatch(peer -> peer.state().equals("up")));
             // A link that has just come up has not yet reported the freshness of its peer.
             for (Node node : List.of(us, eu)) {
-                await().atMost(Duration.ofSeconds(30))
-                        .until(() -> node.view().freshness().behind().isEmpty());
+                await().until(() -> node.view().freshness().behind().isEmpty());
             }
             for (Transcript.Step step : transcript.steps()) {
                 outputs.add(run(step.command(), us, eu));
@@ -111,7 +109,9 @@ class HttpExamplesTest {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(30, TimeUnit.SECONDS)).as(command).isTrue();
+        assertThat(process.waitFor(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .as(command)
+                .isTrue();
         for (Map.Entry<String, InetSocketAddress> port : ports.entrySet()) {
             output = output.replace("127.0.0.1:" + port.getValue().getPort(), port.getKey());
         }

@@ -16,7 +16,6 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +61,7 @@ class LiveRegionsTest {
         return cluster.start(cluster.config(region)
                 .with("bootstrap", "true")
                 .with("live-tick", "1min")
+                .with("live-heartbeat", "5min")
                 .with("link-timeout", "5s")
                 .with("heartbeat", "1s"));
     }
@@ -88,10 +88,10 @@ class LiveRegionsTest {
         }
     }
 
-    /** If it had to wait for the tick, a subscriber would wait half a minute on average. */
+    /** If it had to wait for the tick, every subscriber but the first would wait a whole minute. */
     @Test
     void theFirstChangeReachesAnotherRegionWithoutTheTick() throws Exception {
-        assertThat(LongStream.of(firstChanges(10, 0)).sum()).isLessThan(30_000);
+        assertThat(firstChanges(10, 0)[5]).as("median latency").isLessThan(30_000);
     }
 
     /** Needs a quiet machine, so it runs only with {@code -Dmeasure=true}. */

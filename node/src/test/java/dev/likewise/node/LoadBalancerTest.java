@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.proxy.Proxy;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -14,7 +15,6 @@ import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Slow
 class LoadBalancerTest {
     private static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String LIKES = "/v1/posts/p/likes";
     private static final int ROUNDS = 10;
 
@@ -53,9 +52,8 @@ class LoadBalancerTest {
         nodes.add(Node.start(config("us-2")
                 .with("peer", "127.0.0.1:" + nodes.get(0).gossipAddress().getPort())));
         for (Node node : nodes) {
-            await().atMost(TIMEOUT)
-                    .until(() -> node.view().region().siblings().stream()
-                            .anyMatch(sibling -> sibling.serving() && sibling.inSync()));
+            await().until(() -> node.view().region().siblings().stream()
+                    .anyMatch(sibling -> sibling.serving() && sibling.inSync()));
         }
     }
 
@@ -129,7 +127,7 @@ class LoadBalancerTest {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create(url + path)).timeout(TIMEOUT);
+        return HttpRequest.newBuilder(URI.create(url + path)).timeout(Waits.TIMEOUT);
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {

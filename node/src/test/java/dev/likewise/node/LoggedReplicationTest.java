@@ -21,11 +21,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  * when anti-entropy finds a mismatch.
  */
 class LoggedReplicationTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String USER = "zq7-ann-of-the-log";
     private static final String POST = "zq7-sunrise-of-the-log";
     private static final RegisterKey LIKE = RegisterKey.like(POST, USER);
@@ -64,22 +61,21 @@ class LoggedReplicationTest {
                 TestCluster cluster = new TestCluster(dir)) {
             Node us = start(cluster, "us");
             Node eu = start(cluster, "eu");
-            tap(us, POST, USER, true).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-            await().atMost(LIMIT).until(() -> count(eu, POST) == 1);
+            tap(us, POST, USER, true).get();
+            await().until(() -> count(eu, POST) == 1);
             sendGarbage(us.gossipAddress());
             eu.faults().orElseThrow().putDiskFault(new DiskFault(0, true));
             CompletableFuture<WriteResult> lost = tap(eu, POST, USER, false);
-            assertThatThrownBy(() -> lost.get(LIMIT.toSeconds(), TimeUnit.SECONDS))
-                    .isInstanceOf(ExecutionException.class);
+            assertThatThrownBy(lost::get).isInstanceOf(ExecutionException.class);
             eu.faults().orElseThrow().putDiskFault(DiskFault.NONE);
-            await().atMost(LIMIT).until(() -> eu.writes().refusal().isEmpty());
+            await().until(() -> eu.writes().refusal().isEmpty());
             cluster.awaitConverged();
             cluster.stop("us");
             try (Tampering tampering = Tampering.with(dir.resolve("us"))) {
                 tampering.deleteRegister(LIKE);
             }
             start(cluster, "us");
-            await().atMost(LIMIT).until(() -> log.holds("DIGEST_DIFFERS"));
+            await().until(() -> log.holds("DIGEST_DIFFERS"));
 
             assertThat(log.lines())
                     .anyMatch(line -> line.contains("Rejecting writes"))
@@ -94,7 +90,7 @@ class LoggedReplicationTest {
         try (CapturedLog log = new CapturedLog();
                 TestCluster cluster = new TestCluster(dir)) {
             Node us = start(cluster, "us");
-            tap(us, POST, USER, true).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            tap(us, POST, USER, true).get();
             int shard = us.view().placement().shardOf(LIKE);
             cluster.stop("us");
             Tampering.garbleRegister(dir.resolve("us"), shard, LIKE);

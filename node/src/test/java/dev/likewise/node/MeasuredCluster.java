@@ -13,14 +13,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** A cluster of two regions for tests of metrics. */
 final class MeasuredCluster implements AutoCloseable {
-    static final Duration LIMIT = Duration.ofSeconds(30);
-
     private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -55,7 +52,7 @@ final class MeasuredCluster implements AutoCloseable {
 
     /** Scrapes the node until the assertions pass. */
     static void awaitIn(Node node, Consumer<Scrape> assertions) {
-        await().atMost(LIMIT).untilAsserted(() -> assertions.accept(scrape(node)));
+        await().untilAsserted(() -> assertions.accept(scrape(node)));
     }
 
     /**

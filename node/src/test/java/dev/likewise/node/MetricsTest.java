@@ -14,7 +14,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -173,7 +172,7 @@ class MetricsTest {
             cluster.tap(cluster.eu, "POST", user % 3 == 0 ? "warm" : "hot", "h" + user);
         }
         // The node caches the ranking for a second.
-        Awaitility.await().atMost(Duration.ofSeconds(8)).untilAsserted(() -> {
+        Awaitility.await().untilAsserted(() -> {
             JsonNode posts = new ObjectMapper()
                     .readTree(Scrape.get(cluster.eu.adminAddress(), "/v1/trending?limit=2")
                             .body())

@@ -38,7 +38,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the real nodes of one region, as seen by clients that send no session and may reach any node. */
 @Slow
 class MultiNodeRegionTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String LIKES = "/v1/posts/p/likes";
     private static final String KEY = "Idempotency-Key";
     private static final String IN_REGION = "\"durability\":\"region\"";
@@ -78,8 +77,7 @@ class MultiNodeRegionTest {
 
     /** Waits until all nodes agree on the home node of each user. */
     private void awaitHomes() {
-        await().atMost(LIMIT)
-                .pollInterval(Duration.ofMillis(150))
+        await().pollInterval(Duration.ofMillis(150))
                 .during(Duration.ofMillis(150))
                 .until(() -> nodes.stream()
                         .allMatch(node -> node.view().region().siblings().stream()
@@ -179,7 +177,7 @@ class MultiNodeRegionTest {
         assertThat(call(b, "POST", user, KEY, "k").body()).isEqualTo(replay);
 
         a.close();
-        await().atMost(LIMIT).until(() -> b.view().region().siblings().isEmpty());
+        await().until(() -> b.view().region().siblings().isEmpty());
 
         assertThat(call(b, "POST", user, KEY, "k").body()).isEqualTo(replay.replace(IN_REGION, ON_NODE));
         assertThat(call(b, "GET", user).body()).contains(NOT_LIKED);
@@ -226,7 +224,7 @@ class MultiNodeRegionTest {
                 .isEqualTo(200);
         assertThat(metric(b, "likewise_forwards_total{outcome=\"responded\"}")).isEqualTo(12);
 
-        await().atMost(LIMIT).until(() -> b.view().notReady().isPresent());
+        await().until(() -> b.view().notReady().isPresent());
         assertThat(call(b, "POST", userOf(b)).statusCode())
                 .as("a node whose disk fails forwards its own users too")
                 .isEqualTo(201);
@@ -272,8 +270,7 @@ class MultiNodeRegionTest {
     void userHasOneRateLimitPerRegion() {
         start(2, "rate-user", "1", "rate-user-burst", "20");
         String user = userOf(a);
-        await().atMost(LIMIT)
-                .pollInterval(Duration.ofMillis(1))
+        await().pollInterval(Duration.ofMillis(1))
                 .until(() -> call(a, "GET", user).statusCode() == 429);
 
         assertThat(IntStream.range(0, 10).mapToObj(i -> call(b, "POST", user)))
@@ -337,8 +334,8 @@ class MultiNodeRegionTest {
 
     @Test
     void homeNodeWaitingForTheEntryNodesSlowDiskCausesNoFailover() {
-        start(2, "forward-timeout", "1s");
-        b.faults().orElseThrow().putDiskFault(new Faults.DiskFault(1_200, false));
+        start(2, "forward-timeout", "4s");
+        b.faults().orElseThrow().putDiskFault(new Faults.DiskFault(4_500, false));
         assertThat(call(b, "POST", userOf(a)).body())
                 .contains("\"changed\":true", "@" + a.view().self());
         b.faults().orElseThrow().putDiskFault(Faults.DiskFault.NONE);
@@ -351,8 +348,8 @@ class MultiNodeRegionTest {
         disturb(a, b, true, 0);
         String response = call(b, "POST", user, KEY, "k").body();
         assertThat(response).contains(ON_NODE, "@" + b.view().self());
-        assertThat(metric(b, "likewise_taps_durable_total{durability=\"node\"}"))
-                .isEqualTo(1);
+        await().untilAsserted(() -> assertThat(metric(b, "likewise_taps_durable_total{durability=\"node\"}"))
+                .isEqualTo(1));
 
         a.faults().orElseThrow().healLink(b.view().self().node());
         cluster.awaitConverged();

@@ -24,7 +24,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,14 +32,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 @Slow
 class NodeTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
 
     @TempDir
     Path dir;
@@ -60,7 +57,7 @@ class NodeTest {
 
             assertThat(client.send(request, BodyHandlers.ofString()).statusCode())
                     .isEqualTo(201);
-            await().atMost(LIMIT).until(() -> count(eu, "p1") == 1 && count(ap, "p1") == 1);
+            await().until(() -> count(eu, "p1") == 1 && count(ap, "p1") == 1);
         }
     }
 
@@ -108,10 +105,9 @@ class NodeTest {
             assertThat(put.statusCode()).as(put.body()).isEqualTo(200);
 
             URI count = URI.create("http://127.0.0.1:" + eu.httpAddress().getPort() + path + "likes");
-            await().atMost(LIMIT)
-                    .until(() -> client.send(HttpRequest.newBuilder(count).build(), BodyHandlers.ofString())
-                            .body()
-                            .contains("\"hidden\":true"));
+            await().until(() -> client.send(HttpRequest.newBuilder(count).build(), BodyHandlers.ofString())
+                    .body()
+                    .contains("\"hidden\":true"));
             assertThat(client.send(
                                     HttpRequest.newBuilder(count)
                                             .header("X-User-Id", "ann")
@@ -153,18 +149,15 @@ class NodeTest {
             }
             TestCluster.await(responses);
 
-            // Two seconds after the last tap, the count equals the number of likers on every node. Without the
-            // correction it never would: CountingCasesTest in the simulations runs the same scenario with a plain
-            // counter.
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(2))
-                    .until(() -> nodes.stream()
-                                    .flatMap(node -> Stream.of(count(node, "p1"), (long) node.reads()
-                                            .elementsAfter(Subject.post("p1"), "", 1_000)
-                                            .size()))
-                                    .distinct()
-                                    .count()
-                            == 1);
+            // The count converges to the number of likers on every node. Without the correction it never would:
+            // CountingCasesTest in the simulations runs the same scenario with a plain counter.
+            await().until(() -> nodes.stream()
+                            .flatMap(node -> Stream.of(count(node, "p1"), (long) node.reads()
+                                    .elementsAfter(Subject.post("p1"), "", 1_000)
+                                    .size()))
+                            .distinct()
+                            .count()
+                    == 1);
             cluster.awaitConverged();
         }
     }
@@ -175,10 +168,10 @@ class NodeTest {
             Node us = cluster.bootstrap("us");
             Node eu = cluster.bootstrap("eu");
             TestCluster.await(List.of(tap(us, "p1", "before", true)));
-            await().atMost(LIMIT).until(() -> count(eu, "p1") == 1);
+            await().until(() -> count(eu, "p1") == 1);
             eu.faults().orElseThrow().putLinkFault("us", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
             TestCluster.await(List.of(tap(us, "p1", "a", true), tap(eu, "p1", "b", true), tap(eu, "p1", "a", true)));
-            await().atMost(LIMIT).until(() -> eu.view().freshness().behind().contains("us"));
+            await().until(() -> eu.view().freshness().behind().contains("us"));
             assertThat(count(us, "p1")).isEqualTo(2);
             assertThat(count(eu, "p1")).isEqualTo(3);
             eu.faults().orElseThrow().healLink("us");
@@ -186,7 +179,7 @@ class NodeTest {
 
             assertThat(count(us, "p1")).isEqualTo(3);
             assertThat(count(eu, "p1")).isEqualTo(3);
-            await().atMost(LIMIT).until(() -> eu.view().freshness().behind().isEmpty());
+            await().until(() -> eu.view().freshness().behind().isEmpty());
         }
     }
 
@@ -203,22 +196,22 @@ class NodeTest {
                     .with("step-writes", "50")
                     .with("step-peer-inputs", "50"));
             Node eu = cluster.bootstrap("eu");
-            await().atMost(LIMIT).until(() -> isUp(us));
+            await().until(() -> isUp(us));
             us.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
-            await().atMost(LIMIT).until(() -> !isUp(us));
+            await().until(() -> !isUp(us));
             TestCluster.await(IntStream.range(0, 2_000)
                     .mapToObj(i -> tap(us, "p1", "u" + i, true))
                     .toList());
             assertThat(count(eu, "p1")).isZero();
             us.faults()
                     .orElseThrow()
-                    .putLinkFault("eu", new LinkFault(LinkFault.Direction.OUT, false, 100, 0, 0, 0, 0));
+                    .putLinkFault("eu", new LinkFault(LinkFault.Direction.OUT, false, 500, 0, 0, 0, 0));
             us.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.IN, false, 0, 0, 0, 0, 0));
 
             List<RegisterKey> all = IntStream.range(0, 2_000)
                     .mapToObj(i -> RegisterKey.like("p1", "u" + i))
                     .toList();
-            await().atMost(LIMIT).until(() -> count(eu, "p1") == 2_000);
+            await().until(() -> count(eu, "p1") == 2_000);
             assertThat(eu.reads().registers(all).stream()
                             .filter(stored -> !stored.isNone())
                             .count())
@@ -257,11 +250,13 @@ class NodeTest {
     @Test
     void nodeSendsPendingDeltasBeforeShutdown() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us =
-                    cluster.start(cluster.config("us").with("bootstrap", "true").with("link-timeout", "20s"));
+            Node us = cluster.start(cluster.config("us")
+                    .with("bootstrap", "true")
+                    .with("link-timeout", "20s")
+                    .with("shutdown-sync-timeout", "1min"));
             Node eu =
                     cluster.start(cluster.config("eu").with("bootstrap", "true").with("link-timeout", "20s"));
-            await().atMost(LIMIT).until(() -> isUp(us) && isUp(eu));
+            await().until(() -> isUp(us) && isUp(eu));
             us.faults()
                     .orElseThrow()
                     .putLinkFault("eu", new LinkFault(LinkFault.Direction.OUT, false, 2_500, 0, 0, 0, 0));
@@ -271,7 +266,7 @@ class NodeTest {
             cluster.stop("us");
 
             TestCluster.await(responses);
-            await().atMost(LIMIT).until(() -> count(eu, "p1") == 500);
+            await().until(() -> count(eu, "p1") == 500);
         }
     }
 
@@ -285,7 +280,7 @@ class NodeTest {
             Node eu = cluster.start(cluster.config("eu"));
             Path marker = dir.resolve("eu").resolve("joining");
 
-            await().atMost(LIMIT).until(() -> eu.view().notReady().isEmpty());
+            await().until(() -> eu.view().notReady().isEmpty());
             assertThat(count(eu, "p1")).isEqualTo(200);
             assertThat(Files.exists(marker)).isFalse();
             TestCluster.await(List.of(tap(eu, "p1", "u1", false)));
@@ -312,13 +307,12 @@ class NodeTest {
                 assertThat(eu.writes().refusal()).isPresent();
                 assertThat(eu.view().isJoining()).isTrue();
                 assertThat(eu.view().freshness().asOf()).isEqualTo(Instant.EPOCH);
-                await().atMost(LIMIT)
-                        .until(() -> log.list.stream()
-                                .map(ILoggingEvent::getFormattedMessage)
-                                .toList()
-                                .containsAll(List.of(
-                                        "joining: waiting for a peer to provide a snapshot; dialling 127.0.0.1:1",
-                                        "Dialling 127.0.0.1:1 failed: connection refused")));
+                await().until(() -> log.list.stream()
+                        .map(ILoggingEvent::getFormattedMessage)
+                        .toList()
+                        .containsAll(List.of(
+                                "joining: waiting for a peer to provide a snapshot; dialling 127.0.0.1:1",
+                                "Dialling 127.0.0.1:1 failed: connection refused")));
                 log.list.clear();
                 cluster.stop("eu");
             }

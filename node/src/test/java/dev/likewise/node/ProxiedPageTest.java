@@ -133,7 +133,7 @@ class ProxiedPageTest {
     }
 
     private static void awaitCount(Node node, String post, long count) {
-        await().atMost(Browser.TIMEOUT).until(() -> TestCluster.count(node, post) == count);
+        await().until(() -> TestCluster.count(node, post) == count);
     }
 
     private static String userOption(String user, boolean signedIn) {

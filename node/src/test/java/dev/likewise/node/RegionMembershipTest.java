@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a real node that joins, rejoins or leaves its region. */
 @Slow
 class RegionMembershipTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -60,8 +59,7 @@ class RegionMembershipTest {
     private Node ready(NodeConfig config) {
         Node node = Node.start(config);
         nodes.add(node);
-        await().atMost(LIMIT)
-                .pollInterval(Duration.ofMillis(1))
+        await().pollInterval(Duration.ofMillis(1))
                 .until(() -> node.view().notReady().isEmpty());
         return node;
     }
@@ -101,10 +99,8 @@ class RegionMembershipTest {
                 .firstValue("Likewise-Cursor")
                 .orElseThrow();
         like(first, "while-away");
-        await().atMost(LIMIT)
-                .until(() -> send(first.httpAddress(), "GET", "/v1/changes?after=" + cursor)
-                                .statusCode()
-                        == 410);
+        await().until(() ->
+                send(first.httpAddress(), "GET", "/v1/changes?after=" + cursor).statusCode() == 410);
         Node second = ready(config("eu", "eu-2"));
         first.close();
         for (String user : List.of("before-the-join", "while-away")) {
@@ -120,19 +116,18 @@ class RegionMembershipTest {
         Node leaves = ready(config("eu", "eu-2").with("drain-notice", "1h"));
         Thread closing = new Thread(leaves::close);
         try {
-            await().atMost(LIMIT).until(() -> siblingIsEligibleHome(stays) && siblingIsEligibleHome(leaves));
+            await().until(() -> siblingIsEligibleHome(stays) && siblingIsEligibleHome(leaves));
         } finally {
             closing.start();
         }
         try {
-            await().atMost(LIMIT).until(() -> !siblingIsEligibleHome(stays));
+            await().until(() -> !siblingIsEligibleHome(stays));
             assertThat(send(leaves.adminAddress(), "GET", "/readyz").statusCode())
                     .isEqualTo(503);
-            await().atMost(LIMIT)
-                    .until(() -> send(leaves.httpAddress(), "GET", "/v1/ping")
-                            .headers()
-                            .allValues("Connection")
-                            .contains("close"));
+            await().until(() -> send(leaves.httpAddress(), "GET", "/v1/ping")
+                    .headers()
+                    .allValues("Connection")
+                    .contains("close"));
             for (int user = 0; user < 10; user++) {
                 like(leaves, "u" + user);
             }
@@ -152,8 +147,8 @@ class RegionMembershipTest {
     void leavingNodeWaitsForItsSiblingEvenIfAnotherRegionHasItsDeltas() throws Exception {
         ready(config("us", "us-1"));
         Node stays = ready(config("eu", "eu-1").with("relay-grace", "1min"));
-        Node leaves = ready(config("eu", "eu-2").with("acks", "node"));
-        await().atMost(LIMIT).until(() -> siblingIsEligibleHome(leaves));
+        Node leaves = ready(config("eu", "eu-2").with("acks", "node").with("shutdown-sync-timeout", "1min"));
+        await().until(() -> siblingIsEligibleHome(leaves));
         stays.faults()
                 .orElseThrow()
                 .putLinkFault("eu/eu-2", new LinkFault(LinkFault.Direction.BOTH, false, 700, 0, 0, 0, 0));

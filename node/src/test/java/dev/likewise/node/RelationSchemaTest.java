@@ -34,7 +34,6 @@ import dev.likewise.replication.store.CommitBuilder;
 import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.StoredRegister;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +49,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * from the schema, so a new row is covered without a change here, unless its registers need a body.
  */
 class RelationSchemaTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String POST = "the-post";
     private static final String USER = "the-user";
     private static final String OTHER = "another-user";
@@ -135,8 +133,7 @@ class RelationSchemaTest {
             String id = node.audits()
                     .start(new Audits.AuditRequest(List.of(POST), false))
                     .id();
-            AuditReport report = await().atMost(LIMIT)
-                    .until(
+            AuditReport report = await().until(
                             () -> node.audits().find(id).orElseThrow(),
                             found -> found.finishedAt().isPresent());
 
@@ -169,8 +166,7 @@ class RelationSchemaTest {
                     .toCompletableFuture()
                     .join();
 
-            await().atMost(LIMIT)
-                    .untilAsserted(() -> assertThat(present(node, doomed)).isEmpty());
+            await().untilAsserted(() -> assertThat(present(node, doomed)).isEmpty());
             assertThat(present(node, all)).as("all other registers remain").hasSize(all.size() - doomed.size());
             var screen = new ErasureRecoveryFilter(node.reads(), storeOf(all)).forNextBatch();
             assertThat(doomed)

@@ -15,23 +15,20 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the permanent removal of replicas from a cluster of real nodes. */
 @Slow
 class RetireTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final LinkFault PARTITIONED = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 
     @TempDir
     Path dir;
 
     private static Retired retire(Node asked, ReplicaId gone) throws Exception {
-        return asked.retirements().retire(gone).toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        return asked.retirements().retire(gone).toCompletableFuture().get();
     }
 
     private static boolean hasDerived(Node node, ReplicaId gone) {
@@ -51,7 +48,7 @@ class RetireTest {
             ap.faults().orElseThrow().putLinkFault("us", PARTITIONED);
             likes(eu, 500, 900);
             likes(ap, 400, 600);
-            await().atMost(LIMIT).until(() -> total(us) == 900);
+            await().until(() -> total(us) == 900);
             ReplicaId gone = eu.view().self();
             cluster.stop("eu");
 
@@ -83,10 +80,10 @@ class RetireTest {
             retire(us, gone);
             eu.faults().orElseThrow().healLink("us");
 
-            await().atMost(LIMIT).until(() -> !eu.view().self().equals(gone));
-            await().atMost(LIMIT).until(() -> total(us) == 70);
+            await().until(() -> !eu.view().self().equals(gone));
+            await().until(() -> total(us) == 70);
             cluster.awaitConverged();
-            await().atMost(LIMIT).until(() -> eu.writes().refusal().isEmpty());
+            await().until(() -> eu.writes().refusal().isEmpty());
             likes(eu, 70, 80);
             cluster.awaitConverged();
             assertThat(total(us)).isEqualTo(80);
@@ -131,7 +128,7 @@ class RetireTest {
             cluster.stop("eu");
             retire(us, gone);
 
-            await().atMost(LIMIT).until(() -> !us.view().digests().equals(before));
+            await().until(() -> !us.view().digests().equals(before));
             assertThat(count(us, "p")).isEqualTo(1);
         }
     }
@@ -151,16 +148,15 @@ class RetireTest {
             Node.start(newDisk.with("peer", "127.0.0.1:1")).close();
             Node eu = cluster.start(newDisk);
             ReplicaId second = eu.view().self();
-            await().atMost(LIMIT).until(() -> us.view().members().isRetired(first));
-            await().atMost(LIMIT).until(() -> !Files.exists(dir.resolve("new/previous-incarnations")));
+            await().until(() -> us.view().members().isRetired(first));
+            await().until(() -> !Files.exists(dir.resolve("new/previous-incarnations")));
             TestCluster.awaitTotals(50, us, eu);
             assertThat(eu.view().warnings()).isEmpty();
 
             try (Node back = Node.start(oldDisk)) {
-                await().atMost(LIMIT).until(() -> !back.view().self().equals(first));
-                await().atMost(LIMIT)
-                        .untilAsserted(() -> assertThat(back.view().warnings())
-                                .anyMatch(warning -> warning.contains(second + " has the same region and name")));
+                await().until(() -> !back.view().self().equals(first));
+                await().untilAsserted(() -> assertThat(back.view().warnings())
+                        .anyMatch(warning -> warning.contains(second + " has the same region and name")));
 
                 assertThat(back.view().members().retired()).containsExactly(first);
             }

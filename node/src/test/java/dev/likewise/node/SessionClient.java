@@ -1,15 +1,14 @@
 package dev.likewise.node;
 
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 
 /** One user's client, which carries its session from node to node. */
 final class SessionClient {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String SESSION = "Likewise-Session";
 
     private final HttpClient http =
@@ -42,7 +41,7 @@ final class SessionClient {
             throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + node.httpAddress().getPort() + path);
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
-                .timeout(TIMEOUT)
+                .timeout(Waits.TIMEOUT)
                 .header("X-User-Id", user)
                 .method(method, HttpRequest.BodyPublishers.noBody());
         if (!session.isEmpty()) {

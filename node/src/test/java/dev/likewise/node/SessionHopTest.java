@@ -8,9 +8,9 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,6 @@ class SessionHopTest {
     /** All of them fit into a session. */
     private static final int POSTS = 12;
 
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final LinkFault PARTITIONED = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final LinkFault SLOW = new LinkFault(LinkFault.Direction.OUT, false, 50, 0, 0, 0, 0);
 
@@ -50,7 +49,7 @@ class SessionHopTest {
             }
             for (int post = 0; post < POSTS; post++) {
                 String id = "p" + post;
-                await().atMost(LIMIT).until(() -> nodes.stream().allMatch(node -> count(node, id) == 1));
+                await().until(() -> nodes.stream().allMatch(node -> count(node, id) == 1));
             }
             for (Node node : nodes) {
                 for (String peer : others(node)) {
@@ -132,13 +131,12 @@ class SessionHopTest {
             try (TestCluster cluster = new TestCluster(dir.resolve("session-" + withSession))) {
                 Node us = cluster.bootstrap("us");
                 Node eu = cluster.bootstrap("eu");
-                await().atMost(LIMIT)
-                        .until(() -> !us.view().peers().isEmpty()
-                                && us.view().peers().get(0).state().equals("up"));
+                await().until(() -> !us.view().peers().isEmpty()
+                        && us.view().peers().get(0).state().equals("up"));
                 eu.faults().orElseThrow().putLinkFault("us", PARTITIONED);
                 // The age excludes the transit time of the request, so the like must be older than the unlike by more
                 // than that time, even on a busy machine.
-                long tappedAt = System.nanoTime() - LIMIT.toNanos();
+                long tappedAt = System.nanoTime() - Waits.TIMEOUT.toNanos();
                 List<Integer> statuses = new ArrayList<>();
                 statuses.add(client.like(us, "p").statusCode());
                 statuses.add(client.unlike(us, "p").statusCode());

@@ -12,7 +12,6 @@ import dev.likewise.node.runtime.store.Tampering;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A region's disk silently loses likes, and anti-entropy restores them. */
 @Slow
 class SilentDataLossTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int USERS = 300;
 
     @TempDir
@@ -60,13 +58,13 @@ class SilentDataLossTest {
             }
             Node again = start(cluster, cluster.config("us"));
 
-            await().atMost(LIMIT).until(() -> isLiked(again, own) && isLiked(again, others));
+            await().until(() -> isLiked(again, own) && isLiked(again, others));
             // Either node may detect the mismatch first.
             assertThat(mismatches(again) + mismatches(eu)).isPositive();
             // The counter entry still included the lost register, so it counts the like twice until the audit repairs
             // it.
             AuditRepairTest.audit(again, true);
-            await().atMost(LIMIT).until(() -> count(again, "p1") == USERS && count(eu, "p1") == USERS);
+            await().until(() -> count(again, "p1") == USERS && count(eu, "p1") == USERS);
             cluster.awaitConverged();
             assertThat(AuditRepairTest.audit(again, false).drift()).isEmpty();
             assertThat(again.reads().elementsAfter(Subject.post("p1"), "", 1_000))

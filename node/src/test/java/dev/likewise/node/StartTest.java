@@ -10,7 +10,6 @@ import dev.likewise.node.runtime.disk.Trees;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,9 +48,8 @@ class StartTest {
         try (Node node = Node.start(config())) {
             Trees.remove(dir.resolve("data"));
 
-            await().atMost(Duration.ofSeconds(10))
-                    .untilAsserted(() -> assertThat(node.view().notReady())
-                            .hasValueSatisfying(reason -> assertThat(reason).contains("was deleted or replaced")));
+            await().untilAsserted(() -> assertThat(node.view().notReady())
+                    .hasValueSatisfying(reason -> assertThat(reason).contains("was deleted or replaced")));
             assertThat(node.writes().refusal()).isPresent();
         }
     }
@@ -62,8 +60,7 @@ class StartTest {
         try (Node node = Node.start(config())) {
             Files.move(data, dir.resolve("moved"));
             Files.createDirectory(data);
-            await().atMost(Duration.ofSeconds(10))
-                    .until(() -> node.view().notReady().isPresent());
+            await().until(() -> node.view().notReady().isPresent());
         }
     }
 

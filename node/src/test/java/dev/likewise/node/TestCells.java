@@ -19,8 +19,6 @@ import org.awaitility.Awaitility;
 
 /** Cells and gateways in this process, on free ports and real disks. */
 public final class TestCells implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-
     private final Path dir;
     private final Map<String, TestCluster> cells = new TreeMap<>();
     private final List<String> cellUrls = new ArrayList<>();
@@ -73,7 +71,6 @@ public final class TestCells implements AutoCloseable {
     public Gateway gateway(GatewayConfig config) {
         Gateway gateway = start(config);
         Awaitility.await()
-                .atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> gateway.view().notReady().isEmpty()
                         && gateway.view().peers().stream().allMatch(peer -> peer.isUp())

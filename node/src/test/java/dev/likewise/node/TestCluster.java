@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.assertj.core.api.Assertions;
 import org.awaitility.Awaitility;
@@ -23,7 +22,6 @@ import org.awaitility.core.ConditionFactory;
 
 /** Runs nodes in this process, on free ports and real disks. */
 public final class TestCluster implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int POSTS = 5;
 
     private final Path dir;
@@ -95,7 +93,7 @@ public final class TestCluster implements AutoCloseable {
         regions.add(config, node);
         if (config.bootstrap()) {
             // A bootstrap node first checks whether a peer has data.
-            Awaitility.await().atMost(LIMIT).until(() -> node.view().notReady().isEmpty());
+            Awaitility.await().until(() -> node.view().notReady().isEmpty());
         }
         return node;
     }
@@ -156,7 +154,7 @@ public final class TestCluster implements AutoCloseable {
 
     public static void await(List<CompletableFuture<WriteResult>> responses) throws Exception {
         for (CompletableFuture<WriteResult> response : responses) {
-            response.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            response.get();
         }
     }
 
@@ -164,12 +162,20 @@ public final class TestCluster implements AutoCloseable {
         return node.reads().counterEntries(Subject.post(post)).count();
     }
 
-    /** Waits until all nodes have the same registers and counter entries, and have had time to publish them. */
+    /** Waits until all nodes have the same registers and counter entries, and have published them. */
     public void awaitConverged() {
-        // The digests include a commit before its sync, and reads include it only afterwards.
+        // Deriving a counter entry advances no version vector, so hasPublished cannot detect it.
         awaitAcrossRebootstrap()
                 .during(Duration.ofMillis(100))
-                .until(() -> isSame(node -> node.view().digests()));
+                .until(() -> isSame(node -> node.view().digests())
+                        && nodes.values().stream().allMatch(TestCluster::hasPublished));
+    }
+
+    /** The digests include a commit before its sync, whereas views and reads include it only afterwards. */
+    private static boolean hasPublished(Node node) {
+        return node.view().digests().stream()
+                .allMatch(digest -> digest.vector()
+                        .equals(node.view().shards().get(digest.shard()).applied()));
     }
 
     /** Waits until the function returns the same value for all nodes. */
@@ -183,9 +189,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** A node that re-bootstraps exposes its old, closed components until the new ones have started. */
     private static ConditionFactory awaitAcrossRebootstrap() {
-        return Awaitility.await()
-                .atMost(LIMIT)
-                .ignoreExceptionsMatching(e -> "the store is closed".equals(e.getMessage()));
+        return Awaitility.await().ignoreExceptionsMatching(e -> "the store is closed".equals(e.getMessage()));
     }
 
     @Override

@@ -152,7 +152,6 @@ public final class ThroughGateway implements BeforeAllCallback, AfterAllCallback
     /** Waits until a gateway has the map and has been served by each cell for a short time. */
     public static void awaitReady(Gateway gateway) {
         Awaitility.await()
-                .atMost(Duration.ofSeconds(60))
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(2))
                 .until(() -> gateway.client().isMapConverged()

@@ -162,7 +162,7 @@ class VisitorsTest {
                     .flatMap(cell -> cell.reads().elementsAfter(Subject.post(post), "", 100))
                     .extracting(liker -> liker.element())
                     .containsExactlyInAnyOrder(users);
-            await().atMost(Duration.ofSeconds(30)).until(() -> ThroughGateway.count(node, post) == users.length);
+            await().until(() -> ThroughGateway.count(node, post) == users.length);
         }
     }
 

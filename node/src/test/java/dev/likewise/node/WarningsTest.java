@@ -8,17 +8,16 @@ import dev.likewise.node.prometheus.Scrape;
 import dev.likewise.node.security.CapturedLog;
 import dev.likewise.node.security.TestAuthority;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that problems which do no immediate harm appear in the metrics, the status and the log. */
 @Slow
 class WarningsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir
     Path dir;
@@ -42,10 +41,9 @@ class WarningsTest {
                     .asString()
                     .startsWith("gossip-tls-cert-file: the certificate in " + dir.resolve("us.pem")
                             + " expires in 0 days, at ");
-            await().atMost(LIMIT)
-                    .untilAsserted(() -> assertThat(us.view().health().headline())
-                            .isEqualTo("the certificate of us/us-1 in gossip-tls-cert-file expires in 23 h"));
-            await().atMost(LIMIT).until(() -> log.holds("us.pem expires in 0 days"));
+            await().untilAsserted(() -> assertThat(us.view().health().headline())
+                    .isEqualTo("the certificate of us/us-1 in gossip-tls-cert-file expires in 23 h"));
+            await().until(() -> log.holds("us.pem expires in 0 days"));
         }
     }
 
@@ -65,7 +63,7 @@ class WarningsTest {
                     .isZero();
 
             write("secret", "short");
-            await().atMost(LIMIT).until(() -> !us.view().warnings().isEmpty());
+            await().until(() -> !us.view().warnings().isEmpty());
             assertThat(us.view().warnings().get(0))
                     .startsWith("jwt-secret-file: ")
                     .contains("holds 5 bytes");
@@ -73,7 +71,7 @@ class WarningsTest {
                     .isEqualTo(1);
 
             write("secret", "another secret of thirty-two bytes or more");
-            await().atMost(LIMIT).until(() -> us.view().warnings().isEmpty());
+            await().until(() -> us.view().warnings().isEmpty());
         }
     }
 
@@ -85,7 +83,7 @@ class WarningsTest {
             Instant at = us.backups()
                     .backUp(new BackupName("monday"))
                     .toCompletableFuture()
-                    .get(LIMIT.toSeconds(), TimeUnit.SECONDS)
+                    .get()
                     .at();
             requireAge(us, at);
             cluster.stop("us");
@@ -95,7 +93,7 @@ class WarningsTest {
     }
 
     private static void requireAge(Node node, Instant at) {
-        double most = Duration.between(at, Instant.now()).toMillis() / 1_000.0 + LIMIT.toSeconds();
+        double most = Duration.between(at, Instant.now()).toMillis() / 1_000.0 + Waits.TIMEOUT.toSeconds();
         assertThat(Scrape.of(node.adminAddress()).names()).contains("likewise_backup_age_seconds");
         assertThat(Scrape.of(node.adminAddress()).sum("likewise_backup_age_seconds"))
                 .isBetween(0.0, most);

@@ -3,6 +3,7 @@ package dev.likewise.node.prometheus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.testkit.Prerequisites;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs {@code promtool}, the checker that ships with Prometheus. */
 public final class Promtool {
-    private static final long TIMEOUT_SECONDS = 60;
 
     private final Path tool;
 
@@ -39,7 +39,7 @@ public final class Promtool {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
-        assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+        assertThat(process.waitFor(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .as(command.toString())
                 .isTrue();
         return process.exitValue() == 0 ? "" : Files.readString(output, StandardCharsets.UTF_8);

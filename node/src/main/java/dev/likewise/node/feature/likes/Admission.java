@@ -55,6 +55,7 @@ public final class Admission {
         this.newPosts = new NewPosts(settings.rates().newPosts(), services.rates(), reader, newPostCounters);
         this.filter = new FilterHook(
                 settings.comments(),
+                settings.comments().filterTimeoutMillis(),
                 services.budgets().of(Resource.FILTER_CALLS),
                 filterCounters,
                 services.supervisor());

@@ -56,6 +56,7 @@ public final class FilterHook implements AutoCloseable {
     }
 
     private final CommentSettings settings;
+    private final long timeoutMillis;
     private final EnumCounters<FilterOutcome> counters;
     private final Budget calls;
     private final AtomicLong warnedAt = new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
@@ -69,14 +70,20 @@ public final class FilterHook implements AutoCloseable {
     private final HttpRequest.Builder template;
 
     /**
+     * @param timeoutMillis how long a call waits for its verdict
      * @param calls limits the number of calls in flight
      * @throws IOException if the token file is unreadable or malformed
      */
     public FilterHook(
-            CommentSettings settings, Budget calls, EnumCounters<FilterOutcome> counters, Supervisor supervisor)
+            CommentSettings settings,
+            long timeoutMillis,
+            Budget calls,
+            EnumCounters<FilterOutcome> counters,
+            Supervisor supervisor)
             throws IOException {
         this.threads = supervisor.elasticPool("filter-hook");
         this.settings = settings;
+        this.timeoutMillis = timeoutMillis;
         this.calls = calls;
         this.counters = counters;
         if (settings.filterUrl().isEmpty()) {
@@ -92,7 +99,7 @@ public final class FilterHook implements AutoCloseable {
         }
         client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(Duration.ofMillis(settings.filterTimeoutMillis()))
+                .connectTimeout(Duration.ofMillis(timeoutMillis))
                 .executor(threads)
                 .build();
     }
@@ -203,17 +210,16 @@ public final class FilterHook implements AutoCloseable {
         call.whenComplete((response, failure) ->
                 body.completeExceptionally(failure == null ? new IOException("no response") : failure));
         // HttpClient's timeout covers only the headers, so a stalled body needs this one.
-        return body.orTimeout(settings.filterTimeoutMillis(), TimeUnit.MILLISECONDS)
-                .handle((response, failure) -> {
-                    lease.release();
-                    if (failure != null) {
-                        // Cancel only on failure, because cancelling closes a connection that could be reused.
-                        call.cancel(true);
-                        warn(ConnectionFailure.of(failure).reason());
-                        return Optional.empty();
-                    }
-                    return parseVerdict(response);
-                });
+        return body.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS).handle((response, failure) -> {
+            lease.release();
+            if (failure != null) {
+                // Cancel only on failure, because cancelling closes a connection that could be reused.
+                call.cancel(true);
+                warn(ConnectionFailure.of(failure).reason());
+                return Optional.empty();
+            }
+            return parseVerdict(response);
+        });
     }
 
     /**

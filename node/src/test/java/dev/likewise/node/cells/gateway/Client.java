@@ -6,6 +6,7 @@ import dev.likewise.crdt.Ids;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.Waits;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,7 +24,6 @@ import org.awaitility.core.ThrowingRunnable;
  * @param user empty for none
  */
 record Client(InetSocketAddress port, String user) {
-    static final Duration LIMIT = Duration.ofSeconds(60);
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -40,7 +40,7 @@ record Client(InetSocketAddress port, String user) {
     }
 
     static void eventually(ThrowingRunnable assertion) {
-        Awaitility.await().atMost(LIMIT).pollInterval(Duration.ofMillis(20)).untilAsserted(assertion);
+        Awaitility.await().pollInterval(Duration.ofMillis(20)).untilAsserted(assertion);
     }
 
     HttpResponse<String> call(String method, String path, String body, String... headers) {
@@ -61,7 +61,7 @@ record Client(InetSocketAddress port, String user) {
 
     private HttpRequest request(String method, String path, String body, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port.getPort() + path))
-                .timeout(LIMIT)
+                .timeout(Waits.TIMEOUT)
                 .header("Content-Type", path.equals("/v1/views") ? "application/x-ndjson" : "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
         if (!user.isEmpty()) {

@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -284,6 +283,6 @@ class GatewayFeedsTest {
                         .filter(line -> line.contains(part))
                         .findFirst()
                         .orElseThrow())
-                .get(Client.LIMIT.toSeconds(), TimeUnit.SECONDS);
+                .get();
     }
 }

@@ -15,6 +15,7 @@ import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.redis.RedisSocket;
 import dev.likewise.node.security.TestAuthority;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -42,7 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests gateway-specific behaviour against real cells. The tests of the public API also run against a gateway. */
 @Slow
 class GatewayTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -67,7 +67,7 @@ class GatewayTest {
             InetSocketAddress at, String method, String path, String user, String body, String... headers)
             throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + at.getPort() + path))
-                .timeout(LIMIT)
+                .timeout(Waits.TIMEOUT)
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
         if (user != null) {
@@ -126,9 +126,8 @@ class GatewayTest {
         like(gateway, "p", "ann");
         String date = dateOfOnlyLiker(gateway);
 
-        await().atMost(LIMIT)
-                .until(() ->
-                        Clock.systemUTC().instant().isAfter(Instant.parse(date).plusMillis(2)));
+        await().until(() ->
+                Clock.systemUTC().instant().isAfter(Instant.parse(date).plusMillis(2)));
         like(gateway, "p", "ann");
 
         assertThat(dateOfOnlyLiker(gateway)).isEqualTo(date);
@@ -193,12 +192,11 @@ class GatewayTest {
 
         b.stop("us");
         assertThat(like(gateway, "p", ofB.get(1)).json().text("version")).contains("eu/eu-1");
-        await().atMost(LIMIT).until(() -> count(gateway, "p", null).json().number("count") == 2);
+        await().until(() -> count(gateway, "p", null).json().number("count") == 2);
 
         b.stop("eu");
-        await().atMost(LIMIT)
-                .until(() -> !gateway.status().cellsNotReached().isEmpty()
-                        && gateway.view().freshness().asOf().equals(Instant.EPOCH));
+        await().until(() -> !gateway.status().cellsNotReached().isEmpty()
+                && gateway.view().freshness().asOf().equals(Instant.EPOCH));
         assertThat(gateway.view().notReady()).isEmpty();
         assertThat(like(gateway, "p", ofB.get(2)).status()).isEqualTo(503);
         assertThat(like(gateway, "p", ofA.get(0)).json().number("count")).isEqualTo(3);
@@ -225,8 +223,7 @@ class GatewayTest {
                 .build();
 
         CompletableFuture<HttpResponse<String>> response = HTTP.sendAsync(batch, HttpResponse.BodyHandlers.ofString());
-        await().atMost(LIMIT)
-                .pollInterval(Duration.ofMillis(5))
+        await().pollInterval(Duration.ofMillis(5))
                 .until(() -> us.view().shards().stream()
                         .anyMatch(shard -> shard.applied().seq(us.view().self()) > 300));
         a.stop("us");
@@ -241,7 +238,7 @@ class GatewayTest {
         TestCluster a = cells.cell("a", "us", "eu");
         Gateway gateway = cells.gateway("us");
         call(a.get("eu").httpAddress(), "POST", "/v1/posts/q/likes", "ann", "", "Idempotency-Key", "k");
-        a.get("us").faults().orElseThrow().putDiskFault(new DiskFault(3_000, false));
+        a.get("us").faults().orElseThrow().putDiskFault(new DiskFault(DiskFault.DELAY_MILLIS_MAX, false));
         CellLink toUs = gateway.client().cells().nearest(gateway.map().cellOf(0));
         HttpRequest like = HttpRequest.newBuilder(URI.create(
                         "http://127.0.0.1:" + gateway.httpAddress().getPort() + "/v1/posts/p/likes?user=ann"))
@@ -250,7 +247,7 @@ class GatewayTest {
                 .build();
 
         CompletableFuture<HttpResponse<String>> response = HTTP.sendAsync(like, HttpResponse.BodyHandlers.ofString());
-        await().atMost(LIMIT).during(Duration.ofMillis(300)).until(() -> toUs.calls() > 0);
+        await().during(Duration.ofMillis(300)).until(() -> toUs.calls() > 0);
         toUs.close("closed by the test");
 
         assertThat(response.join().body()).contains("outcome-unknown", "Idempotency-Key");
@@ -267,11 +264,11 @@ class GatewayTest {
         assertThat(count(gateway, "old", null).status()).isEqualTo(200);
         call(other.httpAddress(), "PUT", "/v1/posts/old/settings", "app", "{\"hide_count\":true}");
         call(gateway.httpAddress(), "POST", "/v1/posts:warm", "app", "{\"posts\":[\"watched\"]}");
-        await().atMost(LIMIT).until(() -> gateway.view().freshness().asOf().isAfter(read.plusSeconds(2)));
+        await().until(() -> gateway.view().freshness().asOf().isAfter(read.plusSeconds(2)));
         assertThat(count(gateway, "watched", null).status()).isEqualTo(200);
 
         a.stop("us");
-        await().atMost(LIMIT).until(() -> !gateway.status().cellsNotReached().isEmpty());
+        await().until(() -> !gateway.status().cellsNotReached().isEmpty());
 
         assertThat(count(gateway, "old", null).status()).isEqualTo(503);
         assertThat(count(gateway, "watched", null).json().has("count")).isTrue();
@@ -302,18 +299,18 @@ class GatewayTest {
                         })
                 .join();
         socket.sendText("{\"type\":\"subscribe\",\"posts\":[\"p\"]}", true).join();
-        await().atMost(LIMIT).until(() -> messages.stream().anyMatch(text -> text.contains("\"count\":0")));
+        await().until(() -> messages.stream().anyMatch(text -> text.contains("\"count\":0")));
 
         like(tapped, "p", users(tapped, "a", 1).get(0));
         like(tapped, "p", ofB.get(0));
-        await().atMost(LIMIT).until(() -> messages.stream().anyMatch(text -> text.contains("\"liked\":true")));
-        await().atMost(LIMIT).until(() -> messages.stream().anyMatch(text -> text.contains("\"count\":2")));
+        await().until(() -> messages.stream().anyMatch(text -> text.contains("\"liked\":true")));
+        await().until(() -> messages.stream().anyMatch(text -> text.contains("\"count\":2")));
 
         b.stop("us");
         try (RedisSocket redis = new RedisSocket(watched.redisAddress().orElseThrow())) {
             redis.send("SUBSCRIBE likes:p\r\n");
             like(tapped, "p", ofB.get(1));
-            await().atMost(LIMIT).until(() -> messages.stream().anyMatch(text -> text.contains("\"count\":3")));
+            await().until(() -> messages.stream().anyMatch(text -> text.contains("\"count\":3")));
         }
         socket.abort();
     }
@@ -326,8 +323,7 @@ class GatewayTest {
 
         a.get("us").cell().change(gateway.map().with("b", UserRange.POSITIONS, List.of(TestCells.adminUrl(added))));
 
-        await().atMost(LIMIT)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(gateway.view().peers()).hasSize(2).allMatch(PeerStatus::isUp));
         assertThat(gateway.map().rangeOf("a")).isEqualTo(UserRange.ALL);
     }
@@ -340,8 +336,7 @@ class GatewayTest {
 
         Gateway gateway = cells.start(cells.config("us"));
 
-        await().atMost(LIMIT)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(gateway.view().notReady().orElse("")).contains("cell b has data already"));
         assertThat(like(gateway, "p", "ann").status()).isEqualTo(503);
         assertThat(a.cell().map().entries()).isEmpty();
@@ -369,7 +364,7 @@ class GatewayTest {
 
         node.cell().change(gateway.map().with("b", UserRange.POSITIONS, List.of("http://127.0.0.1:1")));
 
-        await().atMost(LIMIT).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(distrustful.view().notReady().orElse("")).contains("cell-ca-file");
             assertThat(gateway.client()
                             .cells()
@@ -409,15 +404,14 @@ class GatewayTest {
 
         Files.writeString(ofNode, young);
 
-        await().atMost(LIMIT)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(stale.view().notReady().orElse("")).contains("401", "cell-token-file"));
         assertThat(like(stale, "p", "bob").status()).isEqualTo(503);
         assertThat(like(rotated, "p", "cy").status()).isEqualTo(201);
         assertThat(links).isNotEmpty().allMatch(CellLink::isUp);
 
         Files.writeString(ofStale, young);
-        await().atMost(LIMIT).until(() -> stale.view().notReady().isEmpty());
+        await().until(() -> stale.view().notReady().isEmpty());
         assertThat(like(stale, "p", "bob").status()).isEqualTo(201);
     }
 
@@ -432,7 +426,7 @@ class GatewayTest {
                 .with("cell-token-file", token.toString())
                 .with("cell-url", "z=" + TestCells.adminUrl(node)));
 
-        await().atMost(LIMIT).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(without.view().notReady().orElse("")).contains("401", "cell-token-file");
             assertThat(misnamed.view().notReady().orElse("")).contains("the node's cell setting is a");
         });

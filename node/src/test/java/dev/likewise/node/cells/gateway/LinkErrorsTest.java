@@ -25,7 +25,7 @@ class LinkErrorsTest {
     Path dir;
 
     private static GatewayConfig config(String url) {
-        return GatewayConfig.of("us").with("cell-url", "a=" + url).with("link-timeout", "1100ms");
+        return GatewayConfig.of("us").with("cell-url", "a=" + url).with("link-timeout", "10min");
     }
 
     private static void awaitReason(Cells cells, String url, String reason) {
@@ -37,7 +37,7 @@ class LinkErrorsTest {
 
     @Test
     void resetAndTlsTimeoutAreNamed() throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String url = "https://127.0.0.1:" + server.getLocalPort();
             try (Cells cells = new Cells(config(url), 1, (link, push) -> {}, new Supervisor())) {
                 cells.mapTracker().tick();
@@ -47,6 +47,9 @@ class LinkErrorsTest {
                 }
 
                 awaitReason(cells, url, "connection reset");
+            }
+            try (Cells cells =
+                    new Cells(config(url).with("link-timeout", "1100ms"), 1, (link, push) -> {}, new Supervisor())) {
                 awaitReason(cells, url, "the TLS handshake timed out after 1100 ms");
             }
         }
@@ -66,10 +69,7 @@ class LinkErrorsTest {
                     cluster.start(cluster.config("us").with("bootstrap", "true").with("config", tls.toString()));
             String url = "https://127.0.0.1:" + node.adminAddress().getPort();
             try (Cells cells = new Cells(
-                    config(url).with("link-timeout", "20s").with("cell-ca-file", ca.toString()),
-                    1,
-                    (link, push) -> {},
-                    new Supervisor())) {
+                    config(url).with("cell-ca-file", ca.toString()), 1, (link, push) -> {}, new Supervisor())) {
                 awaitReason(cells, url, "the other side's certificate has expired");
             }
         }

@@ -17,6 +17,7 @@ import dev.likewise.replication.proto.ReadCall;
 import dev.likewise.replication.proto.Replies;
 import dev.likewise.replication.proto.WriteCall;
 import dev.likewise.replication.wire.CellFrames;
+import dev.likewise.testkit.Waits;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -53,7 +54,7 @@ class LinkTest implements WebSocket.Listener {
     }
 
     private Replies next() throws Exception {
-        return Replies.parseFrom(messages.poll(60, TimeUnit.SECONDS));
+        return Replies.parseFrom(messages.poll(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     }
 
     private CallReply call(long untilNanos, Call.Builder call) throws Exception {

@@ -36,7 +36,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -228,7 +227,7 @@ class SplitTest {
             over.set(true);
         }
 
-        traffic.get(90, TimeUnit.SECONDS);
+        traffic.get();
         awaitSplitFinished("quiet", "busy");
         assertThat(nodes.values()).map(node -> node.view().self()).containsExactlyInAnyOrderElementsOf(replicas);
         assertThat(expected("busy", nodes.get("eu-b").cell().range())).isPositive();

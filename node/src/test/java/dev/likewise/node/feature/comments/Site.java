@@ -11,6 +11,7 @@ import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -32,7 +33,6 @@ import org.awaitility.core.ThrowingRunnable;
 /** A test site: real nodes that verify tokens, and its users. */
 final class Site implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 
     final TestCluster cluster;
@@ -70,7 +70,7 @@ final class Site implements AutoCloseable {
     }
 
     static void eventually(ThrowingRunnable assertion) {
-        Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20)).untilAsserted(assertion);
+        Awaitility.await().pollInterval(Duration.ofMillis(20)).untilAsserted(assertion);
     }
 
     /** Returns a version 7 UUID. */
@@ -133,7 +133,7 @@ final class Site implements AutoCloseable {
         CompletableFuture<Response> send(String method, String path, Map<String, ?> body, String... headers) {
             int port = (path.startsWith("/v1/admin/") ? node.adminAddress() : ThroughGateway.http(node)).getPort();
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                    .timeout(TIMEOUT)
+                    .timeout(Waits.TIMEOUT)
                     .header("Content-Type", "application/json")
                     .method(
                             method,

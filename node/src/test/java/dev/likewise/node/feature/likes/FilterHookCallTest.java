@@ -15,6 +15,7 @@ import dev.likewise.node.feature.likes.FilterHook.FilterVerdict;
 import dev.likewise.node.security.CapturedLog;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.work.Supervisor;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -53,12 +54,12 @@ class FilterHookCallTest {
         server.start();
         NodeConfig config = NodeConfig.of("test", "us", "us-1", dir)
                 .with("filter-url", "http://127.0.0.1:" + server.getAddress().getPort())
-                .with("filter-timeout", "2s")
                 .with(
                         "filter-token-file",
                         Files.writeString(dir.resolve("token"), token).toString());
         try (FilterHook filter = new FilterHook(
                 config.api().comments(),
+                Waits.TIMEOUT.toMillis(),
                 new Budget(Resource.FILTER_CALLS, 3, 25),
                 new EnumCounters<>(FilterOutcome.class),
                 new Supervisor())) {

@@ -9,6 +9,7 @@ import dev.likewise.node.Node;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.replication.store.ShardReader.PresentElement;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -28,7 +29,6 @@ import org.awaitility.core.ThrowingRunnable;
  * @param token empty for none
  */
 record ViewerClient(Node node, String token) {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int LINES_MAX = 10_000;
     private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final HttpClient HTTP =
@@ -47,7 +47,7 @@ record ViewerClient(Node node, String token) {
     }
 
     static void eventually(ThrowingRunnable assertion) {
-        Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20)).untilAsserted(assertion);
+        Awaitility.await().pollInterval(Duration.ofMillis(20)).untilAsserted(assertion);
     }
 
     static List<PresentElement> sketches(Node node, String post) {
@@ -68,7 +68,7 @@ record ViewerClient(Node node, String token) {
 
     private HttpResponse<String> call(int port, String method, String path, String body) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .timeout(TIMEOUT)
+                .timeout(Waits.TIMEOUT)
                 .header("Content-Type", path.equals("/v1/views") ? "application/x-ndjson" : "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
         if (!token.isEmpty()) {

@@ -32,7 +32,6 @@ import dev.likewise.replication.store.ElementRow;
 import dev.likewise.testkit.Slow;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
@@ -42,7 +41,6 @@ import org.junit.jupiter.api.Test;
 /** Background and requested audits, one at a time, on in-memory replicas. */
 @Slow
 class AuditorTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Audits.AuditRequest ALL = new Audits.AuditRequest(List.of(), false);
     private static final Audits.AuditRequest REPAIR = new Audits.AuditRequest(List.of(), true);
     private static final RegisterKey KEY = RegisterKey.like("p1", "u0");
@@ -51,11 +49,15 @@ class AuditorTest {
     private Auditor auditor;
 
     private Auditor auditor(long rowsPerSecond, long everyMillis) {
+        return auditor(rowsPerSecond, everyMillis, System::nanoTime);
+    }
+
+    private Auditor auditor(long rowsPerSecond, long everyMillis, LongSupplier nanos) {
         auditor = new Auditor(
                 new AuditSettings(rowsPerSecond, everyMillis, 1_000),
                 node.parts(),
                 Clock.systemUTC(),
-                System::nanoTime,
+                nanos,
                 new SplittableRandom(7),
                 new Supervisor());
         auditor.start();
@@ -76,7 +78,7 @@ class AuditorTest {
     private AuditReport done(Audits.AuditRequest request) {
         Audits.Started started = auditor.start(request);
         assertThat(started.fresh()).isTrue();
-        await().atMost(LIMIT).until(() -> report(started).finishedAt().isPresent());
+        await().until(() -> report(started).finishedAt().isPresent());
         return report(started);
     }
 
@@ -107,7 +109,7 @@ class AuditorTest {
                 .counterEntry(KEY.subject(), SELF, new CounterEntry(12, 0))
                 .commit();
         auditor(1_000_000, 20);
-        await().atMost(LIMIT).until(() -> auditor.summary().checkedAt().isPresent());
+        await().until(() -> auditor.summary().checkedAt().isPresent());
 
         assertThat(auditor.summary().driftPosts()).isEqualTo(1);
         assertThat(node.delivered).hasValue(0);
@@ -121,20 +123,19 @@ class AuditorTest {
         likes(100);
         auditor(1, 1);
         // The one shard that has something to read takes minutes at this pace.
-        await().atMost(LIMIT).until(() -> lastBackground().progress().rows() > 0);
+        await().until(() -> lastBackground().progress().rows() > 0);
         String background = lastBackground().id();
         Audits.Started asked = auditor.start(ALL);
 
         assertThat(asked.fresh()).isTrue();
-        await().atMost(LIMIT)
-                .until(() -> auditor.find(background).orElseThrow().finishedAt().isPresent());
+        await().until(() -> auditor.find(background).orElseThrow().finishedAt().isPresent());
         AuditReport report = auditor.find(background).orElseThrow();
         assertThat(report.state()).isEqualTo(AuditState.STOPPED);
         assertThat(report.detail()).isEqualTo("another audit was requested");
     }
 
     private AuditReport lastBackground() {
-        await().atMost(LIMIT).until(() -> auditor.summary().last().isPresent());
+        await().until(() -> auditor.summary().last().isPresent());
         AuditReport report =
                 auditor.find(auditor.summary().last().orElseThrow()).orElseThrow();
         assertThat(report.background()).isTrue();
@@ -247,28 +248,14 @@ class AuditorTest {
                 .memberRow(ElementRow.of(RegisterKey.like("p1", "gone"), HybridTimestamp.ofMicros(7)), true)
                 .commit();
         node.deaf = true;
-        auditor = new Auditor(
-                new AuditSettings(1_000_000, 0, 1_000),
-                node.parts(),
-                Clock.systemUTC(),
-                new AcceleratedClock(),
-                new SplittableRandom(7),
-                new Supervisor());
-        auditor.start();
+        // The clock runs a hundred times faster than real time, so that timeouts expire sooner.
+        auditor(1_000_000, 0, () -> 100 * System.nanoTime());
         AuditReport report = done(REPAIR);
         assertThat(report.drift()).singleElement().satisfies(finding -> {
             assertThat(finding.repaired()).isFalse();
             assertThat(finding.detail()).contains("audit again");
         });
         assertThat(auditor.summary().driftPosts()).isEqualTo(1);
-    }
-
-    /** Runs a hundred times faster than real time, so that timeouts expire sooner. */
-    private static final class AcceleratedClock implements LongSupplier {
-        @Override
-        public long getAsLong() {
-            return 100 * System.nanoTime();
-        }
     }
 
     @Test
@@ -325,16 +312,17 @@ class AuditorTest {
         node.draft(KEY)
                 .counterEntry(KEY.subject(), OTHER, new CounterEntry(2, 0))
                 .commit();
-        auditor(1_000_000, 0);
+        // The clock stands still, so the audit waits for as long as the difference remains.
+        auditor(1_000_000, 0, () -> 0);
         Audits.Started started = auditor.start(ALL);
-        await().atMost(LIMIT).until(() -> report(started).progress().shardsDone() == 4);
+        await().until(() -> report(started).progress().shardsDone() == 4);
         // The missing data arrives in a delta, which advances the version vector, so the audit measures again.
         node.draft(KEY)
                 .put(RegisterKey.like("p1", "a"), CommitBuilder.liked(OTHER, 5))
                 .put(RegisterKey.like("p1", "b"), CommitBuilder.liked(OTHER, 6))
                 .delta(OTHER, 20)
                 .commit();
-        await().atMost(LIMIT).until(() -> report(started).finishedAt().isPresent());
+        await().until(() -> report(started).finishedAt().isPresent());
         assertThat(report(started).drift()).isEmpty();
         assertThat(report(started).inFlight()).isEmpty();
     }

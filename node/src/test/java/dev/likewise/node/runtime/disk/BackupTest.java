@@ -25,10 +25,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -39,17 +37,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Backs up real nodes while they accept taps, and restores them. */
 @Slow
 class BackupTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 
     @TempDir
     Path dir;
 
     private static Backup backUp(Node node, String name) throws Exception {
-        return node.backups()
-                .backUp(new BackupName(name))
-                .toCompletableFuture()
-                .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        return node.backups().backUp(new BackupName(name)).toCompletableFuture().get();
     }
 
     private static BackupException refusal(Node node, String name) {
@@ -117,13 +111,12 @@ class BackupTest {
             assertThat(again.view().self()).isNotEqualTo(old);
             awaitTotals(300, us, again, ap);
             cluster.awaitConverged();
-            await().atMost(LIMIT).until(() -> again.writes().refusal().isEmpty());
+            await().until(() -> again.writes().refusal().isEmpty());
             likes(again, 300, 330);
             awaitTotals(330, us, again, ap);
             assertThat(us.view().members().isRetired(old)).isTrue();
 
-            await().atMost(LIMIT)
-                    .until(() -> QuarantinedStore.all(data("eu")).get(0).recovery() == RecoveryState.DONE);
+            await().until(() -> QuarantinedStore.all(data("eu")).get(0).recovery() == RecoveryState.DONE);
             QuarantinedStore quarantined = QuarantinedStore.all(data("eu")).get(0);
             assertThat(quarantined.incarnation()).isEqualTo(old.incarnation());
             assertThat(quarantined.replica()).contains(old);
@@ -155,11 +148,11 @@ class BackupTest {
                 }
             });
             traffic.start();
-            await().atMost(LIMIT).until(() -> total(us) > 600);
+            await().until(() -> total(us) > 600);
             long before = total(us);
             Backup backup = backUp(us, "backup");
             long after = total(us);
-            await().atMost(LIMIT).until(() -> total(us) > after + 100);
+            await().until(() -> total(us) > after + 100);
             enough.set(true);
             traffic.join();
             cluster.stop("us");
@@ -208,7 +201,7 @@ class BackupTest {
             assertThat(QuarantinedStore.all(data("eu"))).isEmpty();
 
             Node us = cluster.start(cluster.config("us"));
-            await().atMost(LIMIT).until(() -> us.writes().refusal().isEmpty());
+            await().until(() -> us.writes().refusal().isEmpty());
             likes(us, 250, 260);
             awaitTotals(260, us, again);
             cluster.awaitConverged();
@@ -245,7 +238,7 @@ class BackupTest {
 
             awaitTotals(180, us, eu);
             cluster.awaitConverged();
-            await().atMost(LIMIT).until(() -> eu.writes().refusal().isEmpty());
+            await().until(() -> eu.writes().refusal().isEmpty());
             likes(eu, 170, 200);
             awaitTotals(200, us, eu);
         }

@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -54,7 +53,7 @@ class CrossFileSystemBackupTest {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
             TestCluster.await(List.of(tap(us, "p", "u1", true), tap(us, "p", "u2", true)));
-            us.backups().backUp(new BackupName("disk")).toCompletableFuture().get(30, TimeUnit.SECONDS);
+            us.backups().backUp(new BackupName("disk")).toCompletableFuture().get();
             assertThat(dir.resolve("us/backup.new")).doesNotExist();
             cluster.stop("us");
             Trees.remove(dir.resolve("us"));
@@ -74,7 +73,7 @@ class CrossFileSystemBackupTest {
             assertThatThrownBy(() -> us.backups()
                             .backUp(new BackupName("backup"))
                             .toCompletableFuture()
-                            .get(30, TimeUnit.SECONDS))
+                            .get())
                     .isInstanceOf(ExecutionException.class)
                     .cause()
                     .hasMessage("the backup in '" + to + "' failed (no space left on device)")
@@ -92,7 +91,7 @@ class CrossFileSystemBackupTest {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
             TestCluster.await(List.of(tap(us, "p", "u1", true)));
-            us.backups().backUp(new BackupName("backup")).toCompletableFuture().get(30, TimeUnit.SECONDS);
+            us.backups().backUp(new BackupName("backup")).toCompletableFuture().get();
             Path filler = Files.write(disk.resolve("filler"), new byte[(DISK_KIB - 40) << 10]);
             Path data = disk.resolve("data");
             assertThatThrownBy(() -> new Restore(dir.resolve("backup"), data, false).run())

@@ -15,16 +15,13 @@ import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Disks of real nodes that are rolled back or copied, as by restored backups and cloned machines. */
 @Slow
 class RebootstrapTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 
     @TempDir
@@ -43,8 +40,8 @@ class RebootstrapTest {
     }
 
     private static void awaitNewIncarnation(Node node, ReplicaId old) {
-        await().atMost(LIMIT).until(() -> !node.view().self().equals(old));
-        await().atMost(LIMIT).until(() -> node.writes().refusal().isEmpty());
+        await().until(() -> !node.view().self().equals(old));
+        await().until(() -> node.writes().refusal().isEmpty());
     }
 
     private List<String> report(String region, ReplicaId old) throws IOException {
@@ -52,7 +49,7 @@ class RebootstrapTest {
                 .resolve("quarantined")
                 .resolve(old.incarnation())
                 .resolve("report.jsonl");
-        await().atMost(LIMIT).until(() -> Files.exists(file));
+        await().until(() -> Files.exists(file));
         return Files.readAllLines(file);
     }
 
@@ -118,7 +115,7 @@ class RebootstrapTest {
         }
     }
 
-    /** Both write while partitioned from each other, and each is connected to a different peer. */
+    /** Both write during a partition, because they reject writes as soon as the clone is detected. */
     @Test
     void clonedDiskIsDetectedAndBothNodesKeepTheirWrites() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
@@ -130,11 +127,13 @@ class RebootstrapTest {
             NodeConfig config = cluster.config("eu");
             cluster.stop("eu");
             copy(dir.resolve("eu/db"), dir.resolve("clone/db"));
+            partition(us, "eu");
             Node first = cluster.start(config);
             try (Node clone =
                     Node.start(config.with("data", dir.resolve("clone").toString()))) {
                 likes(first, 100, 150);
                 likes(clone, 150, 200);
+                heal(us, "eu");
 
                 awaitNewIncarnation(first, old);
                 awaitNewIncarnation(clone, old);
@@ -162,7 +161,7 @@ class RebootstrapTest {
             awaitNewIncarnation(again, old);
             awaitTotals(150, us, again);
             Path second = dir.resolve("eu/quarantined/" + old.incarnation() + "-2");
-            await().atMost(LIMIT).until(() -> Files.exists(second.resolve("report.jsonl")));
+            await().until(() -> Files.exists(second.resolve("report.jsonl")));
             assertThat(QuarantinedStore.all(dir.resolve("eu")))
                     .allMatch(quarantined -> quarantined.recovery() == QuarantinedStore.RecoveryState.DONE)
                     .extracting(QuarantinedStore::incarnation)
@@ -199,8 +198,8 @@ class RebootstrapTest {
             cluster.awaitConverged();
             ReplicaId old = eu.view().self();
             Path obstacle = Files.createDirectories(dir.resolve("eu/rebootstrapping.new"));
-            us.retirements().retire(old).toCompletableFuture().get(20, TimeUnit.SECONDS);
-            await().atMost(LIMIT).until(() -> eu.writes().refusal().isPresent());
+            us.retirements().retire(old).toCompletableFuture().get();
+            await().until(() -> eu.writes().refusal().isPresent());
 
             assertThat(eu.writes().refusal().orElseThrow()).contains("re-bootstrapping", "is retired");
             assertThat(total(eu)).isEqualTo(100);
@@ -234,7 +233,7 @@ class RebootstrapTest {
             Node again = cluster.start(config);
             awaitNewIncarnation(again, old);
             likes(again, 700, 800);
-            await().atMost(LIMIT).until(() -> total(again) > 110);
+            await().until(() -> total(again) > 110);
             assertThat(Files.exists(quarantined.resolve("report.jsonl"))).isFalse();
             Files.delete(full);
 

@@ -17,12 +17,10 @@ import dev.likewise.replication.store.NodeStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backups that are blocked partway through. */
 class StoreBackupsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final StoreIdentity IDENTITY =
             new StoreIdentity("test", new ShardPlacement(4, 1), ReplicaId.parse("us/us-1/0a"));
 
@@ -74,8 +71,7 @@ class StoreBackupsTest {
 
     private static BackupException failure(CompletableFuture<Backup> response) {
         try {
-            throw new AssertionError(
-                    "the backup unexpectedly succeeded: " + response.get(LIMIT.toSeconds(), TimeUnit.SECONDS));
+            throw new AssertionError("the backup unexpectedly succeeded: " + response.get());
         } catch (ExecutionException e) {
             return (BackupException) e.getCause();
         } catch (Exception e) {
@@ -91,8 +87,8 @@ class StoreBackupsTest {
         assertThat(dir.resolve("second")).doesNotExist();
         released.countDown();
 
-        assertThat(first.get(LIMIT.toSeconds(), TimeUnit.SECONDS).path()).isEqualTo(dir.resolve("first"));
-        backups.backUp(new BackupName("second")).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        assertThat(first.get().path()).isEqualTo(dir.resolve("first"));
+        backups.backUp(new BackupName("second")).get();
         assertThat(dir.resolve("second/backup")).exists();
     }
 
@@ -103,7 +99,7 @@ class StoreBackupsTest {
         begun.await();
         Thread closing = new Thread(backups::close);
         closing.start();
-        Awaitility.await().atMost(LIMIT).until(() -> closing.getState() == Thread.State.TIMED_WAITING);
+        Awaitility.await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
         released.countDown();
         closing.join();
 

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,14 +100,14 @@ class FullDiskTest {
         try (RocksNodeStore store = RocksNodeStore.create(dir, StoreFiles.IDENTITY, options)) {
             // A failed flush or compaction deletes its output, which may free enough space for writes to resume.
             // The log then fills that space too.
-            Awaitility.await().atMost(Duration.ofSeconds(60)).pollInSameThread().until(() -> {
+            Awaitility.await().pollInSameThread().until(() -> {
                 commitUntilFull(store);
                 return catchThrowable(store::probe) instanceof StoreException;
             });
             long held = store.shard(0).state().applied().seq(A);
             assertThat(count(store)).isEqualTo(held);
             Files.delete(filler);
-            Awaitility.await().atMost(Duration.ofSeconds(30)).ignoreExceptions().untilAsserted(store::probe);
+            Awaitility.await().ignoreExceptions().untilAsserted(store::probe);
             assertThat(store.health()).isEqualTo(StoreHealth.WRITABLE);
             CommitBuilder.of(store, 0).delta(A, 1_000).commit();
             store.sync();

@@ -62,20 +62,25 @@ public final class Gateway implements AutoCloseable {
      * servers.
      */
     public static Gateway start(GatewayConfig config, LocalServers localServers) throws IOException {
-        return start(config, config.api(), Optional.of(localServers), System::nanoTime);
+        return start(config, config.api(), Optional.of(localServers), Clock.systemUTC(), System::nanoTime);
     }
 
     /**
      * Like {@link #start(GatewayConfig)}, but with other API settings than those of the configuration. For tests.
      *
-     * @param nanos the monotonic clock for the rate limits
+     * @param nanos the monotonic clock for the rate limits and timeouts
      */
     public static Gateway start(GatewayConfig config, ApiSettings settings, LongSupplier nanos) throws IOException {
-        return start(config, settings, Optional.empty(), nanos);
+        return start(config, settings, Optional.empty(), Clock.systemUTC(), nanos);
     }
 
-    private static Gateway start(
-            GatewayConfig config, ApiSettings settings, Optional<LocalServers> localServers, LongSupplier nanos)
+    /** The general form of the other {@code start} methods, with which a test can also set the wall clock. */
+    public static Gateway start(
+            GatewayConfig config,
+            ApiSettings settings,
+            Optional<LocalServers> localServers,
+            Clock clock,
+            LongSupplier nanos)
             throws IOException {
         if (config.cells().cellUrls().isEmpty()) {
             throw new IOException(
@@ -83,7 +88,7 @@ public final class Gateway implements AutoCloseable {
         }
         Gateway gateway = new Gateway(config, settings);
         try {
-            gateway.startComponents(settings, localServers, nanos);
+            gateway.startComponents(settings, localServers, clock, nanos);
             return gateway;
         } catch (IOException | RuntimeException e) {
             gateway.stopNow();
@@ -91,14 +96,15 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
-    private void startComponents(ApiSettings settings, Optional<LocalServers> localServers, LongSupplier nanos)
+    private void startComponents(
+            ApiSettings settings, Optional<LocalServers> localServers, Clock clock, LongSupplier nanos)
             throws IOException {
         Observability observability = new Observability(counters, metrics.requests(), metrics, supervisor);
         WriteSubmitter writes =
                 new WriteSubmitter(client.writes(), () -> WriteErrors.notWritable("no cell owns this user"));
         http = FeatureHost.start(
                 settings,
-                new FeatureHost.Backend(client.view(), client.reads(), writes, observability, Clock.systemUTC(), nanos),
+                new FeatureHost.Backend(client.view(), client.reads(), writes, observability, clock, nanos),
                 services -> Features.ofGateway(services, client, config, metrics, localServers));
         client.start();
         LOG.info("Gateway is listening: http {}, admin {}", httpAddress(), adminAddress());

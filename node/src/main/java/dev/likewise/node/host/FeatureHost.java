@@ -200,6 +200,7 @@ public final class FeatureHost implements AutoCloseable {
                     common,
                     services.settings().timeouts(),
                     services.clock(),
+                    services.nanos(),
                     certificate);
         } catch (IOException e) {
             throw new ListenException(setting, address, e.getCause());

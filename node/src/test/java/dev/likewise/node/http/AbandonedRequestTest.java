@@ -9,7 +9,6 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -36,14 +35,14 @@ class AbandonedRequestTest {
             running.node.deliverBy((next, response) -> next.executor().execute(response));
             busy.countDown();
             try {
-                assertThat(resume.await(20, TimeUnit.SECONDS)).isTrue();
+                resume.await();
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
             completion.run();
         });
         RawClient first = running.raw().request("POST", "/v1/posts/first/likes?user=u");
-        assertThat(busy.await(20, TimeUnit.SECONDS)).isTrue();
+        busy.await();
         return first;
     }
 

@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import static dev.likewise.node.http.TestSettings.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -114,7 +115,7 @@ class AdmissionTest {
                                 0,
                                 url,
                                 Optional.empty(),
-                                2_000,
+                                LONG,
                                 "refuse",
                                 "refuse")
                         : usual));
@@ -403,6 +404,7 @@ class AdmissionTest {
         try (RunningNode node = start(true, false, ONLY_OK)) {
             node.node.published = false;
             node.node.beforeReads = disk::await;
+            node.startTimers();
             try {
                 assertThat(like(node, "ok-1", "10.0.0.1")).isEqualTo(201);
             } finally {

@@ -119,6 +119,7 @@ class AutobahnTest {
                         HeaderBlock.EMPTY,
                         Timeouts.DEFAULT,
                         Clock.systemUTC(),
+                        System::nanoTime,
                         Optional.empty())) {
             String url = "ws://127.0.0.1:" + server.address().getPort() + "/echo";
             JsonNode cases = judge(url, List.of("*"));

@@ -2,8 +2,12 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.api.ShedReason;
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
@@ -288,7 +292,16 @@ class BearerTokenTest {
         }
         int shed = 0;
         try (RawClient client = running.raw()) {
+            // Fills the queue, because the verifier may otherwise keep up with the requests.
+            Budget.Lease others = running.http
+                    .services()
+                    .budgets()
+                    .of(Resource.QUEUED_TOKEN_CHECKS)
+                    .lease(Client.TRUSTED);
+            others.force(1);
             client.send(requests.toString());
+            await().until(() -> running.counters.sheds().get(ShedReason.BUDGET) > 0);
+            others.release();
             for (int i = 0; i < sent; i++) {
                 RawClient.ReceivedResponse response = client.response();
                 assertThat(response.status()).isIn(200, 503);

@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import static dev.likewise.node.http.TestSettings.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,7 +11,6 @@ import dev.likewise.node.config.Limits.Timeouts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +27,7 @@ class BodyBudgetTest {
     private static final String[] JSON = {"Content-Type", "application/json"};
     private static final byte[] SMALL = "{\"posts\":[\"p\"]}".getBytes(StandardCharsets.UTF_8);
 
-    private RunningNode running = with(Timeouts.DEFAULT);
+    private RunningNode running = with(TestSettings.TIMEOUTS);
 
     private static RunningNode with(Timeouts timeouts) {
         Limits limits =
@@ -49,9 +49,8 @@ class BodyBudgetTest {
     }
 
     private void awaitHeld(int atLeast, int atMost) {
-        await().atMost(20, TimeUnit.SECONDS)
-                .until(() ->
-                        running.used(Resource.BODY_BYTES) >= atLeast && running.used(Resource.BODY_BYTES) <= atMost);
+        await().until(() ->
+                running.used(Resource.BODY_BYTES) >= atLeast && running.used(Resource.BODY_BYTES) <= atMost);
     }
 
     private static void assertShed(RawClient.ReceivedResponse response) {
@@ -160,7 +159,7 @@ class BodyBudgetTest {
     @Test
     void incompleteBodyReleasesItsBudget() {
         running.close();
-        running = with(new Timeouts(60_000, 200, 60_000, 60_000));
+        running = with(new Timeouts(LONG, 200, LONG, LONG));
         try (Http2Client client = running.http2();
                 RawClient old = running.raw()) {
             int stream = client.begin("POST", LOOKUP, JSON);
@@ -168,6 +167,7 @@ class BodyBudgetTest {
             old.request("POST", LOOKUP, TYPE, "Content-Length: 20000").send(" ".repeat(16 << 10));
 
             assertThat(client.response(stream).status()).isEqualTo(408);
+            running.startTimers();
             assertThat(old.response().status()).isEqualTo(408);
             awaitHeld(0, 0);
         }

@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.proxy.Proxy;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -66,7 +66,7 @@ class CachingProxyTest {
     private HttpResponse<String> call(String method, String path, String... headers)
             throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(nginx.origin() + path))
-                .timeout(Duration.ofSeconds(20))
+                .timeout(Waits.TIMEOUT)
                 .method(method, HttpRequest.BodyPublishers.noBody());
         if (headers.length > 0) {
             request.headers(headers);
@@ -86,10 +86,12 @@ class CachingProxyTest {
     void publicResponsesComeFromTheCache() throws Exception {
         running.like("p", "u1");
         HttpResponse<String> first = get("/v1/posts/p/likes");
-        HttpResponse<String> second = get("/v1/posts/p/likes");
+        // An entry is fresh for only a second, so the very next request may find it stale.
+        HttpResponse<String> second = await().until(
+                        () -> get("/v1/posts/p/likes"),
+                        response -> cache(response).equals("HIT"));
 
         assertThat(cache(first)).isEqualTo("MISS");
-        assertThat(cache(second)).isEqualTo("HIT");
         assertThat(second.body())
                 .isEqualTo(first.body())
                 .contains("\"count\":1")
@@ -145,7 +147,6 @@ class CachingProxyTest {
                 .isEqualTo(201);
 
         assertThat(get("/v1/posts/p/likes", "X-User-Id", "u3").body()).contains("\"liked\":true", "\"count\":1");
-        await().atMost(Duration.ofSeconds(20))
-                .until(() -> get("/v1/posts/p/likes").body().contains("\"count\":1"));
+        await().until(() -> get("/v1/posts/p/likes").body().contains("\"count\":1"));
     }
 }

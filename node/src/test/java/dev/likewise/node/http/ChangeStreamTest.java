@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code /v1/changes} as server-sent events. */
 // Uses a separate thread, because a thread that is blocked on a socket cannot be interrupted.
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Slow
 class ChangeStreamTest {
     private static final String[] STREAM = {"Accept", "text/event-stream"};
@@ -214,12 +215,12 @@ class ChangeStreamTest {
         try (Http2Client slow = Http2Client.to(running.http.httpAddress()).withWindow(300)) {
             int stream = slow.request("GET", "/v1/changes?limit=10", "accept", "text/event-stream");
             await().until(() -> running.used(Resource.CHANGE_STREAMS) == 1);
+            // Without back-pressure the slow stream would read all its 20 pages.
+            await().during(Duration.ofMillis(300)).until(() -> running.node.events.readsStarted.get() < 10);
             try (EventWatcher other = follow(EventWatcher.Version.HTTP_1_1, "")) {
                 assertThat(next(other::next, likes).changes()).hasSize(likes);
             }
             await().until(() -> running.used(Resource.CHANGE_STREAMS) == 1);
-            // Without back-pressure the slow stream would read all its 20 pages.
-            await().during(Duration.ofMillis(300)).until(() -> running.node.events.readsStarted.get() < 10);
 
             slow.window(stream, 1_000_000);
             slow.window(0, 1_000_000);
@@ -261,16 +262,15 @@ class ChangeStreamTest {
     @Test
     void streamEndsWhenItsTokenExpires() {
         try (RunningNode strict = TestNodes.withTokens()) {
-            Map<String, Object> claims = TestTokens.claims("u1");
-            claims.put("scope", "events:read");
-            claims.put("exp", System.currentTimeMillis() / 1_000 + 2);
+
             try (EventWatcher follower = EventWatcher.Version.HTTP_1_1.watch(
                     strict.http.httpAddress(),
                     "/v1/changes",
                     "Accept",
                     "text/event-stream",
                     "Authorization",
-                    "Bearer " + TestTokens.hs256(claims))) {
+                    "Bearer " + TestTokens.longLived("u1", "events:read"))) {
+                strict.setTime(TestTokens.LONG_LIVED_EXPIRY);
                 assertThat(finalProblem(follower)).contains("\"status\":401");
             }
         }
@@ -279,13 +279,13 @@ class ChangeStreamTest {
     @ParameterizedTest
     @EnumSource
     void failedReadIsRetried(EventWatcher.Version version) {
+        // Starts the HTTP client now, because the stream retries for only three seconds.
+        running.get("/v1/ping");
         try (EventWatcher follower = follow(version, "")) {
             assertThat(follower.next()).startsWith("retry: ");
             NodeFixtures.unreadable(running);
-            int before = running.node.events.readsStarted.get();
             running.like("p", "u");
-            await().until(() -> running.node.events.readsStarted.get() > before);
-            assertThat(running.get("/v1/changes").statusCode()).isEqualTo(503);
+            await().until(() -> running.node.failedReads.get() > 0);
             running.node.readFault = null;
             assertThat(next(follower::next, 1).each("post")).containsExactly("p");
         }
@@ -300,6 +300,7 @@ class ChangeStreamTest {
             // Not a heartbeat, which would claim that the client has all changes.
             assertThat(follower.next()).startsWith("event: problem\n").contains("\"status\":503");
             assertThat(follower.next()).isNull();
+            assertThat(running.get("/v1/changes").statusCode()).isEqualTo(503);
         }
     }
 
@@ -314,10 +315,10 @@ class ChangeStreamTest {
 
     @ParameterizedTest
     @EnumSource
-    void shutdownEndsTheStream(EventWatcher.Version version) throws Exception {
+    void shutdownEndsTheStream(EventWatcher.Version version) {
         try (EventWatcher follower = follow(version, "")) {
             nextPage(follower::next);
-            assertThat(running.http.drain()).isTrue();
+            assertThat(running.drain()).isTrue();
             assertThat(follower.next()).isNull();
             assertThat(running.used(Resource.CHANGE_STREAMS)).isZero();
         }

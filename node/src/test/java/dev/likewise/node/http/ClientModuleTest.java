@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.node.browser.Browser;
 import dev.likewise.node.browser.PageServer;
 import dev.likewise.node.config.Limits;
-import dev.likewise.node.config.Limits.Timeouts;
 import dev.likewise.node.ops.console.StaticResource;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -42,7 +41,7 @@ class ClientModuleTest {
     @BeforeAll
     static void start() {
         pages = new PageServer("likewise");
-        node = new RunningNode(TestSettings.with(Limits.DEFAULT, Timeouts.DEFAULT, List.of(pages.origin())));
+        node = new RunningNode(TestSettings.with(Limits.DEFAULT, TestSettings.TIMEOUTS, List.of(pages.origin())));
         pages.put("/display-forms", displayForms());
     }
 

@@ -3,7 +3,6 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.Limits;
-import dev.likewise.node.config.Limits.Timeouts;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +12,7 @@ class CorsTest {
     private static final String APP = "https://app.example";
 
     private static RunningNode allowing(String... origins) {
-        return new RunningNode(TestSettings.with(Limits.DEFAULT, Timeouts.DEFAULT, List.of(origins)));
+        return new RunningNode(TestSettings.with(Limits.DEFAULT, TestSettings.TIMEOUTS, List.of(origins)));
     }
 
     @Test

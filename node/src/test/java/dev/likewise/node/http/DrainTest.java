@@ -2,11 +2,13 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.NodeBackend;
+import dev.likewise.node.api.ShedReason;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.Limits;
-import dev.likewise.node.config.Limits.Timeouts;
 import dev.likewise.node.feature.trending.HotPosts;
 import dev.likewise.node.host.Observability;
 import java.io.IOException;
@@ -21,17 +23,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class DrainTest {
-    private static boolean drain(RunningNode running) {
-        try {
-            return running.http.drain();
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
-    }
 
     @Test
     void inFlightRequestsCompleteAndIdleConnectionsAreClosed() throws Exception {
@@ -44,9 +38,9 @@ class DrainTest {
             idle.request("GET", "/v1/ping");
             assertThat(idle.response().status()).isEqualTo(204);
             busy.request("POST", "/v1/posts/p/likes?user=u");
-            Runnable completion = waiting.poll(20, TimeUnit.SECONDS);
+            Runnable completion = waiting.take();
 
-            CompletableFuture<Boolean> drained = CompletableFuture.supplyAsync(() -> drain(running));
+            CompletableFuture<Boolean> drained = CompletableFuture.supplyAsync(running::drain);
             assertThat(idle.rest()).isEmpty();
             assertThatThrownBy(running::raw).isInstanceOf(UncheckedIOException.class);
             completion.run();
@@ -56,7 +50,7 @@ class DrainTest {
             assertThat(last.closes()).isTrue();
             assertThat(busy.rest()).isEmpty();
             busy.reset();
-            assertThat(drained.get(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(drained.get()).isTrue();
             assertThat(running.call("GET", running.adminUri("/healthz"), "").statusCode())
                     .isEqualTo(200);
         }
@@ -72,9 +66,9 @@ class DrainTest {
                     waiting.add(() -> pending.executor().execute(completion)));
             assertThat(idle.response(idle.request("GET", "/v1/ping")).status()).isEqualTo(204);
             int tap = busy.request("POST", "/v1/posts/p/likes?user=u");
-            Runnable completion = waiting.poll(20, TimeUnit.SECONDS);
+            Runnable completion = waiting.take();
 
-            CompletableFuture<Boolean> drained = CompletableFuture.supplyAsync(() -> drain(running));
+            CompletableFuture<Boolean> drained = CompletableFuture.supplyAsync(running::drain);
             assertThat(idle.untilEnd().error()).isZero();
             idle.reset();
             Http2Client.Frame goAway = busy.await(Http2Client.GOAWAY);
@@ -88,7 +82,7 @@ class DrainTest {
             assertThat(busy.response(tap).status()).isEqualTo(201);
             busy.untilEnd();
             busy.reset();
-            assertThat(drained.get(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(drained.get()).isTrue();
             assertThat(running.node.register("late", "u").present()).isFalse();
         }
     }
@@ -97,15 +91,17 @@ class DrainTest {
     void unusedConnectionIsClosed() throws Exception {
         try (RunningNode running = new RunningNode();
                 RawClient silent = running.raw()) {
-            CompletableFuture<Boolean> drained = CompletableFuture.supplyAsync(() -> drain(running));
+            // Closing the port would reset a connection that has not been accepted yet.
+            await().until(() -> running.used(Resource.CONNECTIONS) == 1);
+            CompletableFuture<Boolean> drained = CompletableFuture.supplyAsync(running::drain);
             assertThat(silent.rest()).isEmpty();
-            assertThat(drained.get(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(drained.get()).isTrue();
         }
     }
 
     @Test
     void readsBeyondTheQueueLimitAreShed() throws Exception {
-        ApiSettings oneRead = TestSettings.with(Limits.DEFAULT, Timeouts.DEFAULT, List.of(), 1, 1);
+        ApiSettings oneRead = TestSettings.with(Limits.DEFAULT, TestSettings.TIMEOUTS, List.of(), 1, 1);
         try (RunningNode running = new RunningNode(oneRead);
                 RawClient client = running.raw()) {
             CountDownLatch release = new CountDownLatch(1);
@@ -115,8 +111,9 @@ class DrainTest {
                 release.await();
             };
             client.request("GET", "/v1/posts/p/vector");
-            assertThat(entered.await(20, TimeUnit.SECONDS)).isTrue();
+            entered.await();
             client.request("GET", "/v1/posts/q/vector").request("GET", "/v1/posts/r/vector");
+            await().until(() -> running.counters.sheds().get(ShedReason.BUDGET) == 1);
             assertThat(running.get("/v1/ping").statusCode()).isEqualTo(204);
             release.countDown();
 

@@ -194,10 +194,10 @@ class EventStreamTest {
     @ParameterizedTest
     @EnumSource
     @Slow
-    void shutdownEndsTheStream(EventWatcher.Version version) throws Exception {
+    void shutdownEndsTheStream(EventWatcher.Version version) {
         try (EventWatcher watcher = watch(version, ONE)) {
             watcher.nextCount();
-            assertThat(running.http.drain()).isTrue();
+            assertThat(running.drain()).isTrue();
             assertThat(watcher.next()).isNull();
             assertThat(running.used(Resource.SUBSCRIPTIONS)).isZero();
         }

@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import dev.likewise.testkit.Waits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
@@ -40,7 +41,6 @@ final class Http2Client implements AutoCloseable {
     static final int WINDOW_SIZE = 4;
     static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-    private static final int TIMEOUT_MILLIS = 20_000;
     private static final long LIST_BYTES_MAX = 1 << 20;
 
     private final Socket socket;
@@ -117,7 +117,7 @@ final class Http2Client implements AutoCloseable {
     private Http2Client(Socket socket) {
         try {
             this.socket = socket;
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.setSoTimeout((int) Waits.TIMEOUT.toMillis());
             socket.setTcpNoDelay(true);
             in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1_024));
         } catch (IOException e) {

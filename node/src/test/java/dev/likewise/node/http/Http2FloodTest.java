@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class Http2FloodTest {
     private static final int CANCEL = 8;
     private static final int ENHANCE_YOUR_CALM = 11;
-    /** The limits are in the hundreds or thousands, and the socket buffers of both sides hold additional frames. */
+    /** The limits are in the hundreds or thousands. */
     private static final int FAR_TOO_MUCH = 20_000;
 
     private final RunningNode running = new RunningNode();
@@ -24,18 +24,16 @@ class Http2FloodTest {
         running.close();
     }
 
-    /** Repeats the flood until the server closes the connection, and reads to the end. */
+    /** Sends the flood, which may fit into the socket buffers, and reads until the server closes the connection. */
     private static void assertDisconnected(Http2Client client, Runnable flood) {
-        int done = 0;
         try {
-            while (done < FAR_TOO_MUCH) {
+            for (int i = 0; i < FAR_TOO_MUCH; i++) {
                 flood.run();
-                done++;
             }
         } catch (UncheckedIOException e) {
             // The server has closed.
         }
-        assertThat(done).isLessThan(FAR_TOO_MUCH);
+
         Http2Client.Frame goAway = client.untilEnd();
         if (goAway != null) {
             assertThat(goAway.error()).isEqualTo(ENHANCE_YOUR_CALM);

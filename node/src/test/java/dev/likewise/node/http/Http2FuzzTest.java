@@ -1,6 +1,7 @@
 package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.Limits;
@@ -36,6 +37,7 @@ class Http2FuzzTest {
         try (RunningNode running = new RunningNode(TestSettings.with(Limits.DEFAULT, shortly, List.of("https://a")));
                 BatchingThread sync = new BatchingThread()) {
             running.node.deliverBy(sync);
+            running.startTimers();
             for (int i = 0; i < INPUTS; i++) {
                 byte[] input = Http2Inputs.next(random);
                 String story =
@@ -51,7 +53,7 @@ class Http2FuzzTest {
                     }
                 }
             }
-            assertThat(running.used(Resource.BODY_BYTES)).isZero();
+            await().until(() -> running.used(Resource.BODY_BYTES) == 0);
         }
     }
 

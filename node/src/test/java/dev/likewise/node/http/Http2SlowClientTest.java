@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import static dev.likewise.node.http.TestSettings.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,13 +14,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The HTTP/2 counterpart of {@link SlowClientTest}. No test waits longer than the server's timeouts, which are short.
  */
 @Slow
 class Http2SlowClientTest {
-    private static final long LONG = 60_000;
     private static final long SHORT = 200;
     private static final int NO_ERROR = 0;
     private static final int ENHANCE_YOUR_CALM = 11;
@@ -38,26 +40,28 @@ class Http2SlowClientTest {
         running.close();
     }
 
-    @Test
-    void idleConnectionGetsGoAway() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void idleConnectionGetsGoAway(int asked) {
         with(new Timeouts(SHORT, LONG, LONG, LONG));
-        for (int asked = 0; asked < 2; asked++) {
-            try (Http2Client client = running.http2()) {
-                for (int i = 0; i < asked; i++) {
-                    assertThat(client.response(client.request("GET", "/v1/ping"))
-                                    .status())
-                            .isEqualTo(204);
-                }
-                Http2Client.Frame goAway = client.untilEnd();
-                assertThat(goAway.error()).isEqualTo(NO_ERROR);
-                assertThat(goAway.number()).isEqualTo(asked);
+        try (Http2Client client = running.http2()) {
+            client.await(Http2Client.SETTINGS);
+            for (int i = 0; i < asked; i++) {
+                assertThat(client.response(client.request("GET", "/v1/ping")).status())
+                        .isEqualTo(204);
             }
+            running.startTimers();
+            Http2Client.Frame goAway = client.untilEnd();
+            assertThat(goAway.error()).isEqualTo(NO_ERROR);
+            assertThat(goAway.number()).isEqualTo(asked);
         }
     }
 
     @Test
     void pingsDoNotResetTheIdleTimeout() throws InterruptedException {
         try (Http2Client client = with(new Timeouts(SHORT, LONG, LONG, SHORT)).http2()) {
+            client.await(Http2Client.SETTINGS);
+            running.startTimers();
             Thread drip = drip(() -> client.ping());
             assertThat(client.untilEnd().error()).isEqualTo(NO_ERROR);
             drip.join();
@@ -83,8 +87,10 @@ class Http2SlowClientTest {
     @Test
     void trickledFrameTimesOut() throws InterruptedException {
         try (Http2Client client = with(new Timeouts(LONG, SHORT, LONG, SHORT)).http2()) {
+            client.await(Http2Client.SETTINGS);
             // Sends the header of a 16 KiB frame, and then its payload one byte at a time.
             client.send(Arrays.copyOf(Http2Client.bytes(Http2Client.HEADERS, 0, 1, new byte[16 << 10]), 9));
+            running.startTimers();
             Thread drip = drip(() -> client.send(new byte[1]));
             assertThat(client.await(Http2Client.GOAWAY).error()).isEqualTo(ENHANCE_YOUR_CALM);
             client.untilEnd();
@@ -98,6 +104,7 @@ class Http2SlowClientTest {
             // The server's settings must be acknowledged first, because no frame may interrupt a header block.
             client.await(Http2Client.SETTINGS);
             client.frame(Http2Client.HEADERS, Http2Client.END_STREAM, 1);
+            running.startTimers();
             assertThat(client.await(Http2Client.GOAWAY).error()).isEqualTo(ENHANCE_YOUR_CALM);
             client.untilEnd();
         }
@@ -108,6 +115,7 @@ class Http2SlowClientTest {
         with(new Timeouts(LONG, SHORT, LONG, SHORT));
         try (Http2Client client = Http2Client.silent(running.http.httpAddress())) {
             client.send(Arrays.copyOf(Http2Client.PREFACE, 20));
+            running.startTimers();
             assertThat(client.untilEnd()).isNull();
         }
     }
@@ -126,8 +134,7 @@ class Http2SlowClientTest {
 
     @Test
     void slowServerDoesNotTimeOutTheClient() throws InterruptedException {
-        // Long enough for a first request on a busy machine.
-        with(new Timeouts(1_000, 1_000, 1_000, 1_000));
+        with(new Timeouts(SHORT, SHORT, SHORT, SHORT));
         AtomicReference<Runnable> held = new AtomicReference<>();
         CountDownLatch submitted = new CountDownLatch(1);
         running.node.deliverBy((pending, completion) -> {
@@ -137,15 +144,15 @@ class Http2SlowClientTest {
         try (Http2Client client = running.http2();
                 Http2Client silent = running.http2()) {
             int tap = client.request("POST", "/v1/posts/p/likes?user=u");
-            assertThat(submitted.await(20, TimeUnit.SECONDS)).isTrue();
+            submitted.await();
+            running.startTimers();
             // By the time the silent connections are closed, this one has waited about as long.
             silent.untilEnd();
-            running.http2().untilEnd();
-
-            held.get().run();
-            assertThat(client.response(tap).status()).isEqualTo(201);
+            assertThat(running.raw().rest()).isEmpty();
             assertThat(client.response(client.request("GET", "/v1/ping")).status())
                     .isEqualTo(204);
+            held.get().run();
+            assertThat(client.response(tap).status()).isEqualTo(201);
         }
     }
 
@@ -155,6 +162,7 @@ class Http2SlowClientTest {
                 with(new Timeouts(LONG, LONG, SHORT, SHORT)).http2().withWindow(0)) {
             client.request("GET", "/v1/ping");
             client.request("GET", "/v1/regions");
+            running.startTimers();
             client.untilEnd();
         }
         assertThat(running.get("/v1/ping").statusCode()).isEqualTo(204);
@@ -170,6 +178,7 @@ class Http2SlowClientTest {
             boolean ended = false;
             while (!ended) {
                 // Together, the pieces take longer than the client may be silent.
+                running.nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(400));
                 assertThat(pause.await(400, TimeUnit.MILLISECONDS)).isFalse();
                 client.window(0, 16 << 10).window(stream, 16 << 10);
                 int taken = 0;
@@ -191,6 +200,7 @@ class Http2SlowClientTest {
             for (int i = 0; i < 120; i++) {
                 client.request("GET", "/openapi.yaml");
             }
+            running.startTimers();
             // Never reads, and keeps sending until the server closes the connection.
             assertThatThrownBy(() -> {
                         while (true) {

@@ -3,7 +3,6 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.Limits;
-import dev.likewise.node.config.Limits.Timeouts;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +28,7 @@ class Http2Test {
 
     private final BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
     private final RunningNode running =
-            new RunningNode(TestSettings.with(Limits.DEFAULT, Timeouts.DEFAULT, List.of("https://app.example")));
+            new RunningNode(TestSettings.with(Limits.DEFAULT, TestSettings.TIMEOUTS, List.of("https://app.example")));
 
     @AfterEach
     void stop() {
@@ -40,12 +38,6 @@ class Http2Test {
     private void holdTaps() {
         running.node.deliverBy(
                 (pending, completion) -> waiting.add(() -> pending.executor().execute(completion)));
-    }
-
-    private Runnable takeWaiting() throws InterruptedException {
-        Runnable next = waiting.poll(20, TimeUnit.SECONDS);
-        assertThat(next).isNotNull();
-        return next;
     }
 
     private void assertHealthy(Http2Client client) {
@@ -60,7 +52,7 @@ class Http2Test {
             List<Runnable> completions = new ArrayList<>();
             for (int i = 0; i < 8; i++) {
                 streams.add(client.request("POST", "/v1/posts/p" + i + "/likes?user=u"));
-                completions.add(takeWaiting());
+                completions.add(waiting.take());
             }
             List<Integer> order = new ArrayList<>(List.of(0, 1, 2, 3, 4, 5, 6, 7));
             Collections.shuffle(order, new Random(7));
@@ -84,7 +76,7 @@ class Http2Test {
             }
             assertThat(client.resetOf(client.request("GET", "/v1/ping"))).isEqualTo(REFUSED_STREAM);
             for (int i = 0; i < 128; i++) {
-                takeWaiting().run();
+                waiting.take().run();
             }
             for (int stream : streams) {
                 assertThat(client.response(stream).status()).isEqualTo(201);
@@ -306,7 +298,7 @@ class Http2Test {
         holdTaps();
         try (Http2Client client = running.http2()) {
             int stream = client.request("POST", "/v1/posts/a/likes?user=u");
-            Runnable completion = takeWaiting();
+            Runnable completion = waiting.take();
             client.reset(stream, 8).ping();
             client.await(Http2Client.PING);
             completion.run();

@@ -158,12 +158,14 @@ class IdempotencyTest {
         CompletableFuture<HttpResponse<String>> first =
                 CompletableFuture.supplyAsync(() -> running.like("p", "u", KEY, "k"));
         await().until(() -> held.size() == 1);
+        running.startTimers();
         HttpResponse<String> second = running.like("p", "u", KEY, "k");
 
         assertThat(second.statusCode()).isEqualTo(409);
         assertThat(TestJson.object(second.body())).containsEntry("type", "/problems/tap-in-flight");
         assertThat(second.headers().firstValue("Retry-After")).contains("1");
         held.get(0).run();
+        first.join();
         assertReplayed(running.like("p", "u", KEY, "k"), first.join());
     }
 

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.node.config.ApiSettings.LiveSettings;
+import dev.likewise.node.config.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.testkit.Slow;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -139,27 +141,28 @@ class LiveAuthTest {
 
     @Test
     void tokenExpiryClosesSocketsAndStreams() {
-        String token = TestTokens.expiring("u1", System.currentTimeMillis() / 1_000 + 2);
-        try (SocketClient client = authenticated(token);
+        String token = TestTokens.longLived("u1", "");
+        try (RunningNode quick = new RunningNode(TestSettings.with(
+                        TestSettings.auth(Optional.of(TestNodes.JWT), LikersVisibility.SCOPE, Optional.empty()),
+                        new LiveSettings(100, 100, 1_000, 4, 8, 64 << 10, 4)));
+                SocketClient client = SocketClient.to(quick, "").send(auth(token));
                 EventWatcher watcher = EventWatcher.Version.HTTP_1_1.watch(
-                        running.http.httpAddress(), "/v1/posts/p/likes/stream", "Authorization", "Bearer " + token)) {
+                        quick.http.httpAddress(), "/v1/posts/p/likes/stream", "Authorization", "Bearer " + token)) {
             client.subscribe("p").next("hello");
+            quick.setTime(TestTokens.LONG_LIVED_EXPIRY);
             assertThat(client.closeCode()).isEqualTo(4401);
             await().until(() -> watcher.next() == null);
         }
     }
 
-    /** The socket must not stay open until the next heartbeat, up to 15 s later. */
+    /** The socket must not stay open until the next heartbeat, which never comes here. */
     @Test
     void messageAfterTokenExpiryClosesTheSocketImmediately() {
-        long end = System.currentTimeMillis() / 1_000 + 2;
-        try (SocketClient client = authenticated(TestTokens.expiring("u1", end))) {
+        try (SocketClient client = authenticated(TestTokens.longLived("u1", ""))) {
             client.next("hello");
-            await().until(() -> System.currentTimeMillis() / 1_000 > end);
-            long sent = System.nanoTime();
+            running.setTime(TestTokens.LONG_LIVED_EXPIRY);
             client.subscribe("p");
             assertThat(client.closeCode()).isEqualTo(4401);
-            assertThat(System.nanoTime() - sent).isLessThan(TimeUnit.SECONDS.toNanos(8));
         }
     }
 

@@ -297,10 +297,10 @@ class LiveSocketTest {
     }
 
     @Test
-    void shutdownSendsByeWithARetryDelay() throws InterruptedException {
+    void shutdownSendsByeWithARetryDelay() {
         try (SocketClient client = SocketClient.of(running, "u9").subscribe("p")) {
             client.next("count");
-            assertThat(running.http.drain()).isTrue();
+            assertThat(running.drain()).isTrue();
             assertThat(client.next("bye").get("retry_ms").asInt()).isBetween(1_000, 5_000);
             assertThat(client.closeCode()).isEqualTo(1001);
         }

@@ -129,6 +129,7 @@ final class NodeFixtures {
         running.node.deliverBy((pending, completion) -> taken.set(true));
         CompletableFuture.runAsync(() -> running.like("p1", "u1", "Idempotency-Key", "k"));
         await().untilTrue(taken);
+        running.startTimers();
     }
 
     static void overloaded(RunningNode running) {

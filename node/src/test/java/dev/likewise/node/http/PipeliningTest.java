@@ -3,11 +3,9 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.Limits;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,16 +23,6 @@ class PipeliningTest {
     @AfterEach
     void stop() {
         running.close();
-    }
-
-    private List<Runnable> takeWaiting(int n) throws InterruptedException {
-        List<Runnable> taken = new ArrayList<>();
-        while (taken.size() < n) {
-            Runnable next = waiting.poll(20, TimeUnit.SECONDS);
-            assertThat(next).as("after " + taken.size()).isNotNull();
-            taken.add(next);
-        }
-        return taken;
     }
 
     /** Which response is ready first depends on the speed of a read thread. */
@@ -59,7 +47,7 @@ class PipeliningTest {
                 client.request("POST", "/v1/posts/p" + i + "/likes?user=u");
             }
             for (int i = 0; i < REQUESTS; i++) {
-                Runnable completion = takeWaiting(1).get(0);
+                Runnable completion = waiting.take();
                 assertThat(waiting).isEmpty();
                 completion.run();
                 assertThat(TestJson.at(client.response().body(), "post")).isEqualTo("p" + i);
@@ -89,7 +77,7 @@ class PipeliningTest {
                     .request("GET", "/v1/ping")
                     .request("GET", "/nothing")
                     .request("GET", "/v1/posts/p/likes?user=u");
-            takeWaiting(1).get(0).run();
+            waiting.take().run();
 
             assertThat(client.response().status()).isEqualTo(201);
             assertThat(client.response().status()).isEqualTo(204);
@@ -103,7 +91,7 @@ class PipeliningTest {
         try (RawClient client = running.raw()) {
             client.request("POST", "/v1/posts/a/likes?user=u", "Connection: close")
                     .request("POST", "/v1/posts/b/likes?user=u");
-            takeWaiting(1).get(0).run();
+            waiting.take().run();
 
             assertThat(client.response().closes()).isTrue();
             assertThat(client.rest()).isEmpty();
@@ -118,8 +106,8 @@ class PipeliningTest {
             client.request("POST", "/v1/posts/a/likes?user=u")
                     .request("POST", "/v1/posts/b/likes?user=u")
                     .endOutput();
-            takeWaiting(1).get(0).run();
-            takeWaiting(1).get(0).run();
+            waiting.take().run();
+            waiting.take().run();
 
             assertThat(TestJson.at(client.response().body(), "post")).isEqualTo("a");
             assertThat(TestJson.at(client.response().body(), "post")).isEqualTo("b");
@@ -131,7 +119,7 @@ class PipeliningTest {
     void tapOfADisconnectedClientStillCountsAndItsResponseIsDropped() throws InterruptedException {
         RawClient client = running.raw();
         client.request("POST", "/v1/posts/a/likes?user=u");
-        Runnable completion = takeWaiting(1).get(0);
+        Runnable completion = waiting.take();
         client.reset();
         completion.run();
 
@@ -150,7 +138,7 @@ class PipeliningTest {
             });
             sender.start();
             for (int i = 0; i < many; i++) {
-                takeWaiting(1).get(0).run();
+                waiting.take().run();
                 assertThat(TestJson.at(client.response().body(), "post")).isEqualTo("p" + i);
             }
             sender.join();
@@ -160,7 +148,7 @@ class PipeliningTest {
     @Test
     void bodyIsReadWithAPipelineLimitOfOne() {
         Limits one = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 1, 64, 128, 64L << 20, 64L << 20, 64L << 20, 0);
-        try (RunningNode narrow = new RunningNode(TestSettings.with(one, Limits.Timeouts.DEFAULT, List.of()));
+        try (RunningNode narrow = new RunningNode(TestSettings.with(one, TestSettings.TIMEOUTS, List.of()));
                 RawClient client = narrow.raw()) {
             client.request(
                     "POST",
@@ -180,7 +168,7 @@ class PipeliningTest {
             client.send("POST /v1/posts/p/likes?user=u HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(many))
                     .endOutput();
             for (int i = 0; i < many; i++) {
-                takeWaiting(1).get(0).run();
+                waiting.take().run();
                 assertThat(client.response().status()).isEqualTo(i == 0 ? 201 : 200);
             }
             assertThat(client.rest()).isEmpty();

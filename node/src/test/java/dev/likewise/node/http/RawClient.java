@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import dev.likewise.testkit.Waits;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -15,7 +16,6 @@ import java.util.Map;
 
 /** An HTTP/1 client that sends exactly the given bytes, however malformed they are. */
 public final class RawClient implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 20_000;
 
     /** Small, so that a client that stops reading exerts back pressure soon. */
     private static final int BUFFER_BYTES = 1_024;
@@ -34,7 +34,7 @@ public final class RawClient implements AutoCloseable {
     private RawClient(Socket connected) {
         socket = connected;
         try {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.setSoTimeout((int) Waits.TIMEOUT.toMillis());
             socket.setTcpNoDelay(true);
             in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
         } catch (IOException e) {

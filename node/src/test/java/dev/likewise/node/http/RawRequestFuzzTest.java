@@ -83,6 +83,7 @@ class RawRequestFuzzTest {
         try (RunningNode running = new RunningNode(TestSettings.with(Limits.DEFAULT, shortly, List.of("https://a")));
                 BatchingThread sync = new BatchingThread()) {
             running.node.deliverBy(sync);
+            running.startTimers();
             for (int i = 0; i < INPUTS; i++) {
                 byte[] input = mutated(random);
                 String story = "seed " + SEED + ", input " + i + ": " + new String(input, StandardCharsets.ISO_8859_1);

@@ -4,6 +4,7 @@ import static dev.likewise.node.budget.Resource.BODY_BYTES;
 import static dev.likewise.node.budget.Resource.CONNECTIONS;
 import static dev.likewise.node.budget.Resource.RESPONSE_BYTES;
 import static dev.likewise.node.budget.Resource.SUBSCRIPTIONS;
+import static dev.likewise.node.http.TestSettings.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -93,17 +94,11 @@ class RedisPortTest {
     }
 
     private static void await(Callable<Boolean> condition) {
-        Awaitility.await()
-                .pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofSeconds(30))
-                .until(condition);
+        Awaitility.await().pollInterval(Duration.ofMillis(10)).until(condition);
     }
 
     private static void stays(Callable<Boolean> condition) {
-        Awaitility.await()
-                .during(Duration.ofMillis(200))
-                .atMost(Duration.ofSeconds(30))
-                .until(condition);
+        Awaitility.await().during(Duration.ofMillis(200)).until(condition);
     }
 
     @Test
@@ -318,13 +313,19 @@ class RedisPortTest {
     }
 
     @Test
-    void unauthenticatedClientHoldsAFewKilobytesAndTimesOut() throws IOException {
-        RedisSocket client = start(TestNodes.withTokens(new Timeouts(60_000, 2_000, 30_000, 2_000)));
+    void unauthenticatedClientHoldsAFewKilobytes() throws IOException {
+        RedisSocket client = start(TestNodes.withTokens());
         client.send("*10|" + (ECHOED + "|").repeat(9) + ECHOED + "|*11" + "|$1|x".repeat(11))
                 .expect("-NOAUTH a command may have at most 9216 bytes before authentication: send AUTH first")
                 .expect("-NOAUTH a command may have at most 10 arguments before authentication: send AUTH first");
         client.send("*3|$4|AUTH|$9000|" + "x".repeat(9_000));
         await(() -> budget(BODY_BYTES).used() == 8 << 10);
+    }
+
+    @Test
+    void unauthenticatedClientTimesOutWithinACommand() throws IOException {
+        RedisSocket client = start(TestNodes.withTokens(new Timeouts(LONG, 2_000, LONG, 2_000)))
+                .send("*3|$4|AUTH");
         assertThat(client.rest())
                 .isEqualTo(
                         "-NOAUTH closing the connection after 2000 ms without a valid token (http-request-timeout)|");
@@ -448,12 +449,14 @@ class RedisPortTest {
         RedisSocket other = connect().send(lasting).expect("+OK");
         Map<String, Object> claims = TestTokens.claims("app");
         claims.put("scope", "likes:batch");
-        claims.put("exp", Instant.now().getEpochSecond() + 4);
+        Instant expiry = Instant.now().plus(Duration.ofDays(1));
+        claims.put("exp", expiry.getEpochSecond());
         String expiring = "AUTH " + TestTokens.hs256(claims);
         RedisSocket subscriber =
                 connect().send(expiring + "|SUBSCRIBE likes:p").expect("+OK|*3|$9|subscribe|$7|likes:p|:1");
         client.send(expiring).expect("+OK");
-        await(() -> client.send("SADD q a").line().equals("-NOAUTH the token has expired"));
+        running.setTime(expiry);
+        client.send("SADD q a").expect("-NOAUTH the token has expired");
         other.send("SADD p a").expect(":1");
         stays(subscriber::isSilent);
         client.send(lasting + "|SCARD p").expect("+OK|:1");
@@ -479,7 +482,7 @@ class RedisPortTest {
     void theCertificateOfThePublicPortIsUsed(@TempDir Path dir) throws IOException {
         TlsFiles files = TestCertificate.files(dir);
         TestCertificate certificate = TestCertificate.make(Algorithm.ecp256).write(files);
-        RedisSocket plain = start(new RunningNode(TestSettings.withTls(files, Timeouts.DEFAULT)));
+        RedisSocket plain = start(new RunningNode(TestSettings.withTls(files, TestSettings.TIMEOUTS)));
         assertThat(plain.send("SADD p a").rest()).doesNotContain(":1");
         try (RedisSocket client = new RedisSocket(certificate
                 .trusting()
@@ -516,8 +519,9 @@ class RedisPortTest {
 
     @Test
     void idleAuthenticatedConnectionOutlivesAnUnauthenticatedOne() throws IOException {
-        RedisSocket idle = start(TestNodes.withTokens(new Timeouts(100, 1_000, 30_000, 2_000)));
+        RedisSocket idle = start(TestNodes.withTokens(new Timeouts(100, 10_000, LONG, 2_000)));
         idle.send("AUTH " + TestTokens.longLived("app", "likes:batch")).expect("+OK");
+        running.startTimers();
         assertThat(connect().rest()).startsWith("-NOAUTH closing the connection");
         idle.send("PING").expect("+PONG");
     }
@@ -540,7 +544,7 @@ class RedisPortTest {
 
     @Test
     void clientThatNeverReadsIsDropped() throws IOException {
-        RedisSocket client = start(new Timeouts(60_000, 10_000, 100, 2_000));
+        RedisSocket client = start(new Timeouts(LONG, LONG, 100, 2_000));
         leaveOnly(BODY_BYTES, 2 << 20);
         assertThatThrownBy(() -> {
                     for (int i = 0; i < 8_000; i++) {

@@ -10,7 +10,6 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.CpuBudget;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.Limits;
-import dev.likewise.node.config.Limits.Timeouts;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.Dispatcher;
 import dev.likewise.node.http.server.HeaderBlock;
@@ -95,8 +94,9 @@ class RequestAccountingTest {
                 dispatcher,
                 budgets,
                 HeaderBlock.EMPTY,
-                Timeouts.DEFAULT,
+                TestSettings.TIMEOUTS,
                 Clock.systemUTC(),
+                System::nanoTime,
                 Optional.empty());
         client = new RawClient(server.address());
     }

@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import static dev.likewise.node.http.TestSettings.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,7 +35,7 @@ class RevocationTest {
         return new RunningNode(TestSettings.with(
                 TestSettings.auth(Optional.of(jwt), LikersVisibility.USERS, Optional.empty()),
                 new LiveSettings(100, beatMillis, 1_000, 4, 8, 64 << 10, 4),
-                new Timeouts(60_000, 2_000, 30_000, 2_000)));
+                new Timeouts(LONG, 10_000, LONG, 2_000)));
     }
 
     private void replaceKey(RunningNode node) throws IOException {

@@ -27,6 +27,7 @@ import dev.likewise.node.redis.RedisCounters;
 import dev.likewise.node.redis.RedisServer;
 import dev.likewise.node.telemetry.CacheCounters;
 import dev.likewise.node.telemetry.EnumCounters;
+import dev.likewise.testkit.Waits;
 import io.netty.util.LeakPresenceDetector;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,6 +39,9 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +49,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.awaitility.Awaitility;
 
 /**
@@ -54,7 +59,6 @@ import org.awaitility.Awaitility;
  * fake node.
  */
 final class RunningNode implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     /** The number of running instances. Buffers cannot be attributed to one, so the last to close checks for leaks. */
     private static final AtomicInteger OPEN = new AtomicInteger();
 
@@ -70,8 +74,12 @@ final class RunningNode implements AutoCloseable {
     final Counters counters;
 
     final FakeMetrics metrics = new FakeMetrics(new HttpCounters());
-    /** A frozen clock, so that rate limits do not refill on a slow machine. */
+    /** The monotonic clock. Until {@link #startTimers}, rate limits do not refill and timeouts do not expire by themselves. */
     final AtomicLong nanos = new AtomicLong();
+
+    private volatile LongSupplier elapsedNanos = () -> 0;
+    private volatile InstantSource time = InstantSource.system();
+    private final Clock clock = ((InstantSource) () -> time.instant()).withZone(ZoneOffset.UTC);
 
     final FeatureHost http;
     private final List<FeatureHost> cells = new ArrayList<>();
@@ -106,7 +114,7 @@ final class RunningNode implements AutoCloseable {
             } else {
                 gateway = Optional.empty();
                 http = backend(node, node, cell, metrics.observed(), withFaults)
-                        .serve(settings, neighbours, nanos::get);
+                        .serve(settings, neighbours, this::nanoTime);
             }
             counters = Counters.of(http);
             OPEN.incrementAndGet();
@@ -124,7 +132,7 @@ final class RunningNode implements AutoCloseable {
             FakeCell own = new FakeCell(one.name(), half);
             own.mergeMap(map);
             FeatureHost servers = backend(half, half, own, Observability.none(), false)
-                    .serve(TestSettings.behindGateway(settings), Optional.empty(), nanos::get);
+                    .serve(TestSettings.behindGateway(settings), Optional.empty(), this::nanoTime);
             cells.add(servers);
             urls.add(one.name() + "=http://127.0.0.1:" + servers.adminAddress().getPort());
         }
@@ -134,10 +142,35 @@ final class RunningNode implements AutoCloseable {
                 .with("region-url", "us=http://127.0.0.1:8080", "eu=http://127.0.0.1:8081")
                 .with("link-timeout", "60s")
                 .with("count-cache", "0ms");
-        Gateway started = Gateway.start(config, settings, nanos::get);
+        Gateway started = Gateway.start(config, settings, Optional.empty(), clock, this::nanoTime);
         ThroughGateway.awaitReady(started);
         awaitGatewayStatus(started);
         return started;
+    }
+
+    private long nanoTime() {
+        return nanos.get() + elapsedNanos.getAsLong();
+    }
+
+    /** Lets the monotonic clock run. Call this once, after the steps that must not time out. */
+    void startTimers() {
+        long start = System.nanoTime();
+        elapsedNanos = () -> System.nanoTime() - start;
+    }
+
+    /** Stops the wall clock at this time. */
+    void setTime(Instant now) {
+        time = InstantSource.fixed(now);
+    }
+
+    /** Drains the public port. Starts the timers, because the linger timeout ends connections that clients keep open. */
+    boolean drain() {
+        startTimers();
+        try {
+            return http.drain();
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** How much of a resource all clients hold. */
@@ -153,7 +186,6 @@ final class RunningNode implements AutoCloseable {
 
     private void awaitGatewayStatus(Gateway by) {
         Awaitility.await()
-                .atMost(TIMEOUT)
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(2))
                 .until(() -> by.view().freshness().equals(node.freshness));
@@ -177,7 +209,7 @@ final class RunningNode implements AutoCloseable {
                 withFaults ? Optional.of(faults) : Optional.empty(),
                 new TreeMap<>(Map.of("cluster", "test", "shards", "4")),
                 observed,
-                Clock.systemUTC());
+                clock);
     }
 
     /** Opens a port for the Redis protocol. The caller closes it. */
@@ -213,7 +245,7 @@ final class RunningNode implements AutoCloseable {
     /** Sends a request. The headers alternate between names and values. */
     HttpResponse<String> call(String method, URI uri, String body, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
-                .timeout(TIMEOUT)
+                .timeout(Waits.TIMEOUT)
                 .method(
                         method,
                         body.isEmpty()

@@ -3,6 +3,7 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.testkit.Waits;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,7 @@ class SessionOverlayTest {
         CyclicBarrier both = new CyclicBarrier(2);
         near.node.afterRegisters = () -> {
             try {
-                both.await(20, TimeUnit.SECONDS);
+                both.await(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             } catch (BrokenBarrierException | TimeoutException e) {
                 throw new IllegalStateException(e);
             }

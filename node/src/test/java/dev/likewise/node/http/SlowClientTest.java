@@ -1,13 +1,14 @@
 package dev.likewise.node.http;
 
+import static dev.likewise.node.http.TestSettings.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.Limits.Timeouts;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.Test;
 /** Tests clients that keep the server waiting. No test waits longer than the server's timeouts, which are short. */
 @Slow
 class SlowClientTest {
-    private static final long LONG = 60_000;
     private static final long SHORT = 200;
 
     private RunningNode running;
@@ -38,6 +38,7 @@ class SlowClientTest {
     @Test
     void silentConnectionIsClosed() {
         try (RawClient client = with(new Timeouts(SHORT, LONG, LONG, LONG)).raw()) {
+            running.startTimers();
             assertThat(client.rest()).isEmpty();
         }
     }
@@ -47,6 +48,7 @@ class SlowClientTest {
         try (RawClient client = with(new Timeouts(SHORT, LONG, LONG, LONG)).raw()) {
             client.request("GET", "/v1/ping");
             assertThat(client.response().status()).isEqualTo(204);
+            running.startTimers();
             assertThat(client.rest()).isEmpty();
         }
     }
@@ -58,11 +60,12 @@ class SlowClientTest {
         List<RawClient> clients = Stream.generate(running::raw)
                 .limit(TestSettings.LIMITS.connectionsMax() / 2 + 2)
                 .toList();
+        clients.forEach(client -> client.request("GET", "/v1/ping").response());
         CompletableFuture<?>[] ends = clients.stream()
                 .map(client -> CompletableFuture.supplyAsync(client::rest, task -> new Thread(task).start()))
                 .toArray(CompletableFuture<?>[]::new);
-        // The timeout drops to an eighth of the minute for which a single connection could stay idle.
-        assertThat(CompletableFuture.anyOf(ends)).succeedsWithin(Duration.ofMillis(LONG / 2));
+        running.nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(LONG / 8));
+        assertThat(CompletableFuture.anyOf(ends)).succeedsWithin(Waits.TIMEOUT);
         clients.forEach(RawClient::close);
     }
 
@@ -82,6 +85,7 @@ class SlowClientTest {
                 }
             });
             drip.start();
+            running.startTimers();
 
             assertThat(client.response().status()).isEqualTo(408);
             responded.countDown();
@@ -93,6 +97,7 @@ class SlowClientTest {
     void missingBodyTimesOut() {
         try (RawClient client = with(new Timeouts(LONG, SHORT, LONG, LONG)).raw()) {
             client.request("POST", "/v1/posts/p/likes?user=u", "Content-Length: 10");
+            running.startTimers();
 
             RawClient.ReceivedResponse response = client.response();
             assertThat(response.status()).isEqualTo(408);
@@ -109,6 +114,7 @@ class SlowClientTest {
                     + "POST /v1/likes:lookup HTTP/1.1\r\nHost: localhost\r\nContent-Length: 10\r\n\r\n{");
 
             assertThat(client.response().status()).isEqualTo(204);
+            running.startTimers();
             assertThat(client.response().status()).isEqualTo(408);
         }
     }
@@ -125,7 +131,8 @@ class SlowClientTest {
         try (RawClient client = running.raw();
                 RawClient silent = running.raw()) {
             client.request("POST", "/v1/posts/p/likes?user=u");
-            assertThat(submitted.await(20, TimeUnit.SECONDS)).isTrue();
+            submitted.await();
+            running.startTimers();
             // By the time a silent connection is closed, this one has waited about as long.
             assertThat(silent.rest()).isEmpty();
             assertThat(running.raw().rest()).isEmpty();
@@ -140,6 +147,7 @@ class SlowClientTest {
         with(new Timeouts(LONG, LONG, SHORT, SHORT));
         String request = "GET /openapi.yaml HTTP/1.1\r\nHost: localhost\r\n\r\n";
         try (RawClient client = running.raw()) {
+            running.startTimers();
             // Never reads, and keeps sending requests until the server closes the connection.
             assertThatThrownBy(() -> {
                         while (true) {
@@ -156,6 +164,7 @@ class SlowClientTest {
         try (RawClient client = with(new Timeouts(LONG, LONG, LONG, SHORT)).raw()) {
             client.request("GET", "/v1/ping", "Connection: close");
             assertThat(client.response().status()).isEqualTo(204);
+            running.startTimers();
             assertThat(client.rest()).isEmpty();
             // The client keeps its side open, so its writes eventually hit a closed connection.
             assertThatThrownBy(() -> {
@@ -171,7 +180,7 @@ class SlowClientTest {
     @Test
     void connectionsBeyondTheLimitAreClosedImmediately() {
         Limits one = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 1, 128, 64L << 20, 64L << 20, 64L << 20, 0);
-        running = new RunningNode(TestSettings.with(one, Timeouts.DEFAULT, List.of()));
+        running = new RunningNode(TestSettings.with(one, TestSettings.TIMEOUTS, List.of()));
         try (RawClient first = running.raw()) {
             first.request("GET", "/v1/ping");
             assertThat(first.response().status()).isEqualTo(204);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.testkit.Waits;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 
 /** A client of {@code /v1/live} that validates every message that it receives against the schema. */
 final class SocketClient implements AutoCloseable {
-    private static final long TIMEOUT_SECONDS = 20;
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
@@ -104,8 +104,8 @@ final class SocketClient implements AutoCloseable {
     /** The next message. */
     JsonNode next() {
         try {
-            JsonNode next = messages.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-            assertThat(next).as("a message within " + TIMEOUT_SECONDS + " s").isNotNull();
+            JsonNode next = messages.poll(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(next).as("the next message").isNotNull();
             assertThat(SocketSchema.serverViolations(next)).as(next.toString()).isEmpty();
             return next;
         } catch (InterruptedException e) {
@@ -145,7 +145,7 @@ final class SocketClient implements AutoCloseable {
 
     /** Returns the server's close code. */
     int closeCode() {
-        return closed.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+        return closed.orTimeout(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
     /** Closes the connection without a close frame. */

@@ -3,6 +3,7 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
+import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -12,11 +13,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests {@code Likewise-Tap-Time}, which backdates a delayed tap to the time at which the user made it. */
 class TapTimeTest {
     private static final String TIME = "Likewise-Tap-Time";
+    private static final Instant NOW = Instant.parse("2026-01-31T09:30:00Z");
 
     private final RunningNode running = new RunningNode();
 
     @BeforeEach
     void writeNewerTap() {
+        running.setTime(NOW);
         running.unlike("p", "u");
     }
 
@@ -26,7 +29,7 @@ class TapTimeTest {
     }
 
     private static String ago(long millis) {
-        return Long.toString(System.currentTimeMillis() - millis);
+        return Long.toString(NOW.toEpochMilli() - millis);
     }
 
     private static boolean isSuperseded(HttpResponse<String> response) {
@@ -44,7 +47,7 @@ class TapTimeTest {
 
     /** Clients know the nodes' clock only to the second. */
     @ParameterizedTest
-    @ValueSource(longs = {0, 500, -3_600_000})
+    @ValueSource(longs = {0, 2_000, -3_600_000})
     void timeWithinTwoSecondsOrInTheFutureMeansNow(long ago) {
         assertThat(isSuperseded(running.like("p", "u", TIME, ago(ago)))).isFalse();
         assertThat(running.node.register("p", "u").present()).isTrue();

@@ -1,5 +1,7 @@
 package dev.likewise.node.http;
 
+import static dev.likewise.node.http.TestSettings.LONG;
+
 import com.sun.net.httpserver.HttpServer;
 import dev.likewise.node.config.ApiSettings.LiveSettings;
 import dev.likewise.node.config.AuthSettings;
@@ -49,23 +51,23 @@ final class TestNodes {
 
     static RunningNode withSmallBodies() {
         Limits limits = new Limits(16 << 10, 16 << 10, 256, 256, 8, 64, 128, 64L << 20, 64L << 20, 64L << 20, 0);
-        return new RunningNode(TestSettings.with(limits, Timeouts.DEFAULT, List.of()));
+        return new RunningNode(TestSettings.with(limits, TestSettings.TIMEOUTS, List.of()));
     }
 
     /** Creates a node with a budget of 256 bytes for all request bodies. */
     static RunningNode withSmallBodyBudget() {
         Limits limits = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 64, 128, 256, 64L << 20, 64L << 20, 0);
-        return new RunningNode(TestSettings.with(limits, Timeouts.DEFAULT, List.of()));
+        return new RunningNode(TestSettings.with(limits, TestSettings.TIMEOUTS, List.of()));
     }
 
     /** Creates a node that allows no live subscribers. */
     static RunningNode withoutWatchers() {
-        return new RunningNode(TestSettings.with(new LiveSettings(100, 15_000, 0, 4, 8, 64 << 10, 4)));
+        return new RunningNode(TestSettings.with(new LiveSettings(100, LONG, 0, 4, 8, 64 << 10, 4)));
     }
 
     /** Creates a node on which a socket may subscribe to this many posts. */
     static RunningNode withManyPosts(int posts) {
-        return new RunningNode(TestSettings.with(new LiveSettings(100, 15_000, 1_000_000, posts, posts, 64 << 10, 4)));
+        return new RunningNode(TestSettings.with(new LiveSettings(100, LONG, 1_000_000, posts, posts, 64 << 10, 4)));
     }
 
     /** Creates a node with the shortest heartbeat interval. */
@@ -80,7 +82,7 @@ final class TestNodes {
 
     /** Creates a node that authenticates by token, and requires a scope wherever one can be required. */
     static RunningNode withTokens() {
-        return withTokens(Timeouts.DEFAULT);
+        return withTokens(TestSettings.TIMEOUTS);
     }
 
     static RunningNode withTokens(RateSettings rates, Limits limits) {
@@ -151,7 +153,7 @@ final class TestNodes {
                 0,
                 Optional.of(url),
                 Optional.empty(),
-                2_000,
+                LONG,
                 late,
                 "refuse")));
     }

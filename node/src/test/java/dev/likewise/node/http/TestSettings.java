@@ -32,10 +32,16 @@ final class TestSettings {
     static final Limits LIMITS =
             new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 64, 128, 64L << 20, 64L << 20, 64L << 20, 0);
 
+    /** A time in milliseconds that no test waits for. */
+    static final long LONG = 3_600_000;
+
+    /** Long, so that no timeout closes a connection that a test expects to be closed for another reason. */
+    static final Timeouts TIMEOUTS = new Timeouts(LONG, LONG, LONG, Timeouts.DEFAULT.lingerMillis());
+
     private static final InetSocketAddress FREE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-    /** Uses the shortest allowed tick. */
-    private static final LiveSettings QUICK = new LiveSettings(100, 15_000, 1_000, 4, 8, 64 << 10, 4);
+    /** Uses the shortest allowed tick, and no heartbeats, which would repeat counts at arbitrary points of a test. */
+    private static final LiveSettings QUICK = new LiveSettings(100, LONG, 1_000, 4, 8, 64 << 10, 4);
 
     private static final ServingSettings SERVING = ApiSettings.DEFAULT.serving();
 
@@ -60,7 +66,11 @@ final class TestSettings {
     /** Returns the defaults for tests: few threads, short queues and fast ticks. */
     static ApiSettings usual() {
         return replace(
-                ApiSettings.DEFAULT, ports(FREE, FREE, List.of()), serving(2, 64, SERVING.eventsFollowersMax()), QUICK);
+                ApiSettings.DEFAULT,
+                ports(FREE, FREE, List.of()),
+                serving(2, 64, SERVING.eventsFollowersMax()),
+                QUICK,
+                TIMEOUTS);
     }
 
     /** Returns {@link #usual} with these sections in place of those of the same type. */
@@ -165,7 +175,7 @@ final class TestSettings {
                 followersMax,
                 Waits.TIMEOUT.toMillis(),
                 SERVING.drainNoticeMillis(),
-                SERVING.drainMillis());
+                Waits.TIMEOUT.toMillis());
     }
 
     private static ApiSettings replace(ApiSettings base, Record... sections) {

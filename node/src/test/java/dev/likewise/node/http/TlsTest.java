@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import static dev.likewise.node.http.TestSettings.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +10,7 @@ import dev.likewise.node.http.server.Tls;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,11 +22,11 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
@@ -33,7 +35,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -41,8 +42,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Slow
 class TlsTest {
-    private static final long LONG = 60_000;
-    private static final int TIMEOUT_MILLIS = 20_000;
     private static final int ALERT = 21;
 
     private static TestCertificate first;
@@ -64,7 +63,7 @@ class TlsTest {
     void start() {
         files = TestCertificate.files(directory);
         first.write(files);
-        running = new RunningNode(TestSettings.withTls(files, Timeouts.DEFAULT));
+        running = new RunningNode(TestSettings.withTls(files, TestSettings.TIMEOUTS));
     }
 
     @AfterEach
@@ -76,7 +75,7 @@ class TlsTest {
             throws IOException {
         SSLSocket socket =
                 (SSLSocket) trusting.getSocketFactory().createSocket(address.getAddress(), address.getPort());
-        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setSoTimeout((int) Waits.TIMEOUT.toMillis());
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setApplicationProtocols(alpn);
         parameters.setProtocols(versions.toArray(new String[0]));
@@ -193,7 +192,7 @@ class TlsTest {
     private static SSLSocket over(RecordingSocket line, String version) throws IOException {
         SSLSocket socket =
                 (SSLSocket) first.trusting().getSocketFactory().createSocket(line, "127.0.0.1", line.getPort(), false);
-        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setSoTimeout((int) Waits.TIMEOUT.toMillis());
         socket.setEnabledProtocols(new String[] {version});
         socket.startHandshake();
         return socket;
@@ -207,7 +206,7 @@ class TlsTest {
         try (RecordingSocket line = new RecordingSocket(running.http.httpAddress());
                 RawClient client = RawClient.over(over(line, "TLSv1.3"))) {
             client.request("POST", "/v1/posts/a/likes?user=u").endOutput();
-            waiting.poll(20, TimeUnit.SECONDS).run();
+            waiting.take().run();
             assertThat(client.response().status()).isEqualTo(201);
             assertThat(client.rest()).isEmpty();
         }
@@ -228,15 +227,16 @@ class TlsTest {
         }
     }
 
-    /** The timeout is shorter than Netty's default handshake timeout. */
+    /** The timeout exceeds Netty's default of 10 s, so the elapsed time shows which of the two has applied. */
     @Test
-    @Timeout(8)
     void stalledHandshakeIsClosed() {
-        restart(new Timeouts(LONG, 200, LONG, 200));
+        restart(new Timeouts(LONG, 11_000, LONG, 200));
+        long start = System.nanoTime();
         try (RawClient client = running.raw()) {
             // The header of a TLS record of 512 bytes.
             client.send(new byte[] {22, 3, 1, 2, 0, 1});
             assertThat(client.rest()).isEmpty();
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofSeconds(11));
         }
     }
 
@@ -246,6 +246,7 @@ class TlsTest {
         try (RawClient client = running.raw();
                 RawClient half = running.raw().send(new byte[] {22, 3});
                 RawClient shaken = RawClient.over(connect())) {
+            running.startTimers();
             assertThat(client.rest()).isEmpty();
             assertThat(half.rest()).isEmpty();
             assertThat(shaken.rest()).isEmpty();
@@ -258,6 +259,7 @@ class TlsTest {
         try (SSLSocket socket = connect("h2")) {
             Http2Client client = Http2Client.over(socket).withWindow(0);
             client.request("GET", "/v1/regions");
+            running.startTimers();
             client.untilEnd();
         }
     }
@@ -270,19 +272,13 @@ class TlsTest {
             Http2Client client = Http2Client.over(socket);
             assertThat(client.response(client.request("GET", "/v1/ping")).status())
                     .isEqualTo(204);
-            CompletableFuture<Boolean> drained = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return running.http.drain();
-                } catch (InterruptedException e) {
-                    throw new AssertionError(e);
-                }
-            });
+            CompletableFuture<Boolean> drained = CompletableFuture.supplyAsync(running::drain);
             assertThat(client.untilEnd()).isNotNull();
             client.reset();
             assertThat(silent.rest()).isEmpty();
             idle.rest();
             idle.reset();
-            assertThat(drained.get(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(drained.get()).isTrue();
         }
     }
 
@@ -295,7 +291,7 @@ class TlsTest {
             // follows.
             assertThat(connect("h2").isConnected()).isTrue();
             second.writeKey(files);
-            await().atMost(20, TimeUnit.SECONDS).until(() -> isTrusted(second));
+            await().until(() -> isTrusted(second));
             assertThat(isTrusted(first)).isFalse();
             // Existing connections stay open.
             assertThat(client.response(client.request("GET", "/v1/ping")).status())
@@ -309,12 +305,12 @@ class TlsTest {
         Files.delete(files.key().path());
         assertThat(isTrusted(first)).isTrue();
         second.write(files);
-        await().atMost(20, TimeUnit.SECONDS).until(() -> isTrusted(second));
+        await().until(() -> isTrusted(second));
         Files.delete(files.certificates().path());
         first.writeKey(files);
         assertThat(isTrusted(second)).isTrue();
         first.writeCertificate(files);
-        await().atMost(20, TimeUnit.SECONDS).until(() -> isTrusted(first));
+        await().until(() -> isTrusted(first));
     }
 
     private boolean isTrusted(TestCertificate certificate) throws IOException {

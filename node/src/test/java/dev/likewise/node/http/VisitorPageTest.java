@@ -118,7 +118,7 @@ class VisitorPageTest {
     }
 
     private void awaitCount(long count) {
-        await().atMost(Browser.TIMEOUT).until(() -> TestCluster.count(node, POST) == count);
+        await().until(() -> TestCluster.count(node, POST) == count);
     }
 
     /** Taps, and waits until page and node agree on the result. */

@@ -1,8 +1,10 @@
 package dev.likewise.node.http;
 
+import static dev.likewise.node.http.TestSettings.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.CounterEntry;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.Limits.Timeouts;
@@ -104,8 +106,8 @@ class WebSocketTest {
         assertThat(handshake(handshakeBut("none", "Origin: null")).status()).isEqualTo(403);
         // A same-origin page.
         assertThat(opens(running, "Origin: http://localhost")).isTrue();
-        try (RunningNode friendly =
-                new RunningNode(TestSettings.with(Limits.DEFAULT, Timeouts.DEFAULT, List.of("https://app.example")))) {
+        try (RunningNode friendly = new RunningNode(
+                TestSettings.with(Limits.DEFAULT, TestSettings.TIMEOUTS, List.of("https://app.example")))) {
             assertThat(opens(friendly, "Origin: https://app.example")).isTrue();
         }
     }
@@ -165,6 +167,8 @@ class WebSocketTest {
 
     @Test
     void protocolViolationClosesWithItsCode() {
+        // After an invalid frame, the server cannot read the close frame, so the linger timeout ends the connection.
+        running.startTimers();
         try (RawSocket socket = socket()) {
             assertThat(socket.send(BINARY, new byte[] {1}).closeCode()).isEqualTo(1008);
         }
@@ -200,18 +204,19 @@ class WebSocketTest {
         try (RunningNode shortTimeouts = new RunningNode(TestSettings.with(Limits.DEFAULT, quick, List.of()));
                 SocketClient quiet = SocketClient.of(shortTimeouts, "u1").subscribe("p")) {
             quiet.next("count");
+            shortTimeouts.startTimers();
             try (RawClient idle = shortTimeouts.raw()) {
                 // Waits longer than the idle timeout.
                 assertThat(idle.rest()).isEmpty();
             }
-            shortTimeouts.like("p", "u2");
+            shortTimeouts.node.setEntry("p", new CounterEntry(1, 0));
             assertThat(quiet.next("count").get("count").asLong()).isEqualTo(1);
         }
     }
 
     @Test
     void clientThatNeverReadsIsDisconnectedAndDoesNotSlowOthers() {
-        Timeouts quick = new Timeouts(60_000, 10_000, 300, 2_000);
+        Timeouts quick = new Timeouts(LONG, LONG, 300, 2_000);
         try (RunningNode shortTimeouts = new RunningNode(TestSettings.with(Limits.DEFAULT, quick, List.of()));
                 RawSocket deaf = RawSocket.to(shortTimeouts, "?user=u1");
                 SocketClient other = SocketClient.of(shortTimeouts, "u2")) {
@@ -220,6 +225,7 @@ class WebSocketTest {
             other.subscribe("p").next("count");
             shortTimeouts.like("p", "u3");
             other.untilCount(1);
+            shortTimeouts.startTimers();
             await().until(() -> !talker.isAlive());
         }
     }

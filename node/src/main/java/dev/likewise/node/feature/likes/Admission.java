@@ -52,7 +52,8 @@ public final class Admission {
         ApiSettings settings = services.settings();
         this.reader = reader;
         this.reactions = reactions;
-        this.newPosts = new NewPosts(settings.rates().newPosts(), services.rates(), reader, newPostCounters);
+        this.newPosts =
+                new NewPosts(settings.rates().newPosts(), services.rates(), reader, newPostCounters, services.nanos());
         this.filter = new FilterHook(
                 settings.comments(),
                 settings.comments().filterTimeoutMillis(),

@@ -6,12 +6,13 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Manages the idempotency keys of taps. While a tap is in flight, its key is <i>claimed</i> in memory and a retry waits
@@ -21,15 +22,17 @@ public final class IdempotencyKeys {
     private static final int KEY_CHARACTERS_MAX = 128;
 
     /** How long a tap waits for an earlier tap with the same key. */
-    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration WAIT = Duration.ofSeconds(1);
 
     private final IdempotencyRecords records;
+    private final LongSupplier nanos;
 
     /** The server's limit on pending requests bounds the number of claims. */
     private final Map<Claim, CompletableFuture<Void>> claims = new ConcurrentHashMap<>();
 
-    IdempotencyKeys(IdempotencyRecords records) {
+    IdempotencyKeys(IdempotencyRecords records, LongSupplier nanos) {
         this.records = records;
+        this.nanos = nanos;
     }
 
     /**
@@ -38,10 +41,10 @@ public final class IdempotencyKeys {
      * @param work receives the callback to respond through, which releases the key
      */
     void claim(TapRequest tap, TapCallback callback, Consumer<TapCallback> work) {
-        claim(tap, callback, work, System.nanoTime() + WAIT_NANOS);
+        claim(tap, callback, work, Deadline.after(WAIT, nanos));
     }
 
-    private void claim(TapRequest tap, TapCallback callback, Consumer<TapCallback> work, long deadline) {
+    private void claim(TapRequest tap, TapCallback callback, Consumer<TapCallback> work, Deadline deadline) {
         Claim claim = new Claim(tap);
         CompletableFuture<Void> released = new CompletableFuture<>();
         CompletableFuture<Void> holder = claims.putIfAbsent(claim, released);
@@ -50,8 +53,7 @@ public final class IdempotencyKeys {
             releasing.guard(() -> work.accept(releasing));
             return;
         }
-        holder.copy()
-                .orTimeout(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS)
+        deadline.limit(holder.copy())
                 .whenCompleteAsync(
                         (done, timeout) -> {
                             if (timeout == null) {

@@ -44,7 +44,7 @@ public final class LikeServices {
                 services.supervisor().unreadableRows());
         reactions = new Reactions(services.settings().comments().reactionNames());
         admission = new Admission(services, reader, reactions);
-        keys = new IdempotencyKeys(records);
+        keys = new IdempotencyKeys(records, services.nanos());
         executor = executors.apply(this);
         taps = new TapService(services.writes(), admission, executor);
         writer = new RegisterWriter(services.writes(), admission);

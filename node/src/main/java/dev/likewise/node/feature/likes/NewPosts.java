@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * The step of {@link Admission} that stops end users from filling the disk with invented posts. Likewise has no list of
@@ -32,7 +32,7 @@ final class NewPosts {
     private static final Relation[] EVIDENCE = {Relation.LIKE, Relation.VIEWERS, Relation.COMMENT, Relation.AUTHOR};
 
     /** A slow disk or an unresponsive cell must not delay writes that do not depend on it. */
-    private static final long LOOKUP_TIMEOUT_MILLIS = 500;
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofMillis(500);
 
     /** At most about 7 MB of heap. */
     private static final int CACHED_POSTS_MAX = 20_000;
@@ -46,6 +46,7 @@ final class NewPosts {
     private final NewPostLimit limit;
     private final LikeReader reader;
     private final EnumCounters<NewPostOutcome> counters;
+    private final LongSupplier nanos;
 
     /**
      * Includes newly admitted posts, whose first write may not be visible yet. Views, for example, are buffered in
@@ -57,13 +58,19 @@ final class NewPosts {
             .executor(Runnable::run)
             .build();
 
-    NewPosts(NewPostSettings settings, RateLimits rates, LikeReader reader, EnumCounters<NewPostOutcome> counters) {
+    NewPosts(
+            NewPostSettings settings,
+            RateLimits rates,
+            LikeReader reader,
+            EnumCounters<NewPostOutcome> counters,
+            LongSupplier nanos) {
         this.enabled = settings.isOn();
         this.pattern = settings.compiledPattern();
         this.rates = rates;
         this.limit = new NewPostLimit(settings, rates);
         this.reader = reader;
         this.counters = counters;
+        this.nanos = nanos;
     }
 
     /**
@@ -85,13 +92,14 @@ final class NewPosts {
     }
 
     private void lookUp(Request request, List<String> posts, Requester requester, Runnable admitted) {
-        reader.offer(requester.chargedTo(), requester.executor(), from -> {
+        CompletableFuture<List<String>> lookup = reader.offer(requester.chargedTo(), requester.executor(), from -> {
                     from.expect(posts, EVIDENCE);
                     return unknownAmong(posts, from);
                 })
                 // If too many reads are waiting, the lookup is dropped, and then times out.
-                .orElseGet(CompletableFuture::new)
-                .orTimeout(LOOKUP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .orElseGet(CompletableFuture::new);
+        Deadline.after(LOOKUP_TIMEOUT, nanos)
+                .limit(lookup)
                 .whenCompleteAsync(
                         (unknown, failure) -> requester.guard(() -> {
                             admitNew(request, failure == null ? unknown : assumeUnknown(posts, failure));

@@ -22,11 +22,13 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -334,14 +336,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
     static final class Sweeper {
         private final Set<Connection> connections = new HashSet<>();
         private final Future<?> task;
-        private long now = System.nanoTime();
+        private final LongSupplier nanos;
+        private long now;
 
-        /** The times of the last sweeps, as a ring. */
-        private final long[] sweeps = {now, now, now, now};
+        /** The {@link System#nanoTime} of the last sweeps, as a ring. */
+        private final long[] sweeps = new long[4];
 
         private int oldest;
 
-        Sweeper(EventExecutor loop, long everyMillis, Supervisor supervisor) {
+        Sweeper(EventExecutor loop, long everyMillis, LongSupplier nanos, Supervisor supervisor) {
+            this.nanos = nanos;
+            now = nanos.getAsLong();
+            Arrays.fill(sweeps, System.nanoTime());
             task = supervisor.repeatOn(loop, "http-timeouts", everyMillis, this::sweep);
         }
 
@@ -350,8 +356,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
 
         private void sweep() {
-            now = System.nanoTime();
-            sweeps[oldest] = now;
+            now = nanos.getAsLong();
+            sweeps[oldest] = System.nanoTime();
             oldest = (oldest + 1) % sweeps.length;
             // A copy, because a closed connection removes itself.
             List.copyOf(connections).forEach(Connection::checkDeadlines);

@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * One listening port. It detects the protocol of each new connection and builds the pipeline for it:
@@ -86,6 +87,7 @@ public final class HttpServer implements AutoCloseable {
      *
      * @param address port 0 selects a free port
      * @param common the headers of every response
+     * @param nanos the monotonic clock for the timeouts of connections
      * @param tls closed with the server; empty to serve without TLS
      * @throws IOException if the address cannot be bound
      */
@@ -97,6 +99,7 @@ public final class HttpServer implements AutoCloseable {
             HeaderBlock common,
             Timeouts timeouts,
             Clock clock,
+            LongSupplier nanos,
             Optional<Tls> tls)
             throws IOException {
         this.loops = loops;
@@ -107,8 +110,8 @@ public final class HttpServer implements AutoCloseable {
         this.clock = clock;
         this.tls = tls;
         // Every loop sweeps from the start, so that the queueing time of its very first request is known too.
-        loops.group.forEach(
-                loop -> sweepers.put(loop, new Connection.Sweeper(loop, timeouts.sweepMillis(), loops.supervisor)));
+        loops.group.forEach(loop ->
+                sweepers.put(loop, new Connection.Sweeper(loop, timeouts.sweepMillis(), nanos, loops.supervisor)));
         ChannelFuture bound = listen(address, new Http());
         listening = bound.channel();
         if (!bound.isSuccess()) {

@@ -53,6 +53,8 @@ class GatewayRoutesTest {
         GatewayConfig config = cells.config("us")
                 .with("insecure", "true")
                 .with("trusted-proxies", "127.0.0.1")
+                // Advancing the clock must not time out a request.
+                .with("http-request-timeout", "1h")
                 .with("count-cache", "1min");
         cells.gateway(config).close();
         gateway = Gateway.start(config, config.api(), () -> System.nanoTime() + AHEAD_NANOS.get());
@@ -208,7 +210,7 @@ class GatewayRoutesTest {
 
     @Test
     void warmingReachesAllNodesAndSubscribesForItsSeconds() {
-        JsonObject warmed = anybody.json("POST", "/v1/posts:warm", "{\"posts\":[\"pinned\"],\"seconds\":3600}");
+        JsonObject warmed = anybody.json("POST", "/v1/posts:warm", "{\"posts\":[\"pinned\"],\"seconds\":300}");
 
         assertThat(warmed.members()).containsEntry("nodes", 2).containsEntry("nodes_failed", 0);
         // The gateway's own read requests no comments from the second cell.
@@ -219,12 +221,12 @@ class GatewayRoutesTest {
             String prefix = "many" + batch + "-";
             List<String> posts =
                     IntStream.range(0, 50).mapToObj(i -> prefix + i).toList();
-            assertThat(anybody.call("POST", "/v1/posts:warm", JsonText.of(Map.of("posts", posts)))
+            assertThat(anybody.call("POST", "/v1/posts:warm", JsonText.of(Map.of("posts", posts, "seconds", 300)))
                             .statusCode())
                     .isEqualTo(1 + 50 * (batch + 1) > GatewayWarming.POSTS_MAX ? 503 : 200);
         }
 
-        AHEAD_NANOS.addAndGet(TimeUnit.HOURS.toNanos(1));
+        AHEAD_NANOS.addAndGet(TimeUnit.MINUTES.toNanos(5));
         eventually(() -> assertThat(gateway.client().subscribedPosts()).isZero());
     }
 }

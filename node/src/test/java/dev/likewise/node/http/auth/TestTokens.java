@@ -16,6 +16,7 @@ import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -27,6 +28,10 @@ import javax.crypto.spec.SecretKeySpec;
 public final class TestTokens {
     public static final String SECRET = "correct horse battery staple, twice over";
     public static final long NOW_SECONDS = 1_800_000_000L;
+
+    /** When the tokens of {@link #longLived} expire. */
+    public static final Instant LONG_LIVED_EXPIRY = Instant.ofEpochSecond(99_999_999_999L);
+
     static final ECKey EC = ec("e1");
 
     private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
@@ -77,7 +82,7 @@ public final class TestTokens {
     /** Returns a token that expires in the distant future. */
     public static String longLived(String user, String scope) {
         Map<String, Object> claims = claims(user);
-        claims.put("exp", 99_999_999_999L);
+        claims.put("exp", LONG_LIVED_EXPIRY.getEpochSecond());
         claims.put("scope", scope);
         return hs256(claims);
     }

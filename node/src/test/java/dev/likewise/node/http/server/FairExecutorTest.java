@@ -71,14 +71,19 @@ class FairExecutorTest {
         AtomicLong cpuNanos = new AtomicLong();
         CpuBudget cpu = new CpuBudget(Resource.WORKER_TIME, 1_000_000, 1, cpuNanos::get);
         List<String> order = new CopyOnWriteArrayList<>();
+        CompletableFuture<Void> allOffered = new CompletableFuture<>();
 
         try (FairExecutor executor =
                 new FairExecutor(new Supervisor(), "test", 1, new Budget(Resource.QUEUED_READS, 100, 25), cpu)) {
             // This exceeds the warm-up and the burst by what the address earns in 300 ms.
             long start = System.nanoTime();
-            executor.offer(greedy, () -> cpuNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(3_300)));
+            executor.offer(greedy, () -> {
+                allOffered.join();
+                cpuNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(3_300));
+            });
             executor.offer(greedy, () -> order.add("greedy"));
             executor.offer(new Client(4, 2), () -> order.add("other"));
+            allOffered.complete(null);
 
             await().until(() -> order.size() == 2);
             assertThat(order).containsExactly("other", "greedy");

@@ -2,6 +2,7 @@ package dev.likewise.node.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ import org.openqa.selenium.chrome.ChromeDriver;
 public final class Browser
         implements BeforeAllCallback, BeforeEachCallback, AfterTestExecutionCallback, AfterAllCallback {
     /** The default time that a test waits for a condition in the page. */
-    public static final Duration TIMEOUT = Duration.ofSeconds(20);
+    public static final Duration TIMEOUT = Waits.TIMEOUT;
 
     private static final Path SCREENSHOTS = Path.of("target", "screenshots");
 
@@ -105,7 +106,6 @@ public final class Browser
     /** Waits for the first visible element that matches a CSS selector, and returns it. */
     public WebElement find(String selector) {
         return Awaitility.await("an element " + selector)
-                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> driver.findElement(By.cssSelector(selector)), WebElement::isDisplayed);
     }
@@ -132,7 +132,6 @@ public final class Browser
     /** Waits until an element has this visible text, even if the page re-renders the element meanwhile. */
     public void awaitText(String selector, String text) {
         Awaitility.await("the text of " + selector)
-                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() -> assertThat(
                                 driver.findElement(By.cssSelector(selector)).getText())
@@ -142,7 +141,6 @@ public final class Browser
     /** Waits until a JavaScript expression in the page is truthy. */
     public void awaitTrue(String expression) {
         Awaitility.await(expression)
-                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> Boolean.TRUE.equals(script("return Boolean(" + expression + ")")));
     }

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Prerequisites;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -19,7 +19,6 @@ import org.awaitility.Awaitility;
  * not installed, tests that need it are skipped, or fail if {@code CI=true}.
  */
 public final class Proxy implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final int port;
     private final List<String> command;
@@ -97,9 +96,7 @@ public final class Proxy implements AutoCloseable {
         } catch (IOException e) {
             throw new AssertionError(e);
         }
-        Awaitility.await("the proxy to listen; see " + log + " for errors")
-                .atMost(TIMEOUT)
-                .until(this::listens);
+        Awaitility.await("the proxy to listen; see " + log + " for errors").until(this::listens);
     }
 
     private boolean listens() {
@@ -143,7 +140,7 @@ public final class Proxy implements AutoCloseable {
     public void close() {
         process.destroy();
         try {
-            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly().waitFor();
             }
         } catch (InterruptedException e) {

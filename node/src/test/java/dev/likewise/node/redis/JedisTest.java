@@ -11,8 +11,8 @@ import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,8 +59,8 @@ class JedisTest {
                 DefaultJedisClientConfig.builder()
                         .protocol(protocol)
                         .clientName("test")
-                        .timeoutMillis(30_000)
-                        .blockingSocketTimeoutMillis(30_000)
+                        .timeoutMillis((int) Waits.TIMEOUT.toMillis())
+                        .blockingSocketTimeoutMillis((int) Waits.TIMEOUT.toMillis())
                         .build());
     }
 
@@ -156,7 +156,6 @@ class JedisTest {
             Node a = start(cluster, "eu", "eu-1");
             Node b = start(cluster, "eu", "eu-2");
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(30))
                     .until(() -> a.view().region().siblings().stream()
                             .anyMatch(sibling -> sibling.serving() && sibling.inSync()));
             b.faults().orElseThrow().putDiskFault(new DiskFault(100, false));

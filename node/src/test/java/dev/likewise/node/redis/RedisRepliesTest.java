@@ -12,7 +12,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -63,10 +62,7 @@ class RedisRepliesTest {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try {
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(30))
-                    .ignoreExceptions()
-                    .untilAsserted(() -> new RedisSocket(address).close());
+            Awaitility.await().ignoreExceptions().untilAsserted(() -> new RedisSocket(address).close());
             play(address);
         } finally {
             redis.destroyForcibly().waitFor();

@@ -2,6 +2,7 @@ package dev.likewise.node.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.testkit.Waits;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +21,7 @@ public final class RedisSocket implements AutoCloseable {
 
     public RedisSocket(Socket socket) throws IOException {
         this.socket = socket;
-        socket.setSoTimeout(30_000);
+        socket.setSoTimeout((int) Waits.TIMEOUT.toMillis());
         in = new BufferedInputStream(socket.getInputStream());
     }
 

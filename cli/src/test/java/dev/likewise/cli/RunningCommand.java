@@ -3,6 +3,7 @@ package dev.likewise.cli;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.LenientSettings;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 
-/** A command that runs until it is stopped. */
+/** Runs {@code node}, {@code gateway} or {@code dev} with {@link LenientSettings}, until it is stopped. */
 public final class RunningCommand implements AutoCloseable {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -19,9 +20,14 @@ public final class RunningCommand implements AutoCloseable {
 
     /** Starts the command and waits until it prints that it is ready. */
     public RunningCommand(String... arguments) {
+        String[] lenient = switch (arguments[0]) {
+            case "dev" -> LenientSettings.forDev(arguments);
+            case "gateway" -> LenientSettings.forGateway(arguments);
+            default -> LenientSettings.forNode(arguments);
+        };
         Shell shell =
                 new Shell(new PrintWriter(out), new PrintWriter(err, true), Map.of(), false, false, Time.SYSTEM, stop);
-        exitCode = CompletableFuture.supplyAsync(() -> Main.run(shell, arguments));
+        exitCode = CompletableFuture.supplyAsync(() -> Main.run(shell, lenient));
         Awaitility.await().until(() -> exitCode.isDone() || out.toString().contains("ready"));
         if (exitCode.isDone()) {
             throw new AssertionError("exit code " + exitCode.join() + ": " + err);

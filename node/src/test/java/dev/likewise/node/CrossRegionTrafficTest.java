@@ -96,7 +96,6 @@ class CrossRegionTrafficTest {
                 .with("name", name)
                 .with("bootstrap", String.valueOf(nodes.isEmpty()))
                 .with("heartbeat", "300ms")
-                .with("link-timeout", "30s")
                 .with("relay-grace", "2min")
                 .with(
                         "peer",

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.proxy.Proxy;
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
 import java.io.IOException;
@@ -141,9 +142,7 @@ class LoadBalancerTest {
                 .with("gossip", "127.0.0.1:0")
                 .with("shards", "2")
                 .with("heartbeat", "100ms")
-                .with("link-timeout", "30s")
-                .with("forward-timeout", "4s")
-                .with("acks-timeout", "4s")
+                .with(LenientSettings.NODE)
                 // The port closes before a health check fails, so the balancer must retry.
                 .with("drain-notice", "0ms")
                 // Gives the test a request that always gets 503.

@@ -62,8 +62,6 @@ class MultiNodeRegionTest {
             NodeConfig config = cluster.config("eu", "eu-" + i)
                     .with("bootstrap", "true")
                     .with("link-timeout", "60s")
-                    .with("acks-timeout", "30s")
-                    .with("forward-timeout", "30s")
                     .with("shutdown-sync-timeout", "100ms");
             for (int s = 0; s < settings.length; s += 2) {
                 config = config.with(settings[s], settings[s + 1]);

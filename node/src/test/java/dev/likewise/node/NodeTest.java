@@ -250,12 +250,9 @@ class NodeTest {
     @Test
     void nodeSendsPendingDeltasBeforeShutdown() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us = cluster.start(cluster.config("us")
-                    .with("bootstrap", "true")
-                    .with("link-timeout", "20s")
-                    .with("shutdown-sync-timeout", "1min"));
-            Node eu =
-                    cluster.start(cluster.config("eu").with("bootstrap", "true").with("link-timeout", "20s"));
+            Node us =
+                    cluster.start(cluster.config("us").with("bootstrap", "true").with("shutdown-sync-timeout", "1min"));
+            Node eu = cluster.start(cluster.config("eu").with("bootstrap", "true"));
             await().until(() -> isUp(us) && isUp(eu));
             us.faults()
                     .orElseThrow()

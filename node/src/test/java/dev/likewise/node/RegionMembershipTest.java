@@ -48,9 +48,6 @@ class RegionMembershipTest {
                                 .limit(1)
                                 .map(node -> "127.0.0.1:" + node.gossipAddress().getPort())
                                 .toArray(String[]::new))
-                .with("link-timeout", "30s")
-                .with("acks-timeout", "10s")
-                .with("forward-timeout", "10s")
                 .with("log-retention-bytes", "0")
                 .with("events-retention-bytes", "0")
                 .with("trim-interval", "50ms");

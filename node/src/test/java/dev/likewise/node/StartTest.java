@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.disk.Trees;
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,6 +121,7 @@ class StartTest {
 
     private NodeConfig config() {
         return NodeConfig.of("test", "eu", "eu-1", dir.resolve("data"))
+                .with(LenientSettings.NODE)
                 .with("bootstrap", "true")
                 .with("http", "127.0.0.1:0")
                 .with("admin", "127.0.0.1:0")

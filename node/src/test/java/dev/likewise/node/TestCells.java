@@ -4,6 +4,7 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.testkit.LenientSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ public final class TestCells implements AutoCloseable {
                 .with("http", "127.0.0.1:0")
                 .with("admin", "127.0.0.1:0")
                 .with("drain-notice", "0ms")
-                .with("link-timeout", "20s")
+                .with(LenientSettings.GATEWAY)
                 .with("cell-url", cellUrls.toArray(String[]::new));
     }
 

@@ -8,6 +8,7 @@ import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Writes.SubmitResult;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
+import dev.likewise.testkit.LenientSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +60,7 @@ public final class TestCluster implements AutoCloseable {
                 .with("register-filter-bytes", "1MiB")
                 .with("write-buffer-bytes", "8MiB")
                 .with("heartbeat", "100ms")
-                .with("link-timeout", "2s")
+                .with(LenientSettings.NODE)
                 .with("redial-min", "20ms")
                 .with("redial-max", "200ms")
                 .with("relay-grace", "300ms")

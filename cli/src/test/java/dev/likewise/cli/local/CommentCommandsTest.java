@@ -13,6 +13,7 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.crdt.Comment;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -56,7 +57,7 @@ class CommentCommandsTest {
 
     @BeforeAll
     static void start() {
-        cluster = new LocalCluster(dir.resolve("data"));
+        cluster = new LocalCluster(dir.resolve("data"), LenientSettings.NODE);
         cluster.start(List.of("us", "eu"), 1, Hosts.LOOPBACK, Ports.of(0, 2), Time.SYSTEM);
         us = cluster.nodes().get(0);
         eu = cluster.nodes().get(1);

@@ -9,6 +9,7 @@ import dev.likewise.cli.local.LocalCluster.LocalNode;
 import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ class EraseCommandTest {
 
     @BeforeAll
     static void start() {
-        cluster = new LocalCluster(dir.resolve("data"));
+        cluster = new LocalCluster(dir.resolve("data"), LenientSettings.NODE);
         cluster.start(List.of("us", "eu"), 1, Hosts.LOOPBACK, Ports.of(0, 2), Time.SYSTEM);
         us = cluster.nodes().get(0);
         eu = cluster.nodes().get(1);

@@ -13,6 +13,7 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.json.JsonText;
+import dev.likewise.testkit.LenientSettings;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -41,6 +42,7 @@ public final class Forum implements AutoCloseable {
     /** Starts a node that bootstraps a cluster, or joins these peers. */
     public static NodeConfig config(String cluster, String region, Path data, Forum... peers) {
         NodeConfig config = NodeConfig.of(cluster, region, region + "-1", data)
+                .with(LenientSettings.NODE)
                 .with("bootstrap", Boolean.toString(peers.length == 0))
                 .with("http", "127.0.0.1:0")
                 .with("admin", "127.0.0.1:0")

@@ -20,6 +20,7 @@ import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.testkit.Jvm;
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -302,6 +303,7 @@ class MovingTest {
 
     private NodeConfig config(String region) {
         NodeConfig config = NodeConfig.of("moving", region, region + "-1", dir.resolve(region))
+                .with(LenientSettings.NODE)
                 .with("bootstrap", "true")
                 .with("http", "127.0.0.1:0")
                 .with("admin", "127.0.0.1:0")

@@ -10,6 +10,7 @@ import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +25,7 @@ class OperatorCommandsTest {
 
     @Test
     void commandsParseTheResponsesOfRealNodes() {
-        try (LocalCluster cluster = new LocalCluster(dir)) {
+        try (LocalCluster cluster = new LocalCluster(dir, LenientSettings.NODE)) {
             cluster.start(List.of("us", "eu"), 1, Hosts.LOOPBACK, Ports.of(0, 2), Time.SYSTEM);
             LocalNode us = cluster.nodes().get(0);
             String replica = us.node().view().self().toString();
@@ -62,7 +63,7 @@ class OperatorCommandsTest {
 
     @Test
     void explainShowsTheWinnerDuringAPartitionAndAgreementAfterIt() {
-        try (LocalCluster cluster = new LocalCluster(dir)) {
+        try (LocalCluster cluster = new LocalCluster(dir, LenientSettings.NODE)) {
             cluster.start(List.of("us", "eu"), 1, Hosts.LOOPBACK, Ports.of(0, 2), Time.SYSTEM);
             LocalNode us = cluster.nodes().get(0);
             LocalNode eu = cluster.nodes().get(1);

@@ -10,6 +10,7 @@ import dev.likewise.node.Node;
 import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ class ViewerCommandsTest {
     @Test
     void viewsAndLikesShowInCountAndTrending(@TempDir Path dir) throws InterruptedException {
         NodeConfig config = NodeConfig.of("test", "us", "us-1", dir.resolve("data"))
+                .with(LenientSettings.NODE)
                 .with("bootstrap", "true")
                 .with("http", "127.0.0.1:0")
                 .with("admin", "127.0.0.1:0")

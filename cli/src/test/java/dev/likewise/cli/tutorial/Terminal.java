@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.cli.Main;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Jvm;
+import dev.likewise.testkit.LenientSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +73,11 @@ final class Terminal implements AutoCloseable {
         boolean dev = command.startsWith("./likewise dev");
         // On a busy machine, a server may log warnings that the page does not show.
         Path errors = Files.createTempFile(home, ".errors", "");
-        Process server = start("exec " + withActualPorts(command) + (dev ? " --port 0" : "") + " 2>" + errors, log);
+        String[] options = dev
+                ? LenientSettings.forDev("--port=0")
+                : command.startsWith("./likewise node") ? LenientSettings.forNode() : new String[0];
+        Process server =
+                start("exec " + withActualPorts(command) + " " + String.join(" ", options) + " 2>" + errors, log);
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> !server.isAlive() || READY.matcher(read(log)).find());
         assertThat(server.isAlive())

@@ -2,7 +2,6 @@ package dev.likewise.node.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -37,8 +36,6 @@ import org.openqa.selenium.chrome.ChromeDriver;
  */
 public final class Browser
         implements BeforeAllCallback, BeforeEachCallback, AfterTestExecutionCallback, AfterAllCallback {
-    /** The default time that a test waits for a condition in the page. */
-    public static final Duration TIMEOUT = Waits.TIMEOUT;
 
     private static final Path SCREENSHOTS = Path.of("target", "screenshots");
 

@@ -27,6 +27,7 @@ import dev.likewise.node.redis.RedisCounters;
 import dev.likewise.node.redis.RedisServer;
 import dev.likewise.node.telemetry.CacheCounters;
 import dev.likewise.node.telemetry.EnumCounters;
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Waits;
 import io.netty.util.LeakPresenceDetector;
 import java.io.IOException;
@@ -140,7 +141,7 @@ final class RunningNode implements AutoCloseable {
                 .with("name", FakeNode.SELF.node())
                 .with("cell-url", urls.toArray(String[]::new))
                 .with("region-url", "us=http://127.0.0.1:8080", "eu=http://127.0.0.1:8081")
-                .with("link-timeout", "60s")
+                .with(LenientSettings.GATEWAY)
                 .with("count-cache", "0ms");
         Gateway started = Gateway.start(config, settings, Optional.empty(), clock, this::nanoTime);
         ThroughGateway.awaitReady(started);

@@ -48,8 +48,6 @@ class JedisTest {
                         .with("redis", "127.0.0.1:0")
                         .with("spread", "4")
                         .with("live-tick", "100ms")
-                        .with("link-timeout", "60s")
-                        .with("acks-timeout", "30s")
                         .with("shutdown-sync-timeout", "100ms"));
     }
 

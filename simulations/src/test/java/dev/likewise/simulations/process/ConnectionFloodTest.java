@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.testkit.Jvm;
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -52,7 +53,7 @@ class ConnectionFloodTest {
 
     @Test
     void memoryStaysBoundedAndTapsContinue() throws Exception {
-        try (NodeProcess node = new NodeProcess(home, "us")) {
+        try (NodeProcess node = new NodeProcess(home, "us").with(LenientSettings.forNode())) {
             // The idle connections must outlast the test, although a crowded node shortens this timeout.
             node.with("--http-idle-timeout=1h").start(List.of());
             node.awaitReady();

@@ -3,6 +3,7 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ class DiskFailureTest {
     /** Uses small buffers, so that the disk is needed soon and little free space is enough to recover. */
     private NodeProcess node(LoopDisk disk) {
         return new NodeProcess(home, disk.mountPoint().resolve("data"), "us")
+                .with(LenientSettings.forNode())
                 .with("--write-buffer-bytes=1MiB", "--wal-bytes=4MiB", "--store-retry=200ms");
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.URI;
@@ -60,11 +61,10 @@ class EndToEndTest {
         cluster.forEach(NodeProcess::awaitReady);
     }
 
-    /** The long timeouts keep a busy machine from looking like a failed sibling. */
     private static NodeProcess node(String region, String name) {
         return new NodeProcess(home, region, name)
                 .with("--chaos=true", "--shards=4", "--heartbeat=200ms")
-                .with("--acks-timeout=2s", "--forward-timeout=2s");
+                .with(LenientSettings.forNode());
     }
 
     /** Also repairs what a failed test has left behind. */
@@ -183,6 +183,9 @@ class EndToEndTest {
         }
         us2.kill();
         us2.loseDisk();
+        eventually(() -> assertThat(
+                        send("GET", us1.adminUrl() + "/v1/admin/status", "", "").body())
+                .contains("\"durability\":\"node\""));
 
         assertThat(count(us1.url(), "sibling")).isEqualTo(20);
         assertThat(like(us1.url(), "sibling", "alice").path("durability").asText())
@@ -264,7 +267,8 @@ class EndToEndTest {
                 NodeProcess b = node("us", "b-1").with("--cell=b", "--drain-notice=0ms")) {
             List<NodeProcess> cells = List.of(a, b);
             cells.forEach(cell -> cell.start(List.of()));
-            List<String> command = new ArrayList<>(List.of("gateway", "--region=us", "--drain-notice=0ms"));
+            List<String> command = new ArrayList<>(
+                    List.of(LenientSettings.forGateway("gateway", "--region=us", "--drain-notice=0ms")));
             command.addAll(List.of("--http=" + address, "--admin=" + HOST + ":0"));
             command.addAll(List.of("--cell-url=a=" + a.adminUrl(), "--cell-url=b=" + b.adminUrl()));
             cells.forEach(NodeProcess::awaitReady);

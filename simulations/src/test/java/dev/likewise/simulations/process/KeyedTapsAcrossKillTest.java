@@ -3,6 +3,7 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
 import java.io.IOException;
@@ -72,8 +73,8 @@ class KeyedTapsAcrossKillTest {
 
     @Test
     void retriesAfterAKillGetTheSameResponseAndCountOnce() throws Exception {
-        try (NodeProcess us = new NodeProcess(home, "us");
-                NodeProcess eu = new NodeProcess(home, "eu")) {
+        try (NodeProcess us = new NodeProcess(home, "us").with(LenientSettings.forNode());
+                NodeProcess eu = new NodeProcess(home, "eu").with(LenientSettings.forNode())) {
             us.start(List.of(eu));
             eu.start(List.of(us));
             us.awaitReady();

@@ -3,6 +3,7 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +25,7 @@ class KilledNodeTest {
     @Test
     void acknowledgedLikesSurviveSigkillAtRandomTimes() throws Exception {
         SplittableRandom random = new SplittableRandom(SEED);
-        try (NodeProcess node = new NodeProcess(home, "us");
+        try (NodeProcess node = new NodeProcess(home, "us").with(LenientSettings.forNode());
                 AcknowledgedLikes likes = new AcknowledgedLikes("p1")) {
             node.start(List.of());
             node.awaitReady();

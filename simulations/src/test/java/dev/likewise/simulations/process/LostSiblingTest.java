@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.simulations.chaos.Http;
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,7 +77,8 @@ class LostSiblingTest {
         far = new NodeProcess(home, "eu");
         all = List.of(victim, survivor, far);
         // The link to a frozen victim stays open, so the survivor must take over through the two short timeouts.
-        all.forEach(node -> node.with("--link-timeout=10m", "--forward-timeout=150ms", "--acks-timeout=250ms"));
+        all.forEach(node -> node.with(
+                LenientSettings.forNode("--link-timeout=10m", "--forward-timeout=150ms", "--acks-timeout=250ms")));
         all.forEach(node -> node.with("--chaos=true").start(all));
         all.forEach(NodeProcess::awaitReady);
     }

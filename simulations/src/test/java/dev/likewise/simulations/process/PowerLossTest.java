@@ -3,6 +3,7 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +24,8 @@ class PowerLossTest {
     @Test
     void acknowledgedLikesSurviveTheLossOfPower() throws Exception {
         try (LoopDisk disk = LoopDisk.create(home.resolve("disk.img"), home.resolve("mount"), 512);
-                NodeProcess node = new NodeProcess(home, disk.mountPoint().resolve("data"), "us");
+                NodeProcess node =
+                        new NodeProcess(home, disk.mountPoint().resolve("data"), "us").with(LenientSettings.forNode());
                 AcknowledgedLikes likes = new AcknowledgedLikes("p1")) {
             node.start(List.of());
             node.awaitReady();

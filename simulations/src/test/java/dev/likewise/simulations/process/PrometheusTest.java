@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.simulations.chaos.Http;
 import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -53,7 +54,9 @@ class PrometheusTest {
 
     private void startNodes() {
         for (String region : List.of("us", "eu", "ap")) {
-            nodes.add(new NodeProcess(home, region).with("--chaos=true"));
+            nodes.add(new NodeProcess(home, region)
+                    .with(LenientSettings.forNode())
+                    .with("--chaos=true"));
         }
         nodes.forEach(node -> node.start(nodes));
         nodes.forEach(NodeProcess::awaitReady);

@@ -3,6 +3,7 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -34,8 +35,10 @@ class ReplayAcrossKillTest {
     void everyCountIsExactThoughOneRegionIsKilledInTheMiddle() throws Exception {
         String post = mostTapped();
         long half = taps().filter(line -> line.contains("," + post + ",")).count() / 2;
-        List<NodeProcess> nodes =
-                List.of(new NodeProcess(home, "us"), new NodeProcess(home, "eu"), new NodeProcess(home, "ap"));
+        List<NodeProcess> nodes = List.of(
+                new NodeProcess(home, "us").with(LenientSettings.forNode()),
+                new NodeProcess(home, "eu").with(LenientSettings.forNode()),
+                new NodeProcess(home, "ap").with(LenientSettings.forNode()));
         try {
             nodes.forEach(node -> node.start(nodes));
             nodes.forEach(NodeProcess::awaitReady);

@@ -3,6 +3,7 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.nio.file.Path;
@@ -89,14 +90,12 @@ class RollingRestartTest {
     private void startCluster() {
         for (String region : REGIONS) {
             for (String name : List.of(region + "-1", region + "-2")) {
-                nodes.add(new NodeProcess(home, region, name).with("--shards=4", "--link-timeout=30s"));
+                nodes.add(new NodeProcess(home, region, name)
+                        .with(LenientSettings.forNode())
+                        .with("--shards=4"));
             }
         }
-        for (NodeProcess node : nodes) {
-            // The timeouts are long, because a busy machine must not look like a dead sibling here.
-            node.wrappedIn("env", "LIKEWISE_ACKS_TIMEOUT=5s", "LIKEWISE_FORWARD_TIMEOUT=5s");
-            node.start(nodes);
-        }
+        nodes.forEach(node -> node.start(nodes));
         nodes.forEach(NodeProcess::awaitReady);
     }
 

@@ -112,8 +112,8 @@ class TraceAcrossSplitTest {
                 .skip(1)
                 .toList();
         try (TestCells cells = new TestCells(dir)) {
-            TestCluster a = cells.cell("a", TraceAcrossSplitTest::withLongTimeouts, "us", "eu");
-            TestCluster b = cells.cell("b", TraceAcrossSplitTest::withLongTimeouts, "us", "eu");
+            TestCluster a = cells.cell("a", TraceAcrossSplitTest::withQuickShutdown, "us", "eu");
+            TestCluster b = cells.cell("b", TraceAcrossSplitTest::withQuickShutdown, "us", "eu");
             REGIONS.forEach(region -> gateways.add(cells.gateway(region)));
             play(Integer.MAX_VALUE, () -> played.get() == FIRST_TAPS);
             a.awaitConverged();
@@ -165,8 +165,8 @@ class TraceAcrossSplitTest {
         }
     }
 
-    private static NodeConfig withLongTimeouts(NodeConfig config) {
-        return config.with("link-timeout", "20s").with("shutdown-sync-timeout", "100ms");
+    private static NodeConfig withQuickShutdown(NodeConfig config) {
+        return config.with("shutdown-sync-timeout", "100ms");
     }
 
     private static List<Node> nodes(TestCluster cell) {
@@ -176,7 +176,7 @@ class TraceAcrossSplitTest {
     private static List<Node> join(TestCluster cell) {
         List<Node> added = REGIONS.stream()
                 .map(region -> cell.start(
-                        withLongTimeouts(cell.config(region, region + "-2")).with("cell", "c")))
+                        withQuickShutdown(cell.config(region, region + "-2")).with("cell", "c")))
                 .toList();
         await().until(() ->
                 added.stream().allMatch(node -> node.view().notReady().isEmpty()));

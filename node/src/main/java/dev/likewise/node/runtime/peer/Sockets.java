@@ -16,9 +16,12 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,6 +37,9 @@ final class Sockets {
     private final PeerSettings settings;
     private final WriteBufferWaterMark waterMark;
     private final Dialer dialer;
+
+    /** An event loop that shuts down does not reliably close its channels, such as those in a TLS handshake. */
+    private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
     Sockets(PeerSettings settings, Supervisor supervisor) {
         this.group = supervisor.eventLoops(
@@ -59,7 +65,7 @@ final class Sockets {
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark)
-                .childHandler(initializer(accepted))
+                .childHandler(initializer(accepted.andThen(connections::add)))
                 .bind(settings.bind())
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -91,7 +97,14 @@ final class Sockets {
             loop.execute(() -> failed.accept(e.getMessage()));
             return;
         }
-        dialer.dial(target.getHostString(), target.getPort(), loop, this::options, connection::install, failed);
+        Consumer<Channel> install = connection::install;
+        dialer.dial(
+                target.getHostString(),
+                target.getPort(),
+                loop,
+                this::options,
+                install.andThen(connections::add),
+                failed);
     }
 
     private Bootstrap options(InetAddress peer) {
@@ -116,8 +129,9 @@ final class Sockets {
                 && own.isLoopbackAddress() == peer.isLoopbackAddress();
     }
 
-    /** Ends the event loop and the resolvers. Blocks. */
+    /** Closes the remaining connections, and ends the event loop and the resolvers. Blocks. */
     void stop(long timeoutMillis) {
+        connections.close();
         group.shutdownGracefully(0, timeoutMillis, TimeUnit.MILLISECONDS).awaitUninterruptibly();
         dialer.close();
     }

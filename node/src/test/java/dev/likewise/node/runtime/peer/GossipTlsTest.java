@@ -13,6 +13,7 @@ import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import io.netty.util.LeakPresenceDetector;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -38,6 +39,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,7 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
 class GossipTlsTest {
     private static final String CLUSTER = "test";
     private static final long OFTEN_MILLIS = 20;
-    private static final long ROOM = 1L << 30;
 
     private static TestAuthority authority;
     private static String ours;
@@ -103,7 +104,11 @@ class GossipTlsTest {
     }
 
     private TestNode start(String replica, Optional<GossipTlsFiles> tls, String... peers) {
-        TestNode node = TestNode.start(replica, TestNode.HASTY, TestNode.settings(2, ROOM, tls), peers);
+        return start(replica, tls, TestNode.TIMEOUT_MILLIS, peers);
+    }
+
+    private TestNode start(String replica, Optional<GossipTlsFiles> tls, int handshakeMillis, String... peers) {
+        TestNode node = TestNode.start(replica, TestNode.HASTY, TestNode.settings(2, tls, handshakeMillis), peers);
         nodes.add(node);
         return node;
     }
@@ -221,7 +226,7 @@ class GossipTlsTest {
 
     @Test
     void resetAndTimeoutOfAHandshakeAreFailedDialsAndNoRefusals() throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + server.getLocalPort();
             TestNode here = start("us/us-1/b", Optional.of(files("us", us, ours)), address);
             try (Socket first = server.accept()) {
@@ -229,11 +234,13 @@ class GossipTlsTest {
                 first.setSoLinger(true, 0);
             }
 
-            await().untilAsserted(() -> assertThat(here.failedDials)
-                    .contains(
-                            address + " connection reset by peer",
-                            address + " the TLS handshake timed out after 1000 ms"));
+            await().untilAsserted(() -> assertThat(here.failedDials).contains(address + " connection reset by peer"));
             assertThat(here.notes).isEmpty();
+
+            TestNode hasty = start("eu/eu-1/a", Optional.of(files("eu", eu, ours)), 1_000, address);
+            await().untilAsserted(() ->
+                    assertThat(hasty.failedDials).contains(address + " the TLS handshake timed out after 1000 ms"));
+            assertThat(hasty.notes).isEmpty();
         }
     }
 
@@ -341,8 +348,9 @@ class GossipTlsTest {
                 .hasMessageContaining("[spiffe://test/us] (expected: the URI spiffe://test/eu");
     }
 
-    @Test
-    void silentConnectionsTimeOutAndAreLimited() throws IOException {
+    /** Repeated, because it depends on a race whether the event loop would close them by itself. */
+    @RepeatedTest(10)
+    void silentConnectionsAreLimitedAndClosedAtShutdown() throws IOException {
         TestNode there = startEu();
         try (RawPeer one = new RawPeer(there);
                 RawPeer two = new RawPeer(there);
@@ -350,6 +358,19 @@ class GossipTlsTest {
             // The limit is two connections, so the third is closed without waiting for the handshake timeout.
             assertThat(three.socket.getInputStream().read()).isEqualTo(-1);
             assertThat(there.notes).isEmpty();
+
+            there.close();
+            assertThat(one.read()).isEmpty();
+            assertThat(two.read()).isEmpty();
+        }
+    }
+
+    @Test
+    void silentConnectionsTimeOut() throws IOException {
+        TestNode there = start("eu/eu-1/a", Optional.of(files("eu", eu, ours)), 1_000);
+
+        try (RawPeer one = new RawPeer(there);
+                RawPeer two = new RawPeer(there)) {
             assertThat(one.socket.getInputStream().read()).isEqualTo(-1);
             assertThat(two.socket.getInputStream().read()).isEqualTo(-1);
         }
@@ -416,7 +437,7 @@ class GossipTlsTest {
     private static SSLSocket dial(TestNode node, SSLContext context) throws IOException {
         var address = node.socketAddress();
         SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(address.getAddress(), address.getPort());
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout((int) Waits.TIMEOUT.toMillis());
         return socket;
     }
 }

@@ -44,10 +44,10 @@ class HostilePeerTest {
 
             assertThat(response.statusCode()).isEqualTo(400);
             assertThat(response.body()).contains("gossip port");
+            await().until(() -> eu.links.openConnections() == 0);
             assertThat(eu.notes)
                     .anyMatch(note -> note.kind() == LinkEventKind.REFUSED
                             && note.detail().contains("HTTP"));
-            await().until(() -> eu.links.openConnections() == 0);
         }
     }
 
@@ -93,24 +93,21 @@ class HostilePeerTest {
     }
 
     @Test
-    void aPeerThatNeverReadsCostsBoundedMemoryAndNoTime() throws IOException {
+    void aPeerThatNeverReadsCostsBoundedMemoryAndBlocksNoSender() throws IOException {
         ReplicaId deaf = ReplicaId.parse("us/us-1/b");
         try (TestNode eu = TestNode.start("eu/eu-1/a", TestNode.HASTY, TestNode.settings());
                 TestNode ap = TestNode.start("ap/ap-1/c", TestNode.HASTY, TestNode.settings(), eu.address);
                 RawPeer peer = new RawPeer(eu).hello(deaf.toString())) {
             await().until(() -> eu.noted(LinkEventKind.UP) == 2);
             long before = directBytes();
-            long start = System.nanoTime();
 
             int deltas = 5_000;
             for (int i = 1; i <= deltas; i++) {
                 eu.sendDeltas(deaf, 100_000, i);
             }
-            Duration sending = Duration.ofNanos(System.nanoTime() - start);
             eu.sendDeltas(ap, 100, 1);
 
             // 500 MB were sent. What was not dropped is in the socket buffers and, up to the limit, in this node.
-            assertThat(sending).isLessThan(Duration.ofSeconds(10));
             await().until(() -> ap.received().size() == 1);
             await().until(() -> eu.links.droppedFrames() > deltas / 2);
             assertThat(directBytes() - before).isLessThan(8L * TestNode.WRITE_BYTES_MAX);

@@ -38,9 +38,26 @@ class LinkFaultsOverSocketsTest {
         return new LinkFault(direction, true, 0, 0, 0, 0, forMillis);
     }
 
+    /** Advances the clock repeatedly, because a frame that is still in flight restarts the timeout. */
+    private static void awaitLinkTimeout(TestNode node) {
+        await().until(() -> {
+            node.aheadMillis.addAndGet(TestNode.TIMEOUT_MILLIS);
+            return node.noted(LinkEventKind.DOWN) == 1;
+        });
+    }
+
+    private static void loseDelta(TestNode from, TestNode to) {
+        from.sendDeltas(to, 10, 1);
+        // Two consecutive messages in the other direction ensure that the first one has been sent in this one.
+        to.sendDeltas(from, 10, 1);
+        await().until(() -> from.received().size() == 1);
+        to.sendDeltas(from, 10, 2);
+        await().until(() -> from.received().size() == 2);
+    }
+
     @Test
     void partitionBlocksReconnectsAndHealsImmediately() {
-        connect(TestNode.SHORT_FAILURE_TIMEOUT);
+        connect(TestNode.NO_REDIALS);
         eu.sendDeltas(us, 10, 1);
         await().until(() -> us.received().size() == 1);
 
@@ -48,16 +65,19 @@ class LinkFaultsOverSocketsTest {
         eu.sendDeltas(us, 10, 2);
         us.sendDeltas(eu, 10, 3);
         // Both time out and redial, but cannot connect.
-        await().until(() -> eu.noted(LinkEventKind.DOWN) == 1 && us.noted(LinkEventKind.DOWN) == 1);
+        awaitLinkTimeout(eu);
+        awaitLinkTimeout(us);
         eu.links.redialNow();
         us.links.redialNow();
-        await().during(Duration.ofSeconds(2))
-                .atMost(Duration.ofSeconds(8))
-                .until(() -> eu.noted(LinkEventKind.UP) == 1 && us.noted(LinkEventKind.UP) == 1);
+        await().during(Duration.ofSeconds(2)).until(() -> {
+            eu.aheadMillis.addAndGet(TestNode.TIMEOUT_MILLIS / 10);
+            us.aheadMillis.addAndGet(TestNode.TIMEOUT_MILLIS / 10);
+            return eu.noted(LinkEventKind.UP) == 1 && us.noted(LinkEventKind.UP) == 1;
+        });
         eu.links.faults().heal("us");
 
         // Immediately, not after the backoff.
-        await().atMost(Duration.ofSeconds(8)).until(() -> eu.isUpTo(us) && us.isUpTo(eu));
+        await().until(() -> eu.isUpTo(us) && us.isUpTo(eu));
         eu.sendDeltas(us, 10, 4);
         us.sendDeltas(eu, 10, 5);
         await().until(() -> us.received().size() == 2 && eu.received().size() == 1);
@@ -67,13 +87,13 @@ class LinkFaultsOverSocketsTest {
 
     @Test
     void oneWayPartitionPassesTheOtherDirectionUntilTheLinkTimesOut() {
-        connect(TestNode.SHORT_FAILURE_TIMEOUT);
+        connect(TestNode.NO_REDIALS);
         eu.links.faults().put("us", partition(Direction.OUT, 0));
         eu.sendDeltas(us, 10, 1);
         us.sendDeltas(eu, 10, 2);
 
         await().until(() -> eu.received().equals(List.of(2L)));
-        await().until(() -> us.noted(LinkEventKind.DOWN) == 1);
+        awaitLinkTimeout(us);
         assertThat(us.received()).isEmpty();
     }
 
@@ -82,12 +102,7 @@ class LinkFaultsOverSocketsTest {
         connect(TestNode.HASTY);
         long ups = us.noted(LinkEventKind.UP);
         eu.links.faults().put("us", partition(Direction.OUT, 0));
-        eu.sendDeltas(us, 10, 1);
-        // Two consecutive messages in the other direction ensure that the first one has been sent in this one.
-        us.sendDeltas(eu, 10, 1);
-        await().until(() -> eu.received().size() == 1);
-        us.sendDeltas(eu, 10, 2);
-        await().until(() -> eu.received().size() == 2);
+        loseDelta(eu, us);
         eu.links.faults().heal("us");
 
         await().until(() -> us.noted(LinkEventKind.UP) > ups && us.isUpTo(eu) && eu.isUpTo(us));
@@ -99,10 +114,11 @@ class LinkFaultsOverSocketsTest {
     @Test
     void timedPartitionHealsAutomatically() {
         connect(TestNode.HASTY);
-        us.links.faults().put("eu-1", partition(Direction.BOTH, 300));
-        us.sendDeltas(eu, 10, 1);
+        us.links.faults().put("eu-1", partition(Direction.OUT, TestNode.TIMEOUT_MILLIS / 2));
+        loseDelta(us, eu);
         assertThat(us.links.faults().active()).containsOnlyKeys("eu/eu-1");
 
+        us.aheadMillis.addAndGet(TestNode.TIMEOUT_MILLIS / 2);
         await().until(() -> eu.noted(LinkEventKind.UP) >= 2 && us.isUpTo(eu) && eu.isUpTo(us));
         assertThat(us.links.faults().active()).isEmpty();
         us.sendDeltas(eu, 10, 2);

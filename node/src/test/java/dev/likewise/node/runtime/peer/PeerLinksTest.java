@@ -9,6 +9,7 @@ import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver.LinkEvent.LinkEventKind;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import io.netty.util.LeakPresenceDetector;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -45,7 +46,7 @@ class PeerLinksTest {
     void clockComparisonCompletesWhenAllReachablePeersHaveReported() throws IOException {
         try (TestNode eu = TestNode.start("eu/eu-1/a");
                 TestNode us = TestNode.start("us/us-1/b", eu.address)) {
-            assertThat(us.links.awaitClockCompared(20_000)).isTrue();
+            assertThat(us.links.awaitClockCompared(Waits.TIMEOUT.toMillis())).isTrue();
             assertThat(us.statusOf(eu).roundTripMicros()).isNotNegative();
         }
     }
@@ -57,7 +58,7 @@ class PeerLinksTest {
                 TestNode us = TestNode.start("us/us-1/b", "127.0.0.1:" + silent.getLocalPort())) {
             assertThat(us.links.awaitClockCompared(100)).isFalse();
             silent.close();
-            assertThat(us.links.awaitClockCompared(20_000)).isTrue();
+            assertThat(us.links.awaitClockCompared(Waits.TIMEOUT.toMillis())).isTrue();
         }
     }
 
@@ -99,7 +100,7 @@ class PeerLinksTest {
             long[] many = LongStream.rangeClosed(1, 300).toArray();
 
             eu.sendDeltas(us, 10_000, many);
-            eu.links.stop(20_000);
+            eu.links.stop(Waits.TIMEOUT.toMillis());
 
             await().until(() -> us.noted(LinkEventKind.DOWN) == 1);
             assertThat(us.received()).hasSize(many.length);
@@ -112,8 +113,8 @@ class PeerLinksTest {
     @Test
     void stoppingTwiceIsFineAndLeavesNoThread() {
         TestNode eu = TestNode.start("eu/eu-1/a");
-        eu.links.stop(1_000);
-        eu.links.stop(1_000);
+        eu.links.stop(Waits.TIMEOUT.toMillis());
+        eu.links.stop(Waits.TIMEOUT.toMillis());
         eu.links.send(List.of());
         eu.links.redialNow();
 
@@ -168,7 +169,8 @@ class PeerLinksTest {
 
     @Test
     void anotherClusterIsRefused() {
-        GossipSettings other = new GossipSettings("other", TestNode.PLACEMENT, List.of(), 20, 1_000, 5, 50);
+        GossipSettings other =
+                new GossipSettings("other", TestNode.PLACEMENT, List.of(), 20, TestNode.TIMEOUT_MILLIS, 5, 50);
         try (TestNode eu = TestNode.start("eu/eu-1/a");
                 TestNode us = TestNode.start("us/us-1/b", other, TestNode.settings(), eu.address)) {
             await().untilAsserted(() -> assertThat(us.links.status())
@@ -196,9 +198,7 @@ class PeerLinksTest {
     @Slow
     void linkChurnLeaksNothing() {
         // A new peer may get the port of an earlier one. A redial of that port would make a second link to it.
-        GossipSettings noRedials =
-                new GossipSettings("test", TestNode.PLACEMENT, List.of(), 20, 60_000, 600_000, 600_000);
-        try (TestNode eu = TestNode.start("eu/eu-1/a", noRedials, TestNode.settings())) {
+        try (TestNode eu = TestNode.start("eu/eu-1/a", TestNode.NO_REDIALS, TestNode.settings())) {
             for (int i = 0; i < 100; i++) {
                 try (TestNode us = TestNode.start("us/us-1/b" + i, eu.address)) {
                     await().pollInterval(1, TimeUnit.MILLISECONDS).until(() -> us.noted(LinkEventKind.UP) == 1);

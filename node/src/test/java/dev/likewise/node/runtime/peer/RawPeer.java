@@ -3,6 +3,7 @@ package dev.likewise.node.runtime.peer;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.ReportFrame;
+import dev.likewise.testkit.Waits;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -12,8 +13,6 @@ import java.util.Optional;
 
 /** A peer on a plain socket, for behaviour that a correct peer would never show. */
 final class RawPeer implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 10_000;
-
     final Socket socket;
     private final DataInputStream in;
     private final DataOutputStream out;
@@ -21,7 +20,7 @@ final class RawPeer implements AutoCloseable {
     RawPeer(TestNode node) throws IOException {
         int port = node.socketAddress().getPort();
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setSoTimeout((int) Waits.TIMEOUT.toMillis());
         in = new DataInputStream(socket.getInputStream());
         out = new DataOutputStream(socket.getOutputStream());
     }

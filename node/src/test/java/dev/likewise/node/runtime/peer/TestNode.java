@@ -23,6 +23,7 @@ import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.store.StoredDelta;
 import dev.likewise.replication.wire.Message;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -44,18 +45,24 @@ final class TestNode implements AutoCloseable, ShardInbox {
     static final int FRAME_BYTES_MAX = 1 << 20;
     static final int WRITE_BYTES_MAX = 4 << 20;
 
-    /** Short intervals keep the tests fast, but the failure timeout is long because machines can be slow. */
-    static final GossipSettings HASTY = new GossipSettings("test", PLACEMENT, List.of(), 20, 60_000, 5, 50);
+    /** The link, connect and close timeouts. They outlast any wait, so they cannot be what ends a connection. */
+    static final int TIMEOUT_MILLIS = 600_000;
 
-    /** A short failure timeout, but a long redial backoff. */
-    static final GossipSettings SHORT_FAILURE_TIMEOUT =
-            new GossipSettings("test", PLACEMENT, List.of(), 20, 1_500, 20_000, 60_000);
+    /** Short heartbeat and redial intervals keep the tests fast. */
+    static final GossipSettings HASTY = new GossipSettings("test", PLACEMENT, List.of(), 20, TIMEOUT_MILLIS, 5, 50);
+
+    /** The redial backoff lasts for weeks. */
+    static final GossipSettings NO_REDIALS =
+            new GossipSettings("test", PLACEMENT, List.of(), 20, TIMEOUT_MILLIS, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     final ReplicaId self;
     final List<Input> inputs = new CopyOnWriteArrayList<>();
     final List<LinkEvent> notes = new CopyOnWriteArrayList<>();
     final Set<String> failedDials = new CopyOnWriteArraySet<>();
     final AtomicLong pendingBytes = new AtomicLong();
+    /** Advances the monotonic clock of the protocol and of link faults. */
+    final AtomicLong aheadMillis = new AtomicLong();
+
     final PeerLinks links;
     final String address;
     private volatile List<ShardView> views;
@@ -67,7 +74,7 @@ final class TestNode implements AutoCloseable, ShardInbox {
         this.links = new PeerLinks(
                 settings,
                 new LocalNode(self, () -> members, () -> views),
-                TestNode::now,
+                this::now,
                 (bound, driver) -> new Gossip(
                         gossip,
                         self,
@@ -112,23 +119,33 @@ final class TestNode implements AutoCloseable, ShardInbox {
     }
 
     static PeerSettings settings(int acceptedMax, long inboxBytesMax) {
-        return settings(acceptedMax, inboxBytesMax, Optional.empty());
+        return settings(InetAddress.getLoopbackAddress(), acceptedMax, inboxBytesMax, Optional.empty(), TIMEOUT_MILLIS);
     }
 
-    static PeerSettings settings(int acceptedMax, long inboxBytesMax, Optional<GossipTlsFiles> tls) {
-        return settings(InetAddress.getLoopbackAddress(), acceptedMax, inboxBytesMax, tls);
+    static PeerSettings settings(int acceptedMax, Optional<GossipTlsFiles> tls, int connectMillis) {
+        return settings(InetAddress.getLoopbackAddress(), acceptedMax, 1L << 30, tls, connectMillis);
     }
 
     /** For links that are accepted at an address, on any port. */
     static PeerSettings settings(InetAddress at) {
-        return settings(at, 64, 1L << 30, Optional.empty());
+        return settings(at, 64, 1L << 30, Optional.empty(), TIMEOUT_MILLIS);
     }
 
     private static PeerSettings settings(
-            InetAddress at, int acceptedMax, long inboxBytesMax, Optional<GossipTlsFiles> tls) {
+            InetAddress at, int acceptedMax, long inboxBytesMax, Optional<GossipTlsFiles> tls, int connectMillis) {
         InetSocketAddress any = new InetSocketAddress(at, 0);
         return new PeerSettings(
-                any, tls, FRAME_BYTES_MAX, WRITE_BYTES_MAX, inboxBytesMax, acceptedMax, 1_000, 2_000, 10, 500_000, 42);
+                any,
+                tls,
+                FRAME_BYTES_MAX,
+                WRITE_BYTES_MAX,
+                inboxBytesMax,
+                acceptedMax,
+                connectMillis,
+                TIMEOUT_MILLIS,
+                10,
+                500_000,
+                42);
     }
 
     InetSocketAddress socketAddress() {
@@ -136,10 +153,10 @@ final class TestNode implements AutoCloseable, ShardInbox {
         return new InetSocketAddress(parsed.getHostString(), parsed.getPort());
     }
 
-    static Now now() {
+    private Now now() {
         return new Now(
                 TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
-                TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime()) + aheadMillis.get());
     }
 
     /** Sets the shard state that this node reports from now on. */
@@ -216,6 +233,6 @@ final class TestNode implements AutoCloseable, ShardInbox {
 
     @Override
     public void close() {
-        links.stop(10_000);
+        links.stop(Waits.TIMEOUT.toMillis());
     }
 }

@@ -42,7 +42,7 @@ class BootstrapNodesTest {
     void nodeWithLostDiskNeverServesAnEmptyCount() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
-            NodeConfig same = cluster.config("eu").with("bootstrap", "true");
+            NodeConfig same = cluster.config("eu").with("bootstrap", "true").with("link-timeout", "5s");
             cluster.start(same);
             TestCluster.await(IntStream.range(0, LIKES)
                     .mapToObj(i -> tap(us, "p", "u" + i, true))

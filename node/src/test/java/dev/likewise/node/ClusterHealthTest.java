@@ -40,9 +40,11 @@ class ClusterHealthTest {
     @Test
     void nodeReportsTheIssuesOfItsPeers() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us = cluster.bootstrap("us");
+            Node us =
+                    cluster.start(cluster.config("us").with("bootstrap", "true").with("link-timeout", "5s"));
             Node eu = cluster.start(cluster.config("eu"));
-            Node ap = cluster.start(cluster.config("ap").with("bootstrap", "true"));
+            Node ap =
+                    cluster.start(cluster.config("ap").with("bootstrap", "true").with("link-timeout", "5s"));
             assertThat(awaitAlerts(us).headline()).isEqualTo("Healthy");
 
             Files.writeString(dir.resolve("monday"), "a file is in the way");

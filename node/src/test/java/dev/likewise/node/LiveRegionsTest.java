@@ -62,7 +62,6 @@ class LiveRegionsTest {
                 .with("bootstrap", "true")
                 .with("live-tick", "1min")
                 .with("live-heartbeat", "5min")
-                .with("link-timeout", "5s")
                 .with("heartbeat", "1s"));
     }
 

@@ -191,6 +191,7 @@ class NodeTest {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.start(cluster.config("us")
                     .with("bootstrap", "true")
+                    .with("link-timeout", "5s")
                     .with("window-bytes", "1KiB")
                     .with("pull-bytes", "1KiB")
                     .with("step-writes", "50")

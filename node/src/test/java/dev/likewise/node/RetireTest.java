@@ -137,7 +137,7 @@ class RetireTest {
     void emptyNodeRetiresItsPreviousIncarnationAndTheOldDiskRetiresNothing() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
-            NodeConfig oldDisk = cluster.config("eu");
+            NodeConfig oldDisk = cluster.config("eu").with("link-timeout", "5s");
             NodeConfig newDisk = oldDisk.with("data", dir.resolve("new").toString());
             ReplicaId first = cluster.bootstrap("eu").view().self();
             likes(cluster.get("eu"), 0, 50);

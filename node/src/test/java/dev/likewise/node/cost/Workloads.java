@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The process that {@link CostsTest} runs under strace: a node, and a client that sends one request at a time. */
@@ -34,6 +35,12 @@ final class Workloads {
     private static final int PIPELINE_TAPS = 32;
     private static final int PAGE_POSTS = 20;
     private static final String POST = "p0";
+
+    /**
+     * The node caches its freshness for 100 ms, which is less than the meter may take between two rounds. The first
+     * page of a round then pays for computing it, so the following pages share that cost, as they do under load.
+     */
+    private static final int PAGES_PER_ROUND = 4;
 
     private final Node node;
     private final CostMeter meter;
@@ -68,7 +75,10 @@ final class Workloads {
             measure("single", 1, this::like);
             measure("batch", BATCH_TAPS, this::batch);
             measure("pipeline", PIPELINE_TAPS, () -> pipeline(redis, () -> POST));
-            measure("page", 1, this::page);
+            measure(
+                    "page",
+                    PAGES_PER_ROUND,
+                    () -> IntStream.range(0, PAGES_PER_ROUND).forEach(i -> page()));
             assertThat(TestCluster.count(node, POST))
                     .as("each tap was a new like")
                     .isEqualTo(users);

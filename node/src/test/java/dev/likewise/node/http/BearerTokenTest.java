@@ -340,7 +340,7 @@ class BearerTokenTest {
                 List<String> mutants = new ArrayList<>();
                 for (int i = 0; i < 64; i++) {
                     String mutant = TestTokens.mutant(good, MUTATIONS, random);
-                    mutants.add(mutant.equals(good) ? "x" : mutant);
+                    mutants.add(mutant.strip().equals(good) ? "x" : mutant);
                 }
                 mutants.forEach(mutant -> client.request("GET", COUNT, "Authorization: Bearer " + mutant));
                 client.request("GET", COUNT, "Authorization: Bearer " + good);

@@ -50,7 +50,8 @@ class DigestScanTest {
 
     private static NavigableMap<RegisterKey, StoredRegister> draw(Seeded random) {
         NavigableMap<RegisterKey, StoredRegister> registers = new TreeMap<>();
-        for (int n = random.between(2, 40); n > 0; n--) {
+        int size = random.between(2, 40);
+        while (registers.size() < size) {
             RegisterKey key = RegisterKey.like("p" + random.below(3), "u" + random.below(1_000));
             registers.put(key, StoredRegister.of(like(random.below(1_000), true), 0));
         }

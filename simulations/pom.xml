@@ -151,14 +151,6 @@
   </build>
 
   <profiles>
-    <!-- Tests that need all CPU time run after the others. -->
-    <profile>
-      <id>full</id>
-      <build>
-        <plugins>
-            </plugins>
-      </build>
-    </profile>
     <!-- The store conformance suite and the browser harness; a quick build has no test jar of them. -->
     <profile>
       <id>conformance</id>

@@ -2,6 +2,7 @@ package dev.likewise.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.api.Backups.BackupName;
@@ -83,6 +84,21 @@ class ClusterHealthTest {
             assertThat(down.level()).isEqualTo(Level.CRITICAL);
             assertThat(commands(down).get(0)).doesNotContain("--bootstrap");
             assertThat(commands(down).get(1)).isEqualTo("likewise cluster retire " + replica + " --admin " + admin(us));
+        }
+    }
+
+    @Test
+    void diskWithLessThanTheRequiredFreeSpaceIsAnIssue() {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us =
+                    cluster.start(cluster.config("us").with("bootstrap", "true").with("disk-free-percent-min", "100"));
+
+            await().untilAsserted(() -> assertThat(us.view().health().issues())
+                    .extracting(HealthIssue::alert)
+                    .containsExactly("LikewiseDiskNearFull"));
+            Scrape metrics = Scrape.of(us.adminAddress());
+            assertThat(metrics.sum("likewise_disk_free_min_bytes"))
+                    .isCloseTo(metrics.sum("likewise_disk_size_bytes"), withinPercentage(1));
         }
     }
 

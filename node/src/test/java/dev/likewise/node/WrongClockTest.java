@@ -40,12 +40,12 @@ class WrongClockTest {
         try (CapturedLog log = new CapturedLog();
                 TestCluster cluster = new TestCluster(dir)) {
             cluster.bootstrap("us");
+            long began = System.nanoTime();
             Node eu = cluster.bootstrap("eu");
+            boolean gaveUp = System.nanoTime() - began >= 2e9 && log.holds("the clock is unverified");
             assertThat(eu.writes().refusal()).isEmpty();
             // Startup waits for only two seconds, and warns if that was not enough.
-            assertThat(eu.view().peers())
-                    .isNotEmpty()
-                    .allMatch(peer -> peer.roundTripMicros() >= 0 || log.holds("the clock is unverified"));
+            assertThat(eu.view().peers()).isNotEmpty().allMatch(peer -> peer.roundTripMicros() >= 0 || gaveUp);
         }
     }
 

@@ -27,7 +27,9 @@ class ConsoleNodesPageTest {
 
     @BeforeAll
     static void start() {
-        dev = new RunningCommand("dev --port 0 --regions us,eu --nodes 2 --quiet-start --json".split(" "));
+        // A partitioned node must give up on its sibling within the five seconds that the console waits.
+        String timeouts = " --set=forward-timeout=1s --set=acks-timeout=1s";
+        dev = new RunningCommand(("dev --port 0 --regions us,eu --nodes 2 --quiet-start --json" + timeouts).split(" "));
     }
 
     @AfterAll

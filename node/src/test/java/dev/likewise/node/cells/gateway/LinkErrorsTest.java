@@ -1,6 +1,7 @@
 package dev.likewise.node.cells.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.Node;
@@ -9,6 +10,7 @@ import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.security.TestAuthority;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -51,6 +53,23 @@ class LinkErrorsTest {
             try (Cells cells =
                     new Cells(config(url).with("link-timeout", "1100ms"), 1, (link, push) -> {}, new Supervisor())) {
                 awaitReason(cells, url, "the TLS handshake timed out after 1100 ms");
+            }
+        }
+    }
+
+    @Test
+    void connectionInItsTlsHandshakeIsClosedAtShutdown() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String url = "https://127.0.0.1:" + server.getLocalPort();
+            Cells cells = new Cells(config(url), 1, (link, push) -> {}, new Supervisor());
+            cells.mapTracker().tick();
+            try (Socket silent = server.accept()) {
+                silent.setSoTimeout((int) Waits.TIMEOUT.toMillis());
+                assertThat(silent.getInputStream().read()).isPositive();
+
+                cells.close();
+
+                assertThatNoException().isThrownBy(silent.getInputStream()::readAllBytes);
             }
         }
     }

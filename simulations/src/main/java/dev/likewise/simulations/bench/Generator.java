@@ -62,6 +62,10 @@ final class Generator implements AutoCloseable {
             return new Load(addresses, protocol, traffic, connections, requests, rate);
         }
 
+        Load atFirstAddress() {
+            return new Load(addresses.subList(0, 1), protocol, traffic, connections, depth, rate);
+        }
+
         Load withRate(double perSecond) {
             return new Load(addresses, protocol, traffic, connections, depth, perSecond);
         }

@@ -100,11 +100,15 @@ final class Nodes implements Server {
 
     /** Starts the processes, again after {@link #kill}, and waits until they accept requests. */
     void start() throws IOException {
+        start(all);
+    }
+
+    private void start(List<Node> nodes) throws IOException {
         List<NodeProcess> processes = all.stream().map(Node::process).toList();
-        for (NodeProcess process : processes) {
+        for (Node node : nodes) {
             testbed.own(() -> {
-                process.start(processes);
-                return process;
+                node.process().start(processes);
+                return node.process();
             });
         }
         processes.forEach(NodeProcess::awaitReady);
@@ -112,14 +116,39 @@ final class Nodes implements Server {
 
     /** Sends SIGKILL to all nodes. */
     void kill() throws IOException {
+        kill(all);
+    }
+
+    private void kill(List<Node> nodes) throws IOException {
         try {
-            for (Node node : all) {
+            for (Node node : nodes) {
                 node.process().kill();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while killing " + name, e);
         }
+    }
+
+    /** Sends SIGSTOP to the last node, which leaves its connections open. */
+    void freezeLast() throws IOException {
+        last().process().freeze();
+    }
+
+    /** Sends SIGKILL to the last node. */
+    void killLast() throws IOException {
+        kill(List.of(last()));
+    }
+
+    /** Replaces the process of the last node, whatever its state, and waits until the node has caught up. */
+    void restartLast() throws IOException {
+        killLast();
+        start(List.of(last()));
+        awaitReplication();
+    }
+
+    private Node last() {
+        return all.get(all.size() - 1);
     }
 
     /** Stops all nodes gracefully, and permanently. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A figure of a workload that the project holds itself to. Its median must reach the floor, and should reach the goal.
@@ -66,6 +67,10 @@ record Target(String figure, Function<Result, List<Double>> rounds, Bound bound,
                         own(Result.ERRORS, Bound.AT_MOST, 0, null));
             case RESTART -> List.of(own(Result.FIRST_LIKE, Bound.AT_MOST, 10, null));
             case LARGE_STORE, LARGE_STORE_PIPELINED -> List.of(cpu(LIKEWISE, LIKEWISE + StoreWorkloads.SMALL, 2, 1.3));
+            case FAILOVER ->
+                Stream.of(LIKEWISE + Workloads.HANG, LIKEWISE + Workloads.CRASH)
+                        .flatMap(one -> Stream.of(atMost(Result.MAX, one, 1_000), atMost(Result.ERRORS, one, 0)))
+                        .toList();
             case COLD_PAGE ->
                 List.of(
                         cpu(Workloads.CELLS.get(0), LIKEWISE, 3, 2),
@@ -91,6 +96,11 @@ record Target(String figure, Function<Result, List<Double>> rounds, Bound bound,
 
     private static Target own(String metric, Bound bound, double floor, Double goal) {
         return new Target(metric, result -> result.rounds(metric, LIKEWISE), bound, floor, goal);
+    }
+
+    private static Target atMost(String metric, String contender, double floor) {
+        return new Target(
+                metric + ", " + contender, result -> result.rounds(metric, contender), Bound.AT_MOST, floor, null);
     }
 
     /** Returns the mean CPU time that each cell after the first adds, relative to a node alone. */

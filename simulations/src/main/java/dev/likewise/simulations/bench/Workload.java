@@ -27,6 +27,7 @@ enum Workload {
     COMMENT_ADDS(Stage.COMMENTS, "new users comment on one post and on many posts, compared with likes of one post"),
     COMMENT_FEED(Stage.COMMENTS, "pages of 20 posts with reactions and two comments each, compared with plain pages"),
     ACKS(Stage.ALONE, "one tap at a time in a region of two nodes, with acks region and acks node"),
+    FAILOVER(Stage.ALONE, "the latency of likes at a node while its sibling hangs or crashes"),
     CELLS(Stage.ALONE, "hot-post through a gateway over one cell and over two, compared with a node alone"),
     COLD_PAGE(
             Stage.ALONE, "uncached pages through a gateway over one, two and three cells, compared with a node alone"),

@@ -23,6 +23,10 @@ final class Workloads {
     static final int BATCH_CONNECTIONS = 4;
     /** The contenders of cold-page and cells, in the order of their number of cells. */
     static final List<String> CELLS = List.of("one-cell", "two-cells", "three-cells");
+    /** The suffixes of the contenders of failover. */
+    static final String HANG = " hang";
+
+    static final String CRASH = " crash";
     /** The multiplier of {@code --connections} for hot-post-wide. */
     static final int WIDE = 4;
     /**
@@ -93,6 +97,7 @@ final class Workloads {
             case COMMENT_ADDS -> new CommentWorkloads(testbed, options, comparison).adds();
             case COMMENT_FEED -> new CommentWorkloads(testbed, options, comparison).feed();
             case ACKS -> acks();
+            case FAILOVER -> failover();
             case CELLS -> cells();
             case COLD_PAGE -> coldPage();
             case DEPLOYED -> deployed();
@@ -192,6 +197,30 @@ final class Workloads {
                 comparison.addContender(nodes.name(), nodes, nodes.load(Protocol.HTTP, Traffic.likes(1), 1));
             }
         }
+    }
+
+    private void failover() throws IOException {
+        for (Nodes nodes : testbed.nodes("", Nodes.Topology.region(2, options.settingsAnd()))) {
+            Load probe = comparison.probe(nodes, Protocol.HTTP).atFirstAddress();
+            testbed.warmUp(nodes, probe.withRate(0));
+            comparison.addTurn(nodes.name() + HANG, () -> loseSibling(nodes, probe, true));
+            comparison.addTurn(nodes.name() + CRASH, () -> loseSibling(nodes, probe, false));
+        }
+    }
+
+    private Map<String, Double> loseSibling(Nodes nodes, Load probe, boolean hangs) throws IOException {
+        // The previous turn has restarted the sibling, whose first requests are slow.
+        generator.run(probe, options.turnSeconds());
+        Generator.Run probing = generator.start(probe, Long.MAX_VALUE);
+        if (hangs) {
+            nodes.freezeLast();
+        } else {
+            nodes.killLast();
+        }
+        Comparison.pause(options.turn.toNanos());
+        Sample sample = probing.stop();
+        nodes.restartLast();
+        return Comparison.latencies(sample);
     }
 
     private void cells() throws IOException {

@@ -97,8 +97,8 @@ class BenchCommandTest {
         List<String> notes = new ArrayList<>();
 
         // The counts would be wrong if the second store had inherited the taps of the first run.
-        Result soak = runOnStore(Workload.SOAK, 1_000, notes);
-        Result restart = runOnStore(Workload.RESTART, 2_000, notes);
+        Result soak = runBriefly(Workload.SOAK, 1_000, notes);
+        Result restart = runBriefly(Workload.RESTART, 2_000, notes);
 
         assertThat(List.of(soak, restart)).allMatch(Result::countsAreCorrect);
         assertThat(soak.rounds(Result.RATE, "likewise")).singleElement().matches(rate -> rate > 0);
@@ -110,7 +110,19 @@ class BenchCommandTest {
                 .endsWith("2000: 1000 likes so far");
     }
 
-    private Result runOnStore(Workload workload, int likes, List<String> notes) throws IOException {
+    @Test
+    void failoverMeasuresAHangAndACrash() throws IOException {
+        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
+
+        Result result = runBriefly(Workload.FAILOVER, 1_000, new ArrayList<>());
+
+        assertThat(result.countsAreCorrect()).isTrue();
+        assertThat(result.outcomes())
+                .extracting(Target.Outcome::figure)
+                .contains("max_ms, likewise hang", "max_ms, likewise crash");
+    }
+
+    private Result runBriefly(Workload workload, int likes, List<String> notes) throws IOException {
         String arguments = "--dir=" + data + " --stores=" + home + " --likes=" + likes
                 + " --posts=1000 --turn=100ms --soak=100ms --rounds=1 --warm-up=0s --connections=2";
         BenchOptions options = CommandLine.populateCommand(new BenchOptions(), arguments.split(" "));

@@ -1,5 +1,7 @@
 package dev.likewise.crdt;
 
+import java.util.Arrays;
+
 /**
  * A last-writer-wins (LWW) register that holds the state of one element of a set, such as one user's like of a post.
  * The registers of one {@link Subject} form an LWW-element set.
@@ -15,8 +17,7 @@ package dev.likewise.crdt;
  * @param present whether the element is in the set
  * @param credits how much each replica has counted for this element; their sum is the {@link #weight}
  * @param since when the element was added, which a repeated like does not change; the stamp's time if the element is
- *     absent. It is set by the writer and replicated with the stamp, so it never affects a merge, and replicas that
- *     hold the same stamp agree on it.
+ *     absent. It is set by the writer and replicated with the stamp.
  * @param body {@link Body#NONE} for a like; the body of a tombstone has no bytes
  */
 public record LwwRegister(Stamp stamp, boolean present, Credits credits, HybridTimestamp since, Body body) {
@@ -90,9 +91,20 @@ public record LwwRegister(Stamp stamp, boolean present, Credits credits, HybridT
         return b.winsOver(a) ? b : a;
     }
 
-    /** Defines the total order of registers: by {@linkplain Body#rank rank} first, and then by stamp. */
+    /**
+     * Defines the total order of registers: by {@linkplain Body#rank rank}, then by stamp, and then by {@linkplain Canonical canonical encoding}.
+     *
+     * <p>Different writes can have the same stamp if the writer's disk was copied or rolled back. The encoding then puts a tombstone without credits below all others, so the winner does not depend on whether it has been purged.
+     */
     public boolean winsOver(LwwRegister other) {
-        return body.rank() != other.body.rank() ? body.rank() > other.body.rank() : stamp.isAfter(other.stamp);
+        if (body.rank() != other.body.rank()) {
+            return body.rank() > other.body.rank();
+        }
+        if (!stamp.equals(other.stamp)) {
+            return stamp.isAfter(other.stamp);
+        }
+        return !equals(other)
+                && Arrays.compareUnsigned(Canonical.REGISTER.encode(this), Canonical.REGISTER.encode(other)) > 0;
     }
 
     /** Returns the kind that the credits count, or 0 for an absent register. */

@@ -75,6 +75,19 @@ class LwwRegisterTest {
         assertThat(LwwRegister.merge(us, eu)).isEqualTo(us);
     }
 
+    /** Otherwise the result would depend on whether a replica has already purged the tombstone. */
+    @Test
+    void withTheSameStampAPurgeableTombstoneLoses() {
+        LwwRegister purgeable = new LwwRegister(FIRST, false, Credits.NONE);
+        LwwRegister unsettled = new LwwRegister(FIRST, false, Credits.of(EU, -1).plus(US, 1));
+        LwwRegister like = CountingRule.tap(LwwRegister.NEVER, true, FIRST);
+
+        for (LwwRegister winner : List.of(unsettled, like)) {
+            assertThat(LwwRegister.merge(purgeable, winner)).isEqualTo(winner);
+            assertThat(LwwRegister.merge(winner, purgeable)).isEqualTo(winner);
+        }
+    }
+
     @Test
     void aTapThatIsNotAfterTheRegisterIsRefused() {
         LwwRegister written = CountingRule.tap(LwwRegister.NEVER, true, FIRST);

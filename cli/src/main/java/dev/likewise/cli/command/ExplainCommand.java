@@ -192,8 +192,8 @@ public final class ExplainCommand extends ClientCommand {
                 return what + " is the last tap"
                         + (agree()
                                 ? ""
-                                : ", but the nodes store different values for its timestamp, which is a bug: see"
-                                        + " likewise cluster audit");
+                                : ", but the nodes store different values for its timestamp, so a disk was copied,"
+                                        + " rolled back or damaged: see likewise cluster audit");
             }
             List<String> losers = new ArrayList<>();
             for (int i = 0; i < nodes.size(); i++) {

@@ -1,5 +1,6 @@
 package dev.likewise.crdt.invariants;
 
+import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.HybridTimestamp;
@@ -9,6 +10,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.VersionVector;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -22,7 +24,7 @@ class LatticeInvariantsTest {
     private static final List<LatticeInvariants<?>> MERGEABLE = List.of(
             new LatticeInvariants<>(
                     "HybridTimestamp", Values.TIME, HybridTimestamp::max, (a, b) -> a.packed() >= b.packed()),
-            new LatticeInvariants<>("Edge", Values.REGISTER, LwwRegister::merge, LatticeInvariantsTest::covers),
+            new LatticeInvariants<>("LwwRegister", Values.REGISTER, LwwRegister::merge, LatticeInvariantsTest::covers),
             new LatticeInvariants<>("CounterEntry", Values.COUNTER_ENTRY, CounterEntry::merge, CounterEntry::covers),
             new LatticeInvariants<>("PnVector", Values.VECTOR, PnVector::merge, LatticeInvariantsTest::covers),
             new LatticeInvariants<>(
@@ -37,8 +39,12 @@ class LatticeInvariantsTest {
     }
 
     private static boolean covers(LwwRegister a, LwwRegister b) {
-        return a.body().rank() > b.body().rank()
-                || (a.body().rank() == b.body().rank() && !b.stamp().isAfter(a.stamp()));
+        return Comparator.comparingLong(
+                                (LwwRegister register) -> register.body().rank())
+                        .thenComparing(LwwRegister::stamp)
+                        .thenComparing(Canonical.REGISTER::encode, Arrays::compareUnsigned)
+                        .compare(a, b)
+                >= 0;
     }
 
     private static boolean covers(PnVector a, PnVector b) {

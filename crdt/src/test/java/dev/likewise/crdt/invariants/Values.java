@@ -70,8 +70,8 @@ public final class Values {
         return credits;
     };
 
-    /** Registers; two with the same stamp are the same, as every write has a stamp of its own. */
-    public static final Gen<LwwRegister> REGISTER = STAMP.map(Values::registerOf);
+    /** Registers. Different ones may have the same stamp, as on the branches of a forked log. */
+    public static final Gen<LwwRegister> REGISTER = Values::register;
 
     public static final Gen<CounterEntry> COUNTER_ENTRY =
             random -> new CounterEntry(NATURAL.draw(random), NATURAL.draw(random));
@@ -145,8 +145,8 @@ public final class Values {
         };
     }
 
-    private static LwwRegister registerOf(Stamp stamp) {
-        Seeded random = new Seeded(31 * stamp.time().packed() + stamp.hashCode());
+    private static LwwRegister register(Seeded random) {
+        Stamp stamp = STAMP.draw(random);
         boolean present = random.coin();
         Credits credits = CREDITS.draw(random);
         int counted = random.coin() ? 0 : random.pick(KINDS);

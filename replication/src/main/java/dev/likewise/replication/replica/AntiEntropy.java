@@ -210,9 +210,6 @@ final class AntiEntropy implements AutoCloseable {
             LwwRegister local = step.register(row.key()).register();
             if (rules.isMissed(row.register(), local) && counting.merge(step, row.key(), row.register(), applied)) {
                 findings.repaired.add(row.key());
-            } else if (row.register().stamp().equals(local.stamp())
-                    && !row.register().equals(local)) {
-                findings.irreparable.add(row.key());
             }
         }
     }
@@ -267,9 +264,6 @@ final class AntiEntropy implements AutoCloseable {
         /** Registers that were missing or older here and have been replaced. */
         private final Keys repaired = new Keys();
 
-        /** Registers that differ under the same stamp, so that no merge rule can choose between them. */
-        private final Keys irreparable = new Keys();
-
         private String describe(boolean finished) {
             StringBuilder text = new StringBuilder()
                     .append(buckets)
@@ -280,9 +274,6 @@ final class AntiEntropy implements AutoCloseable {
                     repaired.count == 0
                             ? "; nothing was missing or older here"
                             : repaired.describe("missing or older here, repaired from the peer"));
-            if (irreparable.count > 0) {
-                text.append(irreparable.describe("differ under the same stamp and cannot be repaired"));
-            }
             if (!finished) {
                 text.append("; aborted before completion");
             } else if (left > 0) {

@@ -252,7 +252,7 @@ class DigestsTest implements TestCluster.Listener {
     }
 
     @Test
-    void conflictUnderTheSameStampIsOnlyReported() {
+    void conflictUnderTheSameStampIsRepaired() {
         twoWithLikes();
         LwwRegister right = cluster.get(B).register(key(33));
         LwwRegister flipped = new LwwRegister(right.stamp(), false, Credits.NONE);
@@ -262,17 +262,11 @@ class DigestsTest implements TestCluster.Listener {
         plant(A, key(33), StoredRegister.of(credited, 1));
         digest();
 
-        for (ReplicaId at : List.of(A, B)) {
-            assertThat(found(at)).contains("nothing was missing or older here");
-        }
-        assertThat(found(B)).contains("1 differ under the same stamp and cannot be repaired, of p3");
-        assertThat(cluster.get(B).register(key(33))).isEqualTo(flipped);
-        assertThat(cluster.get(A).register(key(33))).isEqualTo(credited);
-        faults.clear();
-        digest();
-        assertThat(found(B))
-                .as("reported for as long as the difference persists")
-                .contains(", of p3");
+        assertThat(found(A)).contains("nothing was missing or older here");
+        assertThat(found(B)).contains("repaired from the peer, of p3");
+        assertThat(cluster.get(B).register(key(33))).isEqualTo(credited);
+        assertSame();
+        assertQuietAfterwards();
     }
 
     @Test
@@ -284,8 +278,9 @@ class DigestsTest implements TestCluster.Listener {
         plant(B, key(35), StoredRegister.of(moved, 1));
         digest();
 
-        assertThat(found(A)).contains(", of p0");
-        assertThat(found(B)).contains(", of p0");
+        assertThat(List.of(found(A), found(B)))
+                .satisfiesOnlyOnce(detail -> assertThat(detail).contains("repaired from the peer, of p0"));
+        assertSame();
     }
 
     @Test
@@ -762,7 +757,7 @@ class DigestsTest implements TestCluster.Listener {
     }
 
     @Test
-    void aBodyThatDiffersUnderTheSameStampIsReported() {
+    void aBodyThatDiffersUnderTheSameStampIsRepaired() {
         start(A, B);
         cluster.step(A, Steps.change(key(1), CountingRule.put(0, Body.of(0, new byte[] {1}))));
         cluster.deliverAll();
@@ -776,11 +771,12 @@ class DigestsTest implements TestCluster.Listener {
 
         digest();
 
-        assertThat(found(A)).contains("1 differ under the same stamp");
+        assertThat(found(A)).contains("repaired from the peer, of p1");
+        assertSame();
     }
 
     @Test
-    void aDateThatDiffersUnderTheSameStampIsReported() {
+    void aDateThatDiffersUnderTheSameStampIsRepaired() {
         twoWithLikes();
         LwwRegister held = cluster.get(B).register(key(33));
         HybridTimestamp earlier = HybridTimestamp.ofMicros(held.since().micros() - 1);
@@ -789,8 +785,7 @@ class DigestsTest implements TestCluster.Listener {
         digest();
 
         assertThat(faults).extracting(At::replica).containsExactlyInAnyOrder(A, B);
-        for (ReplicaId at : List.of(A, B)) {
-            assertThat(found(at)).contains("1 differ under the same stamp and cannot be repaired, of p3");
-        }
+        assertThat(found(A)).contains("repaired from the peer, of p3");
+        assertSame();
     }
 }

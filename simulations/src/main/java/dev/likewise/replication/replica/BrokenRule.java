@@ -285,6 +285,13 @@ public enum BrokenRule {
             return heard.stamp().isAfter(held.stamp());
         }
     }),
+    /** Of two registers with the same stamp, each replica keeps the one that it received first. */
+    TIE_NOT_BROKEN(new Rules() {
+        @Override
+        boolean replaces(LwwRegister heard, LwwRegister held) {
+            return !heard.stamp().equals(held.stamp()) && super.replaces(heard, held);
+        }
+    }),
     SETTLED_WITHOUT_RANK(new Rules() {
         @Override
         LwwRegister settled(LwwRegister tombstone, ReplicaId self, HybridTimestamp clock) {

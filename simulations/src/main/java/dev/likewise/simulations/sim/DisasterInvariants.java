@@ -262,7 +262,7 @@ final class DisasterInvariants implements World.Checker {
                 attempt -> attempt.state() == Attempt.State.RESPONDED && !lostKeys.contains(attempt.key()));
     }
 
-    /** Checks that the last safe tap of each key, or a later tap, has taken effect. */
+    /** Checks that the last safe tap of each key, or a later tap, has taken effect. Taps with the same stamp are concurrent writes on the branches of a forked log, and each of them counts as the last. */
     private void requireLastTaps(SimNode node, String invariant, Predicate<Attempt> safe) {
         Map<RegisterKey, Attempt> last =
                 Workload.winners(workload.attempts().stream().filter(safe));
@@ -279,9 +279,9 @@ final class DisasterInvariants implements World.Checker {
                             .anyMatch(other -> other.key().equals(key)
                                     && other.isWritten()
                                     && hasSameValue(held, other)
-                                    && ExpectedShard.beats(
-                                            other.result().register(),
-                                            winner.result().register()));
+                                    && !ExpectedShard.beats(
+                                            winner.result().register(),
+                                            other.result().register()));
             if (!explained) {
                 throw new InvariantViolation(
                         invariant, key + " is " + EventTrace.register(held) + ", last tap: " + winner);

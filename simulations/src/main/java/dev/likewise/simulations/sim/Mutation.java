@@ -424,6 +424,7 @@ enum Mutation {
     RETIRED_KIND_NOT_UPDATED(BrokenRule.RETIRED_KIND_NOT_UPDATED, Mode.DISASTERS),
     RECOVERY_IGNORES_RANK(BrokenRule.RECOVERY_IGNORES_RANK, "deletion-on-a-retired-disk"),
     FORKS_NOT_DETECTED(BrokenRule.FORKS_NOT_DETECTED, "fork-whose-writers-are-lost"),
+    TIE_NOT_BROKEN(BrokenRule.TIE_NOT_BROKEN, "branches-with-the-same-stamp"),
     SHARED_WITH_ONE(BrokenRule.SHARED_WITH_ONE, "branch-shared-only-with-a-lost-disk"),
     SNAPSHOT_HIDES_BRANCH(BrokenRule.SNAPSHOT_HIDES_BRANCH, "branch-behind-a-snapshot"),
     RECOVERY_OVERWRITES_NEWER(BrokenRule.RECOVERY_OVERWRITES_NEWER, Mode.DISASTERS),

@@ -1,5 +1,6 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.memory.MemoryNodeStore;
@@ -141,7 +142,12 @@ final class Scenarios {
                     "fork-whose-writers-are-lost",
                     "a node and its copy each reach another region and are lost; the two regions find the fork",
                     Plan.faultFree(4),
-                    Scenarios::lostWriters));
+                    Scenarios::lostWriters),
+            Scenario.ofDisasters(
+                    "branches-with-the-same-stamp",
+                    "a node and its copy give the same stamp to a like and an unlike; all regions choose the same one",
+                    Plan.faultFree(4),
+                    Scenarios::sameStamp));
 
     /** All scenarios, in the order in which the command line lists them. */
     static final List<Scenario> ALL = Stream.of(
@@ -659,6 +665,23 @@ final class Scenarios {
         cluster.heal(1, 2);
         cluster.await(
                 "both nodes have both branches", LIMIT_MILLIS, () -> cluster.count(1) == 3 && cluster.count(2) == 3);
+        cluster.converge();
+        cluster.requireMemberCounts(3);
+    }
+
+    /** Node 3 runs a copy of node 0's disk. A register from the future makes both choose the time right after it. */
+    private static void sameStamp(Cluster cluster) {
+        cluster.world.node(1).clock.setSkew(60_000_000);
+        cluster.unlike(1, "x");
+        cluster.await("node 0 has the unlike", LIMIT_MILLIS, () -> cluster.holdsTombstone(0, "x"));
+        cluster.copy(copyBeforeTheFork(cluster), 0, 3);
+        cluster.unlike(0, "x");
+        cluster.like(3, "x");
+        cluster.await("nodes 1 and 2 have different taps with the same stamp", LIMIT_MILLIS, () -> {
+            LwwRegister unlike = cluster.register(1, "x").register();
+            LwwRegister like = cluster.register(2, "x").register();
+            return like.present() && !unlike.present() && like.stamp().equals(unlike.stamp());
+        });
         cluster.converge();
         cluster.requireMemberCounts(3);
     }

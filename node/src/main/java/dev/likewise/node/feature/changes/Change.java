@@ -83,7 +83,7 @@ public record Change(
         }
     }
 
-    /** Applies the same ordering as {@link LwwRegister#winsOver}. */
+    /** Orders by rank and then by version, like {@link LwwRegister#winsOver}. Only the branches of a forked log can tie, and a fork makes the consumer export again. */
     public boolean winsOver(Change other) {
         return body.rank() != other.body.rank() ? body.rank() > other.body.rank() : version.isAfter(other.version);
     }

@@ -51,7 +51,9 @@ final class ConvergenceInvariants {
                 }
             }
         }
-        return workload.isIdle();
+        // Purging the counter entries of other replicas changes the store without advancing a vector.
+        return workload.isIdle()
+                && nodes.stream().noneMatch(node -> node.process().steps.hasUnpublishedCounts());
     }
 
     /**

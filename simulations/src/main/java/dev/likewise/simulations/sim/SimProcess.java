@@ -35,7 +35,7 @@ final class SimProcess implements LinkDriver {
     private final Gossip gossip;
     private final List<ShardView> views = new ArrayList<>();
     private final NavigableMap<Long, SimNetwork.Endpoint> ends = new TreeMap<>();
-    private final StepScheduler steps;
+    final StepScheduler steps;
     private final TapRecovery recovery;
     private MemberTable members;
     private boolean alive = true;

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Replaces the writer threads of one process. The production {@link ReplicaDriver} runs the steps, and the production
@@ -257,6 +258,13 @@ final class StepScheduler implements Effects {
                 schedule(process.random.below(1_000), this::beginSync);
             }
         }
+    }
+
+    /** Whether a count is in the store but is not published yet, because its step awaits a sync. */
+    boolean hasUnpublishedCounts() {
+        return Stream.concat(syncing.stream(), waiting.stream())
+                .flatMap(step -> step.outcomes().stream())
+                .anyMatch(outcome -> !outcome.counts().isEmpty());
     }
 
     private static List<StepOutcome> outcomes(List<CommittedStep> steps) {

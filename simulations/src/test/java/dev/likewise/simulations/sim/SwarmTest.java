@@ -30,6 +30,14 @@ class SwarmTest {
         System.out.print(run.out());
     }
 
+    /** With this seed the vectors become equal while a purge of counter entries awaits its sync. */
+    @Test
+    void convergenceWaitsUntilCommittedCountsArePublished() {
+        SimRun run = SimRun.of("--seed 920000317");
+
+        assertThat(run.status()).as(run.out()).isZero();
+    }
+
     @Test
     @Slow
     void sameSeedGivesTheSameSchedule() {

@@ -71,7 +71,6 @@ public final class PeerLinks implements Retirements {
     private final Supplier<String> health;
     private volatile Map<ReplicaId, String> healthOfPeers = Map.of();
     private volatile long droppedFrames;
-    private volatile int openConnections;
     /** Released once this node's clock has been compared with those of all reachable peers. */
     private final CountDownLatch clockCompared = new CountDownLatch(1);
 
@@ -215,7 +214,6 @@ public final class PeerLinks implements Retirements {
         healthOfPeers = gossip.healthOfPeers();
         checkClock();
         droppedFrames = table.droppedFrames();
-        openConnections = table.openConnections();
         if (status.stream().allMatch(PeerLinks::isCompared)) {
             clockCompared.countDown();
         }
@@ -331,9 +329,12 @@ public final class PeerLinks implements Retirements {
         onLoop(() -> gossip.redialNow(clock.get()));
     }
 
-    /** Connections with an open socket, as of at most four ticks ago. */
+    /** Counts the connections with an open socket. Blocks until the event loop has answered. */
     int openConnections() {
-        return openConnections;
+        return sockets.loop()
+                .submit(table::openConnections)
+                .syncUninterruptibly()
+                .getNow();
     }
 
     /** Returns the fault injector for links; for the development and chaos modes only. */

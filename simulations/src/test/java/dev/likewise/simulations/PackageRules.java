@@ -71,6 +71,18 @@ abstract class PackageRules {
             .dependOnClassesThat()
             .resideInAPackage("dev.likewise.node.runtime..");
 
+    /** Shared services use ports, whose local or remote implementations {@code LikeServices} selects. */
+    @ArchTest
+    static final ArchRule SHARED_SERVICES_DO_NOT_KNOW_THE_GATEWAY = noClasses()
+            .that()
+            .resideInAnyPackage(
+                    FEATURE + ".", "dev.likewise.node.http..", "dev.likewise.node.host..", "dev.likewise.node.redis..")
+            .and()
+            .haveNameNotMatching(".*\\.(Gateway[^.]*|Remote[^.]*|LikeServices)")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("dev.likewise.node.cells.gateway");
+
     @ArchTest
     static final ArchRule ONLY_THE_COMPOSITION_ROOT_KNOWS_THE_METRICS_REGISTRY = noClasses()
             .that()

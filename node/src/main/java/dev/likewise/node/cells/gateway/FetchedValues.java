@@ -80,6 +80,15 @@ public final class FetchedValues implements Reads {
         this.admits = subject -> cachesAll || cache.admits(subject, runBeganNanos);
     }
 
+    /**
+     * Returns the values that {@link ResumableReads} has passed to a read, so that the read can use {@link #await}.
+     *
+     * @throws ClassCastException for any other argument
+     */
+    public static FetchedValues of(Reads reads) {
+        return (FetchedValues) reads;
+    }
+
     @Override
     public PnVector counterEntries(Subject subject) {
         Total total = wantAllParts(subject);

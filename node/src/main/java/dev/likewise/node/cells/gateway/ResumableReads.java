@@ -1,5 +1,6 @@
 package dev.likewise.node.cells.gateway;
 
+import dev.likewise.node.api.ReadRunner;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
@@ -16,10 +17,9 @@ import java.util.function.Function;
 /**
  * Runs the reads of a gateway's clients without holding a thread while they wait for the cells. A read is a function
  * of {@link FetchedValues}. It is abandoned when it lacks a value, and runs again from the start when that value has
- * arrived. A budget bounds the memory of the waiting reads. Thread-safe. Only {@link #runBlocking}
- * blocks.
+ * arrived. A budget bounds the memory of the waiting reads.
  */
-public final class ResumableReads {
+public final class ResumableReads implements ReadRunner {
     /**
      * A feed page needs one fetch, and a count with its first likers two. A read that needs more continues on the read
      * threads, because repeating it many times would delay the other connections of its event loop.
@@ -38,17 +38,28 @@ public final class ResumableReads {
         this.loopCpu = services.budgets().cpu();
     }
 
-    /**
-     * Starts a read on the calling thread. If a later run fails, the requester is refused.
-     *
-     * @param read may run several times, so it must finish reading before it responds
-     * @throws ServiceException 429 or 503 if too many reads are waiting, and whatever the first run throws
-     */
+    @Override
     public void run(Requester requester, Consumer<Reads> read) {
         new Read(requester, read).attempt();
     }
 
-    /** Runs a read to its end on the calling thread, which waits for the cells, and caches all its counts. */
+    /** The first run cannot be skipped, because it determines what to fetch. */
+    @Override
+    public void runCold(Requester requester, Consumer<Reads> read) {
+        run(requester, read);
+    }
+
+    @Override
+    public boolean offer(Requester requester, Consumer<Reads> read) {
+        try {
+            run(requester, read);
+            return true;
+        } catch (ServiceException overBudget) {
+            return false;
+        }
+    }
+
+    @Override
     public <T> T runBlocking(Function<Reads, T> read) {
         return reads.blocking(read);
     }

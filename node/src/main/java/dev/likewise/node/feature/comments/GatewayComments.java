@@ -6,6 +6,7 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.gateway.CellResponses;
 import dev.likewise.node.cells.gateway.Cells;
+import dev.likewise.node.cells.gateway.FetchedValues;
 import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeServices;
@@ -86,8 +87,12 @@ public final class GatewayComments implements Feature, Route, PostExtra {
             call.setSession(SessionToken.encode(user, session)).setHidesCounts(reader.hidesAllCounts(user));
         }
         long bytes = (long) posts.size() * PREVIEW_BYTES;
-        JsonObject previews = reader.fromCells(
-                this, bytes, result -> bytes, () -> callFirstCell(user, call).thenApply(InternalRoutes::json));
+        JsonObject previews = FetchedValues.of(reader.reads())
+                .await(
+                        this,
+                        bytes,
+                        result -> bytes,
+                        () -> callFirstCell(user, call).thenApply(InternalRoutes::json));
         return (json, index, hidden) -> json.raw(Ids.utf8(previews.text(posts.get(index))));
     }
 

@@ -8,16 +8,14 @@ import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.ReadRunner;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.budget.Client;
-import dev.likewise.node.cells.gateway.FetchedValues;
-import dev.likewise.node.cells.gateway.ResumableReads;
 import dev.likewise.node.http.auth.VisitorTokens;
-import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.telemetry.CacheCounters;
@@ -35,17 +33,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
  * Reads what users see: counts, likes, first likers, authors, and whether a count is hidden.
  *
- * <p>A route expresses each read once, as a function of a reader. {@link #run} first calls the function on the event
- * loop, with a reader that is restricted to memory. If a value is missing, the function runs again on a read thread.
- * On a gateway, {@link ResumableReads} runs it again each time that the cells have sent a missing value. Outside such
- * a function, all methods except those that take one may block. Thread-safe.
+ * <p>A route expresses each read once, as a function of a reader, and passes it to {@link #run}. The {@link ReadRunner}
+ * decides on which thread and how often it runs. Outside such a function, all methods except those that take one may
+ * block. Thread-safe.
  */
 public final class LikeReader {
     /** The number of likers shown next to a count. */
@@ -60,100 +55,55 @@ public final class LikeReader {
     private static final int AUTHORS_MAX = 1_000;
 
     private final Reads reads;
-    private final ReadPool pool;
-
-    /** Present on a gateway. */
-    private final Optional<ResumableReads> resumable;
-
+    private final Reads memory;
+    private final ReadRunner runner;
     private final UnreadableRows unreadable;
     private final CacheCounters sampleCounters;
     private final Cache<Subject, Sample> samples;
-    private final boolean mayBlock;
-    private final LikeReader memoryOnly;
-    private final NotInMemory notInMemory;
 
     /** The first likers of a post, valid as long as the post has these counter entries. */
     private record Sample(PnVector counterEntries, List<String> likers) {}
 
-    /** Aborts the attempt on the event loop. It has no stack trace, so all threads can share one instance. */
-    private static final class NotInMemory extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        NotInMemory() {
-            super(null, null, false, false);
-        }
-    }
-
-    LikeReader(
-            Reads reads,
-            ReadPool pool,
-            Optional<ResumableReads> resumable,
-            CacheCounters sampleCounters,
-            UnreadableRows unreadable) {
+    LikeReader(Reads reads, ReadRunner runner, UnreadableRows unreadable) {
         this.reads = reads;
-        this.pool = pool;
-        this.resumable = resumable;
-        this.sampleCounters = sampleCounters;
+        this.memory = new MemoryOnlyReads(reads);
+        this.runner = runner;
         this.unreadable = unreadable;
+        this.sampleCounters = new CacheCounters();
         this.samples = Caffeine.newBuilder()
                 .maximumSize(SAMPLES_MAX)
                 .expireAfterWrite(SAMPLE_AGE_MAX)
                 .executor(Runnable::run)
                 .build();
-        this.mayBlock = true;
-        this.notInMemory = new NotInMemory();
-        this.memoryOnly = new LikeReader(this, reads, false);
     }
 
-    /** Creates the reader that is passed to a read. */
-    private LikeReader(LikeReader parent, Reads reads, boolean mayBlock) {
+    /** Creates the reader that is passed to one run of a read. */
+    private LikeReader(LikeReader parent, Reads reads) {
         this.reads = reads;
-        this.pool = parent.pool;
-        this.resumable = parent.resumable;
-        this.sampleCounters = parent.sampleCounters;
+        this.memory = parent.memory;
+        this.runner = parent.runner;
         this.unreadable = parent.unreadable;
+        this.sampleCounters = parent.sampleCounters;
         this.samples = parent.samples;
-        this.mayBlock = mayBlock;
-        this.notInMemory = parent.notInMemory;
-        this.memoryOnly = mayBlock ? parent.memoryOnly : this;
     }
 
     /**
-     * Runs a read on the calling thread if all its values are in memory, and otherwise as {@link #runCold} does. Never
-     * blocks.
+     * Runs a read without blocking; see {@link ReadRunner#run}.
      *
      * @param read may run several times, so it must finish reading before it responds
-     * @throws ServiceException 503 if too many reads are waiting
      */
     public void run(Requester requester, Consumer<LikeReader> read) {
-        if (resumable.isPresent()) {
-            runCold(requester, read);
-            return;
-        }
-        try {
-            read.accept(memoryOnly);
-        } catch (NotInMemory e) {
-            runCold(requester, read);
-        }
+        runner.run(requester, values -> read.accept(new LikeReader(this, values)));
     }
 
-    /**
-     * Like {@link #run}, for a read that is unlikely to be served from memory. A node runs it on a read thread, and a
-     * gateway suspends it while it waits for the cells.
-     */
+    /** Like {@link #run}, for a read that is unlikely to be served from memory. */
     public void runCold(Requester requester, Consumer<LikeReader> read) {
-        if (resumable.isPresent()) {
-            resumable.get().run(requester, values -> read.accept(new LikeReader(this, values, true)));
-        } else {
-            pool.run(requester, () -> read.accept(this));
-        }
+        runner.runCold(requester, values -> read.accept(new LikeReader(this, values)));
     }
 
-    /** Runs a read in the sense of {@link #runCold} on the calling thread. Blocks. */
+    /** Runs a read to completion on the calling thread. Blocks. */
     <T> T runBlocking(Function<LikeReader, T> read) {
-        return resumable.isPresent()
-                ? resumable.get().runBlocking(values -> read.apply(new LikeReader(this, values, true)))
-                : read.apply(this);
+        return runner.runBlocking(values -> read.apply(new LikeReader(this, values)));
     }
 
     /** Responds with the result of {@link #runCold}. */
@@ -169,18 +119,10 @@ public final class LikeReader {
      */
     public <T> Optional<CompletableFuture<T>> offer(Client client, Executor loop, Function<LikeReader, T> read) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        Requester background = new Background(loop, client, result);
-        Consumer<LikeReader> complete = reader -> result.complete(read.apply(reader));
-        if (resumable.isEmpty()) {
-            boolean isQueued = pool.offer(client, () -> background.guard(() -> complete.accept(this)));
-            return isQueued ? Optional.of(result) : Optional.empty();
-        }
-        try {
-            runCold(background, complete);
-            return Optional.of(result);
-        } catch (ServiceException overBudget) {
-            return Optional.empty();
-        }
+        boolean accepted = runner.offer(
+                new Background(loop, client, result),
+                values -> result.complete(read.apply(new LikeReader(this, values))));
+        return accepted ? Optional.of(result) : Optional.empty();
     }
 
     private record Background(Executor executor, Client chargedTo, CompletableFuture<?> result) implements Requester {
@@ -190,19 +132,16 @@ public final class LikeReader {
         }
     }
 
-    /** Returns the result of a call to the cells, for a read on a gateway; see {@link FetchedValues#await}. */
-    public <T> T fromCells(Object key, long replyBytes, ToLongFunction<T> sizeOf, Supplier<CompletableFuture<T>> call) {
-        if (reads instanceof FetchedValues values) {
-            return values.await(key, replyBytes, sizeOf, call);
-        }
-        throw new IllegalStateException("invariant broken: only a read that a gateway runs can call the cells");
+    /** Returns the values that this reader uses, which during a read are those that the {@link ReadRunner} supplied. */
+    public Reads reads() {
+        return reads;
     }
 
     /** Returns the result of a read, or {@code null} if a value is not in memory. Never blocks. */
     public <T> T inMemory(Function<LikeReader, T> read) {
         try {
-            return read.apply(memoryOnly);
-        } catch (NotInMemory e) {
+            return read.apply(new LikeReader(this, memory));
+        } catch (MemoryOnlyReads.NotInMemory e) {
             return null;
         }
     }
@@ -224,32 +163,17 @@ public final class LikeReader {
     }
 
     /** See {@link Reads#follow}. */
-    public void follow(Reads.Watched topic, String id, boolean begins) {
-        reads.follow(topic, id, begins);
+    public void follow(Reads.Watched topic, String id, boolean subscribe) {
+        reads.follow(topic, id, subscribe);
     }
 
     /** See {@link Reads#counterEntries}. */
     public PnVector counterEntries(Subject post) {
-        PnVector entries = mayBlock ? reads.counterEntries(post) : reads.publishedEntries(post);
-        if (entries == null) {
-            throw notInMemory;
-        }
-        return entries;
-    }
-
-    private List<StoredRegister> registers(List<RegisterKey> keys) {
-        if (mayBlock) {
-            return reads.registers(keys);
-        }
-        List<StoredRegister> found = reads.registersInMemory(keys);
-        if (found.contains(null)) {
-            throw notInMemory;
-        }
-        return found;
+        return reads.counterEntries(post);
     }
 
     public LwwRegister register(RegisterKey key) {
-        return registers(List.of(key)).get(0).register();
+        return reads.registers(List.of(key)).get(0).register();
     }
 
     /** Returns whether a user likes each of the posts, including taps that so far exist only in the session. */
@@ -258,7 +182,7 @@ public final class LikeReader {
         for (String post : posts) {
             keys.add(RegisterKey.like(post, user));
         }
-        List<StoredRegister> stored = registers(keys);
+        List<StoredRegister> stored = reads.registers(keys);
         List<SessionOverlay> likes = new ArrayList<>(posts.size());
         for (int i = 0; i < posts.size(); i++) {
             likes.add(SessionOverlay.of(stored.get(i), session.tapOn(posts.get(i))));
@@ -268,17 +192,17 @@ public final class LikeReader {
 
     /** See {@link Reads#elementsAfter}. */
     public List<PresentElement> members(Subject subject, String after, int max) {
-        return blockingReads().elementsAfter(subject, after, max);
+        return reads.elementsAfter(subject, after, max);
     }
 
     /** See {@link Reads#elementsBefore}. */
     public List<PresentElement> elementsBefore(Subject subject, String before, int max) {
-        return blockingReads().elementsBefore(subject, before, max);
+        return reads.elementsBefore(subject, before, max);
     }
 
     /** See {@link Reads#rowsOf}. */
     public List<ElementRow> rowsOf(String element, Relation relation, Optional<ElementRow> after, int max) {
-        return blockingReads().rowsOf(element, relation, after, max);
+        return reads.rowsOf(element, relation, after, max);
     }
 
     /**
@@ -308,14 +232,6 @@ public final class LikeReader {
     /** Returns a page of a user's likes; see {@link Reads#rowsOf}. */
     List<ElementRow> likesOf(String user, Optional<ElementRow> after, int max) {
         return rowsOf(user, Relation.LIKE, after, max);
-    }
-
-    /** Returns the port for scans, which can never be served from memory. */
-    private Reads blockingReads() {
-        if (!mayBlock) {
-            throw notInMemory;
-        }
-        return reads;
     }
 
     /** Returns the first likers of a post. They are cached, so that reading a popular post's count needs no scan. */
@@ -387,7 +303,7 @@ public final class LikeReader {
         if (viewer != null) {
             keys.add(RegisterKey.hideAllCounts(viewer));
         }
-        List<StoredRegister> flags = registers(keys);
+        List<StoredRegister> flags = reads.registers(keys);
         boolean hidesAll = viewer != null && flags.get(posts.size()).register().present();
         boolean[] hidden = new boolean[posts.size()];
         for (int i = 0; i < hidden.length; i++) {

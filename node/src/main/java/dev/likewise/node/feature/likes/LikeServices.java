@@ -1,21 +1,20 @@
 package dev.likewise.node.feature.likes;
 
 import dev.likewise.node.api.IdempotencyRecords;
+import dev.likewise.node.api.ReadRunner;
 import dev.likewise.node.api.Siblings;
 import dev.likewise.node.cells.gateway.RemoteWrites;
 import dev.likewise.node.cells.gateway.ResumableReads;
 import dev.likewise.node.cells.link.GatewayWrites;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
-import dev.likewise.node.telemetry.CacheCounters;
 import java.io.IOException;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
  * The read and write services for likes, on which most other features build. This is the one place that chooses
- * between the local and the remote {@link TapExecutor}. Thread-safe.
+ * between the local and the remote {@link TapExecutor} and {@link ReadRunner}. Thread-safe.
  */
 public final class LikeServices {
     private final Services services;
@@ -32,16 +31,12 @@ public final class LikeServices {
     private LikeServices(
             Services services,
             IdempotencyRecords records,
-            Optional<ResumableReads> resumable,
+            ReadRunner readRunner,
             Function<LikeServices, TapExecutor> executors)
             throws IOException {
         this.services = services;
         reader = new LikeReader(
-                services.reads(),
-                services.pool(),
-                resumable,
-                new CacheCounters(),
-                services.supervisor().unreadableRows());
+                services.reads(), readRunner, services.supervisor().unreadableRows());
         reactions = new Reactions(services.settings().comments().reactionNames());
         admission = new Admission(services, reader, reactions);
         keys = new IdempotencyKeys(records, services.nanos());
@@ -71,7 +66,7 @@ public final class LikeServices {
         LikeServices likes = new LikeServices(
                 services,
                 records,
-                Optional.empty(),
+                new LocalReadRunner(services.reads(), services.pool()),
                 parts -> new LocalTapExecutor(
                         services, siblings, partialCounts, parts.keys, parts.reader, parts.reactions));
         LocalTapExecutor local = (LocalTapExecutor) likes.executor;
@@ -86,7 +81,7 @@ public final class LikeServices {
         return new LikeServices(
                 services,
                 records,
-                Optional.of(reads),
+                reads,
                 parts -> new RemoteTapExecutor(cells, parts.keys, parts.reader, parts.reactions));
     }
 

@@ -2,6 +2,7 @@ package dev.likewise.node.feature.trending;
 
 import dev.likewise.node.cells.gateway.CellResponses;
 import dev.likewise.node.cells.gateway.Cells;
+import dev.likewise.node.cells.gateway.FetchedValues;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.trending.HotPosts.Trend;
 import dev.likewise.node.feature.trending.HotPosts.Trends;
@@ -37,7 +38,8 @@ public final class GatewayTrending implements Feature {
     @Override
     public List<RouteSpec> routes() {
         // All reads share the trends, so none is charged for their memory.
-        return List.of(TrendingRoute.spec(likes, reader -> reader.fromCells(this, 0, shared -> 0, this::trends)));
+        return List.of(TrendingRoute.spec(
+                likes, reader -> FetchedValues.of(reader.reads()).await(this, 0, shared -> 0, this::trends)));
     }
 
     @Override

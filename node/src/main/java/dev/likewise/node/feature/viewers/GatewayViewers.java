@@ -8,6 +8,7 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.gateway.CellResponses;
 import dev.likewise.node.cells.gateway.Cells;
+import dev.likewise.node.cells.gateway.FetchedValues;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.PostExtra;
 import dev.likewise.node.host.Feature;
@@ -69,11 +70,12 @@ public final class GatewayViewers implements Feature, Route, PostExtra {
         long[] viewers = new long[posts.size()];
         for (int from = 0; from < posts.size(); from += batchSize) {
             List<String> batch = posts.subList(from, Math.min(posts.size(), from + batchSize));
-            long[] found = reader.fromCells(
-                    new Batch(batch),
-                    (long) batch.size() * cellCount * SKETCH_BYTES,
-                    estimates -> (long) estimates.length * Long.BYTES,
-                    () -> viewers(batch, client));
+            long[] found = FetchedValues.of(reader.reads())
+                    .await(
+                            new Batch(batch),
+                            (long) batch.size() * cellCount * SKETCH_BYTES,
+                            estimates -> (long) estimates.length * Long.BYTES,
+                            () -> viewers(batch, client));
             System.arraycopy(found, 0, viewers, from, found.length);
         }
         return ViewersFeature.appender(viewers);

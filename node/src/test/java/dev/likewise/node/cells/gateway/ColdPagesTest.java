@@ -254,7 +254,8 @@ class ColdPagesTest {
         assertThat(reader.offer(
                         address,
                         Runnable::run,
-                        from -> from.fromCells("large", 8 << 20, result -> 0, CompletableFuture::new)))
+                        from -> FetchedValues.of(from.reads())
+                                .await("large", 8 << 20, result -> 0, CompletableFuture::new)))
                 .isEmpty();
 
         Client.of(gateway, "b", 0).ok("POST", "/v1/views", "{\"post\":\"p199\",\"viewer\":\"v\"}");

@@ -2,10 +2,12 @@ package dev.likewise.simulations;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -18,6 +20,7 @@ import dev.likewise.node.api.WriteSubmitter;
 import dev.likewise.node.api.WriteWindow;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.http.server.Query;
+import dev.likewise.node.work.Supervisor;
 import java.time.Clock;
 import java.util.Set;
 import java.util.Timer;
@@ -126,8 +129,8 @@ class ArchitectureTest {
                     "Eraser",
                     "DataRemover"))
             .should()
-            .accessTargetWhere(methodsOf(Writes.class, "submit|sendTap")
-                    .or(methodsOf(WriteSubmitter.class, "submit"))
+            .accessTargetWhere(methodsOf(Writes.class, "submit.*|sendTap")
+                    .or(methodsOf(WriteSubmitter.class, "submit.*"))
                     .or(methodsOf(WriteWindow.class, "add"))
                     .or(methodsOf(BackdatedWrites.class, "write|change|drop"))
                     .or(DescribedPredicate.describe(
@@ -208,6 +211,15 @@ class ArchitectureTest {
             .accessTargetWhere(DescribedPredicate.describe(
                     "starts a thread or a periodic task", ArchitectureTest::startsUnsupervisedWork))
             .because("its failure would go unnoticed; use the Supervisor");
+
+    /** The rule above sees only the library types whose supertypes {@code archunit.properties} resolves. */
+    @ArchTest
+    static void threadPoolsOfLibrariesAreRecognized(JavaClasses classes) {
+        assertThat(classes.get(Supervisor.class).getConstructorCallsFromSelf())
+                .filteredOn(ArchitectureTest::startsUnsupervisedWork)
+                .map(call -> call.getTargetOwner().getSimpleName())
+                .contains("ScheduledThreadPoolExecutor", "DefaultThreadFactory", "MultiThreadIoEventLoopGroup");
+    }
 
     private static boolean startsUnsupervisedWork(JavaAccess<?> access) {
         String name = access.getName();

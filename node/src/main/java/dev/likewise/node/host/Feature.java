@@ -36,7 +36,7 @@ public interface Feature extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Returns the listener that is notified of every changed count. */
+    /** Returns the listener that is notified of every changed count, from before the ports open. */
     default Optional<CountWatch> countWatch() {
         return Optional.empty();
     }

@@ -133,6 +133,10 @@ public final class FeatureHost implements AutoCloseable {
             LOG.warn("cors-origins is not set, so only pages on this server's own origin can create visitors;"
                     + " for a page elsewhere, add --cors-origins https://THE-PAGE'S-HOST");
         }
+        features.stream()
+                .flatMap(feature -> feature.countWatch().stream())
+                .reduce(CountWatch::and)
+                .ifPresent(services.reads()::watch);
         adminPort = listen(
                 "admin",
                 settings.ports().admin(),
@@ -167,10 +171,6 @@ public final class FeatureHost implements AutoCloseable {
                                 .findFirst()
                                 .orElse(Mount.NONE),
                         requests));
-        features.stream()
-                .flatMap(feature -> feature.countWatch().stream())
-                .reduce(CountWatch::and)
-                .ifPresent(services.reads()::watch);
         for (Feature feature : features) {
             feature.start(publicPort);
         }

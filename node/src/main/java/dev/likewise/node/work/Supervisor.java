@@ -20,6 +20,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -61,17 +62,25 @@ public final class Supervisor {
     }
 
     private final LongSupplier nanos;
+    private final BiFunction<Integer, ThreadFactory, ScheduledExecutorService> schedulers;
     private final Map<String, FailureHistory> workers = new ConcurrentSkipListMap<>();
     private final UnreadableRows unreadableRows = new UnreadableRows();
     private volatile Optional<String> stopReason = Optional.empty();
 
     public Supervisor() {
-        this(System::nanoTime);
+        this(System::nanoTime, Supervisor::realTimeScheduler);
     }
 
-    /** @param nanos a monotonic clock */
-    Supervisor(LongSupplier nanos) {
+    /**
+     * Creates a supervisor whose workers run on another clock, such as virtual time.
+     *
+     * @param nanos a monotonic clock, in nanoseconds
+     * @param schedulers creates each worker's executor from its number of threads and their factory. The worker uses
+     *     the executor for all delays, and shuts it down when it is closed
+     */
+    public Supervisor(LongSupplier nanos, BiFunction<Integer, ThreadFactory, ScheduledExecutorService> schedulers) {
         this.nanos = nanos;
+        this.schedulers = schedulers;
     }
 
     /** Creates a worker with one thread, so that its jobs never overlap. The thread starts with the first job. */
@@ -81,14 +90,13 @@ public final class Supervisor {
 
     /** Creates a worker that runs up to {@code threads} jobs at once. */
     public Worker worker(String name, int threads) {
-        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(threads, threads(name));
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        return worker(name, executor);
+        return new Worker(history(name), schedulers.apply(threads, threads(name)));
     }
 
-    /** Creates a worker that owns the given executor and uses it as its clock. */
-    Worker worker(String name, ScheduledExecutorService executor) {
-        return new Worker(history(name), executor);
+    private static ScheduledExecutorService realTimeScheduler(int threads, ThreadFactory factory) {
+        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(threads, factory);
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        return executor;
     }
 
     /** Creates a fixed pool for request handling. The caller must bound the number of queued tasks. */

@@ -26,12 +26,12 @@ import org.junit.jupiter.api.Test;
 
 class WorkerTest {
     private final AtomicLong nanos = new AtomicLong();
-    private final Supervisor supervisor = new Supervisor(nanos::get);
 
     /** Its event loop runs on virtual time. */
     private final EmbeddedChannel time = new EmbeddedChannel();
 
     private final List<Long> runs = new ArrayList<>();
+    private Supervisor supervisor = new Supervisor(nanos::get, (threads, factory) -> time.eventLoop());
 
     WorkerTest() {
         time.freezeTime();
@@ -62,7 +62,7 @@ class WorkerTest {
 
     @Test
     void periodicJobRestartsWithBackoffAndIsReportedUntilItStaysHealthy() {
-        supervisor.worker("job", time.eventLoop()).repeat(Duration.ofMillis(50), failingTimes(3)::run);
+        supervisor.worker("job").repeat(Duration.ofMillis(50), failingTimes(3)::run);
 
         advanceMillis(850);
         assertThat(runs).containsExactly(50L, 150L, 350L, 750L, 800L, 850L);
@@ -74,7 +74,7 @@ class WorkerTest {
 
     @Test
     void retriedJobBacksOffAtMostTenSecondsAndEndsWithItsFirstSuccess() {
-        supervisor.worker("job", time.eventLoop()).retry(failingTimes(9)::run);
+        supervisor.worker("job").retry(failingTimes(9)::run);
 
         advanceMillis(60_000);
         assertThat(runs).hasSize(10).endsWith(12_700L, 22_700L, 32_700L);
@@ -82,7 +82,7 @@ class WorkerTest {
 
     /** Returns the trigger of a poll that records its runs. */
     private Runnable onDemand(Worker.Poll poll) {
-        return supervisor.worker("job", time.eventLoop()).repeatOnDemand(Duration.ofMillis(50), () -> {
+        return supervisor.worker("job").repeatOnDemand(Duration.ofMillis(50), () -> {
             runs.add(TimeUnit.NANOSECONDS.toMillis(nanos.get()));
             return poll.run();
         });
@@ -143,7 +143,7 @@ class WorkerTest {
 
     @Test
     void criticalJobIsNeverRestartedAndStaysReported() {
-        supervisor.worker("job", time.eventLoop()).runCritical(failingTimes(1)::run);
+        supervisor.worker("job").runCritical(failingTimes(1)::run);
 
         advanceMillis(1_000);
         nanos.addAndGet(Supervisor.FAILING_PERIOD.toNanos());
@@ -156,7 +156,7 @@ class WorkerTest {
     void failedCallFailsItsCallerAndRevealsNoUserData() {
         try (CapturedLog log = new CapturedLog()) {
             CompletableFuture<Integer> call = supervisor
-                    .worker("job", time.eventLoop())
+                    .worker("job")
                     .submit(Duration.ZERO, result -> result.complete(Integer.parseInt("ann@example.org")));
             advanceMillis(0);
 
@@ -171,6 +171,7 @@ class WorkerTest {
 
     @Test
     void closeFailsWaitingCallsWithoutRecordingAFailure() throws InterruptedException {
+        supervisor = new Supervisor();
         Worker worker = supervisor.worker("job");
         CountDownLatch running = new CountDownLatch(1);
         worker.execute(() -> {

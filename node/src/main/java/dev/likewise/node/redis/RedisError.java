@@ -1,6 +1,5 @@
 package dev.likewise.node.redis;
 
-import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Rejection;
 
@@ -38,10 +37,15 @@ final class RedisError extends RuntimeException {
 
     /** Converts an exception from a service that is shared with HTTP. */
     static RedisError of(ServiceException problem) {
-        if (problem.code() == ErrorCode.UNAUTHORIZED) {
-            return new RedisError("WRONGPASS " + problem.getMessage().replace("Authorization: ", ""));
-        }
-        return new RedisError((problem.retrySeconds() > 0 ? "TRYAGAIN " : "ERR ") + problem.getMessage());
+        String message = problem.getMessage();
+        return switch (problem.code()) {
+            case UNAUTHORIZED -> new RedisError("WRONGPASS " + message.replace("Authorization: ", ""));
+            case NOT_WRITABLE -> new RedisError("READONLY " + message);
+            case CLOCK_REFUSED -> new RedisError("READONLY this node's clock is wrong");
+            case OUTCOME_UNKNOWN -> new RedisError("TRYAGAIN the command may or may not have been applied: " + message);
+            case MISDIRECTED -> misdirected();
+            default -> new RedisError((problem.retrySeconds() > 0 ? "TRYAGAIN " : "ERR ") + message);
+        };
     }
 
     static RedisError of(Rejection rejection) {

@@ -4,6 +4,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.WriteWindow;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.feature.likes.LikeServices;
@@ -106,20 +107,15 @@ final class RedisWrites {
     }
 
     private void rejected(UserTap tap, Writes.SubmitResult reason) {
-        switch (reason) {
-            case NOT_WRITABLE ->
-                tap.complete(
-                        TapStatus.REFUSED,
-                        services.view().isJoining()
-                                ? RedisError.loading()
-                                : new RedisError("READONLY "
-                                        + services.writes().errorFor(reason).getMessage()));
-            case MISDIRECTED -> tap.complete(TapStatus.REFUSED, RedisError.misdirected());
-            default -> {
-                services.counters().sheds().count(ShedReason.WRITES);
-                tap.complete(TapStatus.SHED, new RedisError("TRYAGAIN too many writes are waiting"));
-            }
+        boolean shed = reason == Writes.SubmitResult.OVERLOADED;
+        if (shed) {
+            services.counters().sheds().count(ShedReason.WRITES);
         }
+        boolean loading =
+                reason == Writes.SubmitResult.NOT_WRITABLE && services.view().isJoining();
+        tap.complete(
+                shed ? TapStatus.SHED : TapStatus.REFUSED,
+                loading ? RedisError.loading() : RedisError.of(services.writes().errorFor(reason)));
     }
 
     /** Adds the replies that are ready, and returns whether there were any. */
@@ -148,16 +144,13 @@ final class RedisWrites {
                 case CHANGED -> complete(TapStatus.CHANGED, null);
                 case UNCHANGED -> complete(TapStatus.UNCHANGED, null);
                 case SUPERSEDED -> complete(TapStatus.SUPERSEDED, null);
-                case CLOCK_REFUSED, FENCED ->
-                    complete(TapStatus.REFUSED, new RedisError("READONLY this node's clock is wrong"));
+                case CLOCK_REFUSED, FENCED -> complete(TapStatus.REFUSED, RedisError.of(WriteErrors.clockRefused()));
             }
             onEngineCompletion();
         }
 
         void failed(String reason) {
-            complete(
-                    TapStatus.REFUSED,
-                    new RedisError("TRYAGAIN the command may or may not have been applied: " + reason));
+            complete(TapStatus.REFUSED, RedisError.of(WriteErrors.outcomeUnknown(reason)));
             onEngineCompletion();
         }
 

@@ -16,8 +16,8 @@ import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.PostPolicy;
 import dev.likewise.node.http.limit.RateLimits;
-import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.Request;
+import dev.likewise.node.json.JsonText.Omit;
 import dev.likewise.node.telemetry.EnumCounters;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -74,6 +74,17 @@ final class CommentAdmission {
             Predicate<String> follows,
             Supplier<CommentStatus> status) {}
 
+    /** What the filter hook receives for a comment. Only a reply has a parent. */
+    private record FilterRequest(
+            String type,
+            String post,
+            String comment,
+            @Omit String parent,
+            String user,
+            String text,
+            String version,
+            String status) {}
+
     /**
      * Admits a comment by the caller. Blocks on disk I/O, but does not wait for the filter.
      *
@@ -85,18 +96,15 @@ final class CommentAdmission {
         requireOpen(draft, user);
         CommentStatus status = draft.status().get();
         Subject subject = draft.key().subject();
-        Json.Fields payload = json -> {
-            json.writeStringField("type", "comment");
-            json.writeStringField("post", draft.post());
-            json.writeStringField("comment", draft.key().element());
-            if (subject.relation() == Relation.REPLY) {
-                json.writeStringField("parent", subject.id());
-            }
-            json.writeStringField("user", user);
-            json.writeStringField("text", draft.text());
-            json.writeStringField("version", Comment.versionOf(draft.text()));
-            json.writeStringField("status", status.label());
-        };
+        FilterRequest payload = new FilterRequest(
+                "comment",
+                draft.post(),
+                draft.key().element(),
+                subject.relation() == Relation.REPLY ? subject.id() : "",
+                user,
+                draft.text(),
+                Comment.versionOf(draft.text()),
+                status.label());
         filter.checkComment(
                 payload,
                 requester,

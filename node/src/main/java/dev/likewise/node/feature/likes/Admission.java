@@ -11,8 +11,8 @@ import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.host.Services;
-import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.Request;
+import dev.likewise.node.json.JsonText.Omit;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.telemetry.MetricWriter;
 import java.io.IOException;
@@ -88,7 +88,7 @@ public final class Admission {
      * @param payload describes the action to the filter hook
      */
     public void admitPosts(
-            Request request, List<String> posts, Json.Fields payload, Requester requester, Runnable admitted) {
+            Request request, List<String> posts, Record payload, Requester requester, Runnable admitted) {
         newPosts.admit(
                 request,
                 posts,
@@ -202,17 +202,23 @@ public final class Admission {
         }
     }
 
-    private Json.Fields describeTap(String type, RegisterKey key, int reaction) {
-        return json -> {
-            json.writeStringField("type", type);
-            json.writeStringField(
-                    key.subject().relation().subject() == Relation.IdType.POST ? "post" : "comment",
-                    key.subject().id());
-            json.writeStringField("user", key.element());
-            if (reaction != TapRequest.NO_REACTION) {
-                json.writeStringField(Reactions.FIELD, reactions.name(reaction));
-            }
-        };
+    /** What the filter hook receives for a write. It has either a post or a comment. */
+    private record FilterRequest(
+            String type,
+            @Omit String post,
+            @Omit String comment,
+            String user,
+            @Omit String reaction) {}
+
+    private FilterRequest describeTap(String type, RegisterKey key, int reaction) {
+        String id = key.subject().id();
+        boolean isPost = key.subject().relation().subject() == Relation.IdType.POST;
+        return new FilterRequest(
+                type,
+                isPost ? id : "",
+                isPost ? "" : id,
+                key.element(),
+                reaction == TapRequest.NO_REACTION ? "" : reactions.name(reaction));
     }
 
     /** Rejects a like with a reaction if the post allows several reactions per user, because it would not be shown. */

@@ -12,7 +12,6 @@ import dev.likewise.node.api.WriteWindow;
 import dev.likewise.node.feature.likes.TapCounters.TapStatus;
 import dev.likewise.node.feature.likes.TapCounters.Via;
 import dev.likewise.node.host.Services;
-import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Query;
@@ -20,12 +19,14 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
+import dev.likewise.node.json.JsonText;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -319,20 +320,20 @@ final class BatchRoute implements Route {
         }
 
         private byte[] json() {
-            return Json.object(json -> {
-                json.writeNumberField("accepted", accepted);
-                json.writeNumberField("changed", changed);
-                json.writeArrayFieldStart("rejected");
-                for (Map.Entry<Integer, String> line : rejected.entrySet()) {
-                    json.writeStartObject();
-                    json.writeNumberField("line", line.getKey());
-                    json.writeStringField("detail", line.getValue());
-                    json.writeEndObject();
-                }
-                json.writeEndArray();
-                json.writeStringField("version", highestVersion.equals(Stamp.NEVER) ? null : highestVersion.toString());
-                json.writeStringField("durability", (accepted == 0 ? Durability.NODE : weakestDurability).label());
-            });
+            BatchResponse response = new BatchResponse(
+                    accepted,
+                    changed,
+                    rejected.entrySet().stream()
+                            .map(line -> new RejectedLine(line.getKey(), line.getValue()))
+                            .toList(),
+                    highestVersion.equals(Stamp.NEVER) ? Optional.empty() : Optional.of(highestVersion.toString()),
+                    (accepted == 0 ? Durability.NODE : weakestDurability).label());
+            return JsonText.of(response).getBytes(StandardCharsets.UTF_8);
         }
     }
+
+    private record BatchResponse(
+            int accepted, int changed, List<RejectedLine> rejected, Optional<String> version, String durability) {}
+
+    private record RejectedLine(int line, String detail) {}
 }

@@ -7,8 +7,8 @@ import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.CommentSettings;
-import dev.likewise.node.http.server.Json;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.node.json.JsonText;
 import dev.likewise.node.net.ConnectionFailure;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.work.Supervisor;
@@ -18,6 +18,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -141,7 +142,7 @@ public final class FilterHook implements AutoCloseable {
      *
      * @param passed runs on the requester's executor if the action passes; otherwise the requester receives an error
      */
-    void checkTap(Json.Fields payload, Requester requester, Runnable passed) {
+    void checkTap(Record payload, Requester requester, Runnable passed) {
         requestVerdict(payload, FilterVerdict.of(settings.filterTaps()), requester, verdict -> {
             if (verdict == FilterVerdict.HOLD) {
                 throw new ServiceException(ErrorCode.HELD_BY_FILTER, "the filter is holding this for review");
@@ -157,7 +158,7 @@ public final class FilterHook implements AutoCloseable {
      * @param onVerdict receives {@code PASS} or {@code HOLD} and must not block; on {@code REFUSE}, the requester receives
      *     an error instead
      */
-    public void checkComment(Json.Fields payload, Requester requester, Consumer<FilterVerdict> onVerdict) {
+    public void checkComment(Record payload, Requester requester, Consumer<FilterVerdict> onVerdict) {
         if (client == null) {
             onVerdict.accept(FilterVerdict.PASS);
         } else {
@@ -166,8 +167,8 @@ public final class FilterHook implements AutoCloseable {
     }
 
     private void requestVerdict(
-            Json.Fields payload, FilterVerdict onTimeout, Requester requester, Consumer<FilterVerdict> onVerdict) {
-        call(requester.chargedTo(), Json.object(payload))
+            Record payload, FilterVerdict onTimeout, Requester requester, Consumer<FilterVerdict> onVerdict) {
+        call(requester.chargedTo(), JsonText.of(payload).getBytes(StandardCharsets.UTF_8))
                 .thenAccept(response -> requester
                         .executor()
                         .execute(() -> requester.guard(() -> {

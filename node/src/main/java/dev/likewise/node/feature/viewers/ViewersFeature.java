@@ -18,7 +18,6 @@ import dev.likewise.node.feature.viewers.ViewBuffer.View;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.HttpServer;
-import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
@@ -177,12 +176,9 @@ public final class ViewersFeature implements Feature, PostExtra {
             String user = request.caller().user();
             userLimit.accept(user, posts.size());
             List<String> distinct = posts.stream().distinct().toList();
-            Json.Fields question = json -> {
-                json.writeStringField("type", "views");
-                Json.strings(json, "posts", distinct);
-                json.writeStringField("user", user);
-            };
-            likes.admission().admitPosts(request, distinct, question, requester, admitted);
+            record FilterRequest(String type, List<String> posts, String user) {}
+            FilterRequest payload = new FilterRequest("views", distinct, user);
+            likes.admission().admitPosts(request, distinct, payload, requester, admitted);
         }
 
         private List<View> parse(Request request) {

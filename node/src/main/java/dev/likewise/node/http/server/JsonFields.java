@@ -1,7 +1,9 @@
 package dev.likewise.node.http.server;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
@@ -23,6 +25,15 @@ public final class JsonFields {
     private static final int EXPONENT_DIGITS = 5;
     private static final Object NULL = new Object();
 
+    /** Jackson keeps thousands of member names in a table that all parsers share, so their length needs a limit. */
+    private static final int NAME_BYTES_MAX = 128;
+
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNameLength(NAME_BYTES_MAX)
+                    .build())
+            .build();
+
     private final Map<String, Object> values;
 
     private JsonFields(Map<String, Object> values) {
@@ -41,7 +52,7 @@ public final class JsonFields {
      */
     public static JsonFields read(String what, byte[] text) {
         Map<String, Object> values = new TreeMap<>();
-        try (JsonParser json = Json.FACTORY.createParser(text)) {
+        try (JsonParser json = FACTORY.createParser(text)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 throw ServiceException.field(what, what + ": not a JSON object");
             }
@@ -57,7 +68,7 @@ public final class JsonFields {
             }
         } catch (StreamConstraintsException e) {
             throw ServiceException.field(
-                    what, what + ": a name or number is too long (expected: up to " + Json.NAME_BYTES_MAX + " bytes)");
+                    what, what + ": a name or number is too long (expected: up to " + NAME_BYTES_MAX + " bytes)");
         } catch (IOException e) {
             throw ServiceException.field(what, what + ": not JSON");
         }

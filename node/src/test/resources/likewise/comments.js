@@ -11,18 +11,18 @@ const commentOf = (id, text, more) => ({ id, text, author: 'u1', at: '2030-01-01
 /** Creates a list for p1, with a node that accepts each id once. */
 async function listing({ comments = [], cursor = null, before = () => {}, ready = 'form', ...options } = {}) {
   const made = world({ pollMs: 6e6, livePollMs: 6e6, ...options });
-  const node = { isCutAfterWriting: false };
+  const node = { losesResponse: false };
   before(made.net);
   const serve = ({ method, path, body }) => {
-    const said = (json) => response(200, structuredClone(json), { Date: new Date(NODES_TIME).toUTCString() });
-    if (path === '/v1/me/settings') return said({ user: 'u1' });
-    if (path.endsWith('settings')) return said({ comments: 'on' });
-    if (isPage({ method, path })) return said({ count: comments.length, comments, next_cursor: cursor });
-    if (method === 'PATCH') return said(Object.assign(comments.find(({ id }) => path.endsWith(id)), JSON.parse(body)));
+    const success = (json) => response(200, structuredClone(json), { Date: new Date(NODES_TIME).toUTCString() });
+    if (path === '/v1/me/settings') return success({ user: 'u1' });
+    if (path.endsWith('settings')) return success({ comments: 'on' });
+    if (isPage({ method, path })) return success({ count: comments.length, comments, next_cursor: cursor });
+    if (method === 'PATCH') return success(Object.assign(comments.find(({ id }) => path.endsWith(id)), JSON.parse(body)));
     if (!isAdd({ method, path })) return undefined;
     const { id, text } = JSON.parse(body);
     if (!comments.some((other) => other.id === id)) comments.unshift(commentOf(id, text));
-    return node.isCutAfterWriting ? networkError() : said(comments.find((other) => other.id === id));
+    return node.losesResponse ? networkError() : success(comments.find((other) => other.id === id));
   };
   made.net.rules.push((request) => node.first?.(request) ?? serve(request));
   const element = placed(defineCommentList, made.client, { post: 'p1' });
@@ -71,11 +71,11 @@ export const tests = {
 
   async 'a draft without a response is kept, and is one comment even if its text changes'() {
     const { net, node, comments, one, texts, send } = await listing();
-    node.isCutAfterWriting = true;
+    node.losesResponse = true;
     await send('helo');
     equal([one('field').value, one('note').textContent], ['helo', 'The server did not respond. Please try again.']);
     equal(net.requests.filter(isAdd).length, 4);
-    node.isCutAfterWriting = false;
+    node.losesResponse = false;
     await send('hello');
     equal(comments.map(({ text }) => text), ['hello']);
     equal([texts(), one('field').value, one('title').textContent], [['hello'], '', '1 comment']);

@@ -50,13 +50,13 @@ export const tests = {
 
   async 'a rejected reaction is rolled back and reported to the page'() {
     const { clock, net, element, all, shown, pick } = await reacting({ liked: true, mine: ['❤️'] });
-    const heard = [];
-    element.addEventListener('likewise-refused', ({ detail }) => heard.push(detail.status));
+    const received = [];
+    element.addEventListener('likewise-refused', ({ detail }) => received.push(detail.status));
     net.once(isTap, () => problem(403, 'refused-by-filter'));
     pick('👍');
     equal(shown(), '👍3*');
     await clock.advance(1_000);
-    equal([shown(), heard], ['👍2 ❤️1*', [403]]);
+    equal([shown(), received], ['👍2 ❤️1*', [403]]);
     ok(all('[part=note]').some((note) => note.textContent.startsWith('Not counted')), 'a note');
   },
 

@@ -300,7 +300,7 @@ export const tests = {
     for (const post of fit) net.counts[post] = 5;
     const warn = console.warn;
     const warnings = [];
-    console.warn = (...said) => warnings.push(said);
+    console.warn = (...args) => warnings.push(args);
     let states;
     try {
       states = watching(client, ...unfit, ...fit);

@@ -146,8 +146,8 @@ export const tests = {
   },
 
   async likedByOmitsIdsAndUnknownNames() {
-    const said = (liked, ...likers) => words.likedBy({ hidden: true, liked, likers });
-    equal([said(false), said(true), said(false, 'u7', 'u8', 'u9'), said(true, 'u7', 'u8', 'u9')],
+    const result = (liked, ...likers) => words.likedBy({ hidden: true, liked, likers });
+    equal([result(false), result(true), result(false, 'u7', 'u8', 'u9'), result(true, 'u7', 'u8', 'u9')],
       ['', 'Liked by you', 'Liked by several people', 'Liked by you and others']);
     equal(words.likedBy({ hidden: false, liked: true, likers: [] }), '', 'beside a count');
   },
@@ -207,9 +207,9 @@ export const tests = {
       }
     }`;
     const worker = new Worker(URL.createObjectURL(new Blob([code], { type: 'text/javascript' })), { type: 'module' });
-    const said = new Promise((resolve) => { worker.onmessage = ({ data }) => resolve(data); });
+    const result = new Promise((resolve) => { worker.onmessage = ({ data }) => resolve(data); });
     worker.postMessage(import.meta.resolve('likewise'));
-    equal(await said, '');
+    equal(await result, '');
     worker.terminate();
   },
 

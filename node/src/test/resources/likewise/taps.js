@@ -393,16 +393,16 @@ export const tests = {
   async likeIsMirroredInOtherWindowOfSameUser() {
     const BroadcastChannel = windows();
     const { clock, net, client, again } = await reading({ BroadcastChannel });
-    const [other, stranger] = [again(), again({ user: 'u2' })];
-    const [states, strange] = [[], []];
+    const [other, otherUser] = [again(), again({ user: 'u2' })];
+    const [states, otherUserStates] = [[], []];
     other.watch('p', (state) => states.push(state));
-    stranger.watch('p', (state) => strange.push(state));
+    otherUser.watch('p', (state) => otherUserStates.push(state));
     await clock.advance(1_000);
     const reads = net.requests.filter(isRead).length;
     client.like('p');
     await clock.advance(DEBOUNCE + 100);
     equal([states.at(-1).liked, other.session], [true, 's1'], 'liked, and the session with which it was read');
-    equal([net.requests.filter(isRead).length - reads, strange.at(-1).liked], [1, false], 'reads, and the liked state of another user');
+    equal([net.requests.filter(isRead).length - reads, otherUserStates.at(-1).liked], [1, false], 'reads, and the liked state of another user');
     client.unlike('p');
     await clock.advance(DEBOUNCE + 100);
     equal(states.at(-1).liked, false, 'liked');

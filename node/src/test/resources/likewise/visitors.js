@@ -210,10 +210,10 @@ export const tests = {
     const timer = setInterval(() => { turns += Number(all.net.requests.filter(isVisit).length === 1); }, 0);
     while (all.net.taps.length === 0) await all.clock.advance(0);
     clearInterval(timer);
-    const said = JSON.parse(all.net.requests.filter(isVisit)[1].body);
-    const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(`${challenge}:${said.nonce}`));
-    equal([said.challenge, typeof said.nonce, new DataView(hash).getUint16(0) >> 2], [challenge, 'string', 0]);
-    ok(turns >= 2, `timers ran ${turns} times during ${said.nonce} hashes`);
+    const solution = JSON.parse(all.net.requests.filter(isVisit)[1].body);
+    const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(`${challenge}:${solution.nonce}`));
+    equal([solution.challenge, typeof solution.nonce, new DataView(hash).getUint16(0) >> 2], [challenge, 'string', 0]);
+    ok(turns >= 2, `timers ran ${turns} times during ${solution.nonce} hashes`);
   },
 
   async abandonsProofOfWorkThatIsNeverAccepted() {

@@ -32,7 +32,7 @@ class CommentTest {
         return Comment.edit("ann", text, CommentStatus.VISIBLE);
     }
 
-    private static RegisterMutator judge(CommentStatus status) {
+    private static RegisterMutator moderate(CommentStatus status) {
         return Comment.moderate(status, FIRST.version());
     }
 
@@ -83,7 +83,7 @@ class CommentTest {
         assertThat(done(edit("nice"), hidden, 3, EU).kind()).isEqualTo(CommentStatus.FILTERED.kind());
         // A writer must not escape a verdict by an edit that earns a milder status.
         assertWins(
-                done(judge(CommentStatus.FILTERED), ADDED, 4, US),
+                done(moderate(CommentStatus.FILTERED), ADDED, 4, US),
                 done(Comment.edit("ann", "spam", CommentStatus.RESTRICTED), ADDED, 5, EU));
     }
 
@@ -92,7 +92,7 @@ class CommentTest {
         LwwRegister edited = done(Comment.edit("ann", "spam", CommentStatus.RESTRICTED), ADDED, 2, EU);
 
         for (CommentStatus status : CommentStatus.values()) {
-            assertThat(judge(status).apply(edited, at(3, EU))).isEmpty();
+            assertThat(moderate(status).apply(edited, at(3, EU))).isEmpty();
         }
         assertThat(Comment.referToAuthor(FIRST.version()).apply(edited, at(3, EU)))
                 .isEmpty();
@@ -101,8 +101,8 @@ class CommentTest {
     }
 
     @Test
-    void aVerdictThatIsConcurrentWithAnEditPublishesOnlyTheTextThatItJudged() {
-        LwwRegister approved = done(judge(CommentStatus.VISIBLE), ADDED, 2, US);
+    void verdictConcurrentWithAnEditPublishesOnlyTheReviewedText() {
+        LwwRegister approved = done(moderate(CommentStatus.VISIBLE), ADDED, 2, US);
         LwwRegister edited = done(Comment.edit("ann", "spam", CommentStatus.FILTERED), ADDED, 3, EU);
 
         assertThat(Comment.in(LwwRegister.merge(edited, approved))).contains(FIRST);
@@ -111,7 +111,7 @@ class CommentTest {
     @Test
     void thePostsAuthorCannotApproveWhatAModeratorHasHidden() {
         for (CommentStatus status : List.of(CommentStatus.PENDING, CommentStatus.FILTERED, CommentStatus.RESTRICTED)) {
-            LwwRegister hidden = done(judge(status), ADDED, 2, US);
+            LwwRegister hidden = done(moderate(status), ADDED, 2, US);
 
             assertThat(approve("first").apply(hidden, at(3, US))).isEmpty();
             assertThat(approve("second").apply(done(edit("second"), hidden, 3, US), at(4, US)))
@@ -126,7 +126,7 @@ class CommentTest {
         LwwRegister referred = done(Comment.referToAuthor(FIRST.version()), ADDED, 2, US);
         LwwRegister edited = done(
                 Comment.edit("ann", "second", CommentStatus.RESTRICTED),
-                done(judge(CommentStatus.VISIBLE), ADDED, 2, US),
+                done(moderate(CommentStatus.VISIBLE), ADDED, 2, US),
                 3,
                 US);
 
@@ -136,7 +136,8 @@ class CommentTest {
 
     @Test
     void aVerdictWinsOverALaterApprovalInAnotherRegion() {
-        assertWins(done(judge(CommentStatus.RESTRICTED), RESTRICTED, 2, US), done(approve("first"), RESTRICTED, 3, EU));
+        assertWins(
+                done(moderate(CommentStatus.RESTRICTED), RESTRICTED, 2, US), done(approve("first"), RESTRICTED, 3, EU));
     }
 
     @Test
@@ -144,7 +145,7 @@ class CommentTest {
         LwwRegister referred = done(Comment.referToAuthor(FIRST.version()), RESTRICTED, 2, EU);
         Stamp justAfter = new Stamp(referred.stamp().time().next(), US);
         LwwRegister locked =
-                judge(CommentStatus.RESTRICTED).apply(referred, justAfter).orElseThrow();
+                moderate(CommentStatus.RESTRICTED).apply(referred, justAfter).orElseThrow();
 
         LwwRegister approved = done(approve("first"), referred, 3, EU);
         LwwRegister edited = done(Comment.edit("ann", "second", CommentStatus.RESTRICTED), approved, 4, EU);
@@ -166,10 +167,10 @@ class CommentTest {
 
     @Test
     void aVerdictMovesTheCreditToItsStatus() {
-        LwwRegister judged = done(judge(CommentStatus.PENDING), ADDED, 2, US);
+        LwwRegister moderated = done(moderate(CommentStatus.PENDING), ADDED, 2, US);
 
-        assertThat(Comment.in(judged)).contains(new Comment(CommentStatus.PENDING, "ann", "first", "bob", 0));
-        assertThat(judged.credits()).hasToString("{eu/n1/a#1:+1, us/n1/a#1:-1, us/n1/a#2:+1}");
+        assertThat(Comment.in(moderated)).contains(new Comment(CommentStatus.PENDING, "ann", "first", "bob", 0));
+        assertThat(moderated.credits()).hasToString("{eu/n1/a#1:+1, us/n1/a#1:-1, us/n1/a#2:+1}");
     }
 
     @Test
@@ -182,8 +183,8 @@ class CommentTest {
         assertThat(FIRST.add(MADE).apply(deleted, at(3, EU))).isEmpty();
         assertThat(FIRST.add(MADE).apply(removed, at(3, EU))).isEmpty();
         for (LwwRegister gone : List.of(deleted, removed, LwwRegister.NEVER)) {
-            for (RegisterMutator change :
-                    List.of(edit("again"), judge(CommentStatus.VISIBLE), Comment.delete("ann"), Comment.delete(""))) {
+            for (RegisterMutator change : List.of(
+                    edit("again"), moderate(CommentStatus.VISIBLE), Comment.delete("ann"), Comment.delete(""))) {
                 assertThat(change.apply(gone, at(3, EU))).isEmpty();
             }
         }
@@ -193,7 +194,7 @@ class CommentTest {
     void rankOrderIsDeletionVerdictEditRetryRegardlessOfStamps() {
         List<LwwRegister> falling = List.of(
                 done(Comment.delete("ann"), ADDED, 2, EU),
-                done(judge(CommentStatus.FILTERED), ADDED, 3, US),
+                done(moderate(CommentStatus.FILTERED), ADDED, 3, US),
                 done(edit("second"), ADDED, 4, EU),
                 done(FIRST.add(MADE), LwwRegister.NEVER, 5, US));
 
@@ -207,9 +208,9 @@ class CommentTest {
     @Test
     void theLaterVerdictWinsWhateverFollowsTheEarlierOne() {
         LwwRegister earlier =
-                done(judge(CommentStatus.VISIBLE), done(judge(CommentStatus.PENDING), ADDED, 2, US), 3, US);
+                done(moderate(CommentStatus.VISIBLE), done(moderate(CommentStatus.PENDING), ADDED, 2, US), 3, US);
 
-        assertWins(done(judge(CommentStatus.FILTERED), ADDED, 4, EU), done(edit("second"), earlier, 9, US));
+        assertWins(done(moderate(CommentStatus.FILTERED), ADDED, 4, EU), done(edit("second"), earlier, 9, US));
     }
 
     @Test
@@ -224,7 +225,7 @@ class CommentTest {
         LwwRegister removed = CountingRule.tap(ADDED, false, at(2, US));
         LwwRegister settled = CountingRule.settle(removed, US);
 
-        assertWins(removed, done(judge(CommentStatus.VISIBLE), ADDED, 9, EU));
+        assertWins(removed, done(moderate(CommentStatus.VISIBLE), ADDED, 9, EU));
         assertWins(settled, removed);
     }
 
@@ -234,7 +235,7 @@ class CommentTest {
 
         assertWins(
                 done(Comment.delete("ann"), ADDED, 2, EU),
-                judge(CommentStatus.VISIBLE).apply(ADDED, last).orElseThrow());
+                moderate(CommentStatus.VISIBLE).apply(ADDED, last).orElseThrow());
     }
 
     @Test

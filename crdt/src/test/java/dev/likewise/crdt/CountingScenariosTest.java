@@ -61,7 +61,7 @@ class CountingScenariosTest {
     }
 
     @Test
-    void anUnlikeElsewhereMovesTheCountThereAtOnce() {
+    void unlikeInAnotherRegionLowersItsCountImmediately() {
         us.tap(KEY, true, ++clock);
         eu.mergeAll(us, clock);
         eu.tap(KEY, false, ++clock);
@@ -184,22 +184,22 @@ class CountingScenariosTest {
     private static List<Consumer<ModelReplica>> deltasOf(ModelReplica from) {
         LwwRegister register = from.register(KEY);
         PnVector own = PnVector.EMPTY.with(from.id(), from.counterEntries(POST).counterEntry(from.id()));
-        return List.of(hearer -> hearer.merge(KEY, register, 0), hearer -> hearer.merge(POST, own));
+        return List.of(receiver -> receiver.merge(KEY, register, 0), receiver -> receiver.merge(POST, own));
     }
 
     private static List<Consumer<ModelReplica>> stateOf(ModelReplica from) {
         ModelReplica state = from.copy();
-        return List.of(hearer -> hearer.mergeAll(state, 0));
+        return List.of(receiver -> receiver.mergeAll(state, 0));
     }
 
     private static void assertThatEveryOrderEndsLike(ModelReplica expected, List<Consumer<ModelReplica>> messages) {
         Permutations.of(messages).forEach(order -> {
-            ModelReplica hearer = region("zz");
-            order.forEach(message -> message.accept(hearer));
-            order.get(0).accept(hearer);
+            ModelReplica receiver = region("zz");
+            order.forEach(message -> message.accept(receiver));
+            order.get(0).accept(receiver);
 
-            assertThat(hearer.registers()).isEqualTo(expected.registers());
-            assertThat(hearer.counterEntries(POST)).isEqualTo(expected.counterEntries(POST));
+            assertThat(receiver.registers()).isEqualTo(expected.registers());
+            assertThat(receiver.counterEntries(POST)).isEqualTo(expected.counterEntries(POST));
         });
     }
 

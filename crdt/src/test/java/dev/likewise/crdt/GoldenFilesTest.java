@@ -60,7 +60,7 @@ class GoldenFilesTest {
                     }))),
                     entry("comment", COMMENT),
                     entry(
-                            "judged-comment",
+                            "moderated-comment",
                             Comment.moderate(CommentStatus.FILTERED, Comment.versionOf("Schön 👍"))
                                     .apply(COMMENT, LATE)
                                     .orElseThrow()),
@@ -146,21 +146,21 @@ class GoldenFilesTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> everyFileReadsAsItsValues() {
+    Stream<DynamicTest> goldenFilesDecodeToTheirValues() {
         return FILES.stream()
                 .map(file ->
                         dynamicTest(file.name(), () -> assertThat(file.read()).isEqualTo(file.values())));
     }
 
     @TestFactory
-    Stream<DynamicTest> everyValueWritesTheBytesOfItsFile() {
+    Stream<DynamicTest> valuesEncodeToTheGoldenBytes() {
         return FILES.stream()
                 .map(file -> dynamicTest(
                         file.name(), () -> assertThat(file.written()).isEqualTo(file.text())));
     }
 
     @Test
-    void everyFormHasAFile() {
+    void everyCodecHasAGoldenFile() {
         assertThat(FILES)
                 .extracting(file -> file.name().toUpperCase(Locale.ROOT))
                 .containsExactlyInAnyOrderElementsOf(CodecInvariants.forms());

@@ -20,7 +20,7 @@ class HybridClockTest {
     }
 
     @Test
-    void countsWhileTheWallClockStandsOrGoesBack() {
+    void logicalCounterAdvancesWhileTheWallClockStallsOrGoesBack() {
         HybridTimestamp first = clock.now(50);
 
         assertThat(clock.now(50)).isEqualTo(first.next());

@@ -262,7 +262,7 @@ class ErasureAcrossRegionsTest {
         ReplicaId retired = ap.view().self();
         send(us, "POST", "/v1/posts/p0/likes", USER, "");
         cluster.awaitConverged();
-        // Without hearing from eu, ap cannot complete its erasure request.
+        // While eu is unreachable, ap cannot complete its erasure request.
         partition(ap, "eu", true);
         ap.erasures().erase(List.of(OF_POST)).toCompletableFuture().get();
         eventually(() -> assertThat(states(us)).containsExactly(ErasureState.UNKNOWN, ErasureState.OPEN));

@@ -238,23 +238,23 @@ class ProxiedPageTest {
                   constructor(...address) {
                     super(...address);
                     globalThis.opened = (globalThis.opened ?? 0) + 1;
-                    globalThis.heard = false;
-                    this.addEventListener('message', () => { globalThis.heard = true; });
+                    globalThis.received = false;
+                    this.addEventListener('message', () => { globalThis.received = true; });
                   }
                 }""");
         awaitLabel(browser, "Like, 0 likes", false);
-        browser.awaitTrue("heard");
+        browser.awaitTrue("received");
 
         second.suspend();
         try {
-            browser.awaitTrue("opened > 1 && !heard");
+            browser.awaitTrue("opened > 1 && !received");
             TestCluster.tap(node, "p1", "u2", true).get();
             awaitLabel(browser, "Like, 1 like", false);
         } finally {
             second.resume();
         }
 
-        browser.awaitTrue("heard");
+        browser.awaitTrue("received");
         TestCluster.tap(node, "p1", "u3", true).get();
         awaitLabel(browser, "Like, 2 likes", false);
     }

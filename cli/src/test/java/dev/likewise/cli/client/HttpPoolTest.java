@@ -111,7 +111,7 @@ class HttpPoolTest {
     }
 
     @Test
-    void whatIsNotHttpIsAnError() {
+    void nonHttpResponseIsAnError() {
         server.connection("SSH-2.0-OpenSSH_9.2p1\r\n");
 
         assertThatThrownBy(this::get).isInstanceOf(ProtocolException.class).hasMessage("the response is not HTTP/1.1");

@@ -68,7 +68,7 @@ class FollowerTest {
     }
 
     @Test
-    void oneNodeGivesTheLikesOfAllRegionsAndALikeOfTwoRegionsOnce() throws Exception {
+    void oneNodeDeliversTheLikesOfAllRegionsWithoutDuplicates() throws Exception {
         Node us = cluster.bootstrap("us");
         Node eu = cluster.bootstrap("eu");
         Node ap = cluster.bootstrap("ap");
@@ -177,7 +177,7 @@ class FollowerTest {
 
     @Test
     void consumerBehindTheRetentionIsResynchronized() throws Exception {
-        Node us = foundForgetful("us");
+        Node us = bootstrapWithoutRetention("us");
         likes(us, 0, 20);
         follow(us);
         awaitSum(20);
@@ -195,7 +195,7 @@ class FollowerTest {
     @Test
     void anExportWaitsForANodeThatHasAllThatTheConsumerHasRead() throws Exception {
         Node us = cluster.bootstrap("us");
-        Node eu = foundForgetful("eu");
+        Node eu = bootstrapWithoutRetention("eu");
         cluster.bootstrap("ap");
         likes(us, 0, 10);
         cluster.awaitConverged();
@@ -222,7 +222,7 @@ class FollowerTest {
     @Test
     void briefOutageNeedsNoExport() throws Exception {
         Node us = cluster.bootstrap("us");
-        Node eu = foundForgetful("eu");
+        Node eu = bootstrapWithoutRetention("eu");
         likes(us, 0, 10);
         cluster.awaitConverged();
         follow(us);
@@ -244,7 +244,7 @@ class FollowerTest {
     }
 
     /** A node that keeps no changes. */
-    private Node foundForgetful(String region) throws Exception {
+    private Node bootstrapWithoutRetention(String region) throws Exception {
         return cluster.start(cluster.config(region)
                 .with("bootstrap", "true")
                 .with("events-retention", "0ms")

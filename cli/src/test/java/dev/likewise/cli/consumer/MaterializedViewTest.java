@@ -60,7 +60,7 @@ class MaterializedViewTest {
         SplittableRandom random = new SplittableRandom(1);
         Map<RegisterKey, Change> model = new HashMap<>();
         Map<RegisterKey, Integer> sums = new HashMap<>();
-        for (int life = 0; life < 20; life++) {
+        for (int run = 0; run < 20; run++) {
             try (MaterializedView view = open(NOW)) {
                 boolean exports = view.cursor().isEmpty() || random.nextInt(4) == 0;
                 if (exports) {
@@ -76,7 +76,7 @@ class MaterializedViewTest {
                 }
                 List<Change> changes = some(random);
                 changes.forEach(change -> model.merge(change.key(), change, (a, b) -> b.winsOver(a) ? b : a));
-                view.changes(changes, "life " + life);
+                view.changes(changes, "run " + run);
 
                 for (LikeDelta move : moves) {
                     assertThat(sums.merge(move.change().key(), move.delta(), Integer::sum))
@@ -89,7 +89,7 @@ class MaterializedViewTest {
                 model.forEach((key, change) -> winners.put(key, change.weight()));
                 List.of(winners, sums).forEach(all -> all.values().removeIf(weight -> weight == 0));
                 assertThat(sums).isEqualTo(winners);
-                assertThat(view.cursor()).contains("life " + life);
+                assertThat(view.cursor()).contains("run " + run);
             }
         }
     }

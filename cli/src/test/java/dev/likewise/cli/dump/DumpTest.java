@@ -125,7 +125,7 @@ class DumpTest {
     }
 
     @Test
-    void aTotalBecomesTheBaseCountThatTheLikersLeave() {
+    void baseCountIsTheTotalMinusTheLikers() {
         assertThat(dump.read(REAL.resolve("postgres-totals.csv"))).containsExactly(ANN, ZOE, ODD, "42 +7", "43 +7");
     }
 
@@ -283,12 +283,14 @@ class DumpTest {
         try (GZIPOutputStream gzip = new GZIPOutputStream(bytes)) {
             Files.copy(REAL.resolve("postgres.csv"), gzip);
         }
-        Path cut = Files.write(dir.resolve("cut"), Arrays.copyOf(bytes.toByteArray(), bytes.size() - 12));
+        Path truncated = Files.write(dir.resolve("cut"), Arrays.copyOf(bytes.toByteArray(), bytes.size() - 12));
         dump.ignored = List.of("id", "note");
 
         assertThat(dump.read(Files.write(dir.resolve("whole"), bytes.toByteArray())))
                 .containsExactly(ANN, ZOE, ODD);
-        assertThatThrownBy(() -> dump.read(cut)).isInstanceOf(Failure.class).hasMessageStartingWith("cannot read");
+        assertThatThrownBy(() -> dump.read(truncated))
+                .isInstanceOf(Failure.class)
+                .hasMessageStartingWith("cannot read");
     }
 
     @ParameterizedTest

@@ -323,7 +323,7 @@ class CommentCommandsTest {
     }
 
     @Test
-    void aPostWithSeveralReactionsKeepsEachOneAlone() {
+    void multipleReactionsToAPostAreIndependent() {
         put("/v1/posts/chat/comment-settings", "{\"several_reactions\":true}");
         as("ann", "like", "chat", "--reaction", "😂");
 

@@ -39,9 +39,9 @@ class CommentsPageTest {
             globalThis.focused = () => document.activeElement.shadowRoot?.activeElement ?? document.activeElement;
             globalThis.call = async (user, method, path, body) => {
               const headers = { 'X-User-Id': user, 'Content-Type': 'application/json' };
-              const answer = await fetch(arguments[0] + path, { method, headers, body: JSON.stringify(body) });
-              if (!answer.ok) throw new Error(await answer.text());
-              return answer.json().catch(() => null);
+              const response = await fetch(arguments[0] + path, { method, headers, body: JSON.stringify(body) });
+              if (!response.ok) throw new Error(await response.text());
+              return response.json().catch(() => null);
             };
             globalThis.add = async (user, post, text, parent) =>
                 (await call(user, 'POST', `/v1/posts/${post}/comments`, { text, parent })).id;""";

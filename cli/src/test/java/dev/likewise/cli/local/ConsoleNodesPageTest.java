@@ -72,7 +72,7 @@ class ConsoleNodesPageTest {
     }
 
     @Test
-    void theScenarioOfOneNodeIsJudgedOnAllNodes() {
+    void singleNodeScenarioIsVerifiedOnAllNodes() {
         open("scenario");
         browser.click("#more");
         browser.click("[data-scenario=node]");

@@ -243,7 +243,7 @@ class ConsolePageTest {
                     .perform();
 
             browser.awaitTrue(
-                    "fetch('/v1/posts/dev-sunrise/likes', { cache: 'no-store' }).then((answer) => answer.json())"
+                    "fetch('/v1/posts/dev-sunrise/likes', { cache: 'no-store' }).then((response) => response.json())"
                             + ".then(({ count }) => { globalThis.counted = count; }) && globalThis.counted === 1");
             browser.reload();
             browser.awaitTrue(heart + ".ariaLabel === 'Like the sunrise, 1' && " + heart + ".ariaPressed === 'true'");
@@ -261,7 +261,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void aLikeInOneRegionTicksInTheOthers() {
+    void likeInOneRegionUpdatesTheCountsOfTheOthers() {
         open("#post=ticks");
         browser.awaitTrue(COUNTS + " === '0 0 0'");
 
@@ -520,7 +520,7 @@ class ConsolePageTest {
 
     @ParameterizedTest
     @ValueSource(ints = {390, 768, 1280})
-    void theOperatorsTablesHaveRoomForTheirWords(int width) {
+    void operatorTablesFitTheirText(int width) {
         size(width, 844);
         try {
             for (String tab : List.of("replication", "hot", "members")) {

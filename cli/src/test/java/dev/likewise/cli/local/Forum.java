@@ -162,7 +162,7 @@ public final class Forum implements AutoCloseable {
         comment("cy", "talk", "Cy answers the answer", reply);
         String gone = comment("bob", "talk", "Bob regrets", "");
         comment("cy", "talk", "Cy answers too late", gone);
-        String judged = comment("cy", "talk", "Cy is rude", "");
+        String moderated = comment("cy", "talk", "Cy is rude", "");
         comment("dan", "talk", "Dan sends spam", "");
         comment("rex", "talk", "Rex waits", "");
         call("ann", "PATCH " + comments + first, JsonText.of(Map.of("text", "Ann says \"no\",\r\n\tand \\ 😀")));
@@ -175,7 +175,7 @@ public final class Forum implements AutoCloseable {
         call("cy", "POST " + comments + reply + "/reports");
         call(
                 "mod",
-                "PUT " + comments + judged + "/status",
+                "PUT " + comments + moderated + "/status",
                 JsonText.of(Map.of("status", "restricted", "version", Comment.versionOf("Cy is rude"))));
     }
 

@@ -62,7 +62,7 @@ class MovingTest {
     }
 
     @Test
-    void likesOfTenYearsReachThreeRegionsWithTheirDatesTwiceAndComeOutAgain() throws Exception {
+    void repeatedImportKeepsDatesInThreeRegionsAndInTheExport() throws Exception {
         Node us = start(config("us"));
         Node eu = start(config("eu").with("peer", gossip(us)));
         Node ap = start(config("ap").with("peer", gossip(us), gossip(eu)));
@@ -243,11 +243,11 @@ class MovingTest {
         String file = file("post,user\np,ann\n");
         ok(run(us, "fault", "eu", "--partition"));
 
-        CommandRun cut = run(us, "import", file, "--admin", admin(eu), "--timeout", "10s");
+        CommandRun partitioned = run(us, "import", file, "--admin", admin(eu), "--timeout", "10s");
         ok(run(us, "fault", "eu", "--heal"));
 
-        assertThat(cut.exitCode()).as(cut.toString()).isEqualTo(ExitCode.NO);
-        assertThat(cut.out()).containsPattern("missing +0 +1 +see line 2");
+        assertThat(partitioned.exitCode()).as(partitioned.toString()).isEqualTo(ExitCode.NO);
+        assertThat(partitioned.out()).containsPattern("missing +0 +1 +see line 2");
         assertThat(ok(run(us, "import", file, "--admin", admin(eu))).out()).contains("nothing is missing from us, eu");
     }
 

@@ -74,9 +74,9 @@ class OperatorCommandsTest {
             CommandRun.of("like", "p1", "--user", "u1", "--url", us.http());
             CommandRun.of("like", "p1", "--user", "u1", "--url", eu.http());
 
-            CommandRun cut = CommandRun.of(explain);
-            assertThat(cut.exitCode()).as(cut.toString()).isEqualTo(ExitCode.NO);
-            assertThat(cut.out())
+            CommandRun partitioned = CommandRun.of(explain);
+            assertThat(partitioned.exitCode()).as(partitioned.toString()).isEqualTo(ExitCode.NO);
+            assertThat(partitioned.out())
                     .containsPattern("us +liked .* loses\n")
                     .containsPattern("eu +liked .* wins\n")
                     .containsPattern(

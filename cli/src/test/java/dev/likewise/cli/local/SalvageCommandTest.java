@@ -27,11 +27,11 @@ class SalvageCommandTest {
     }
 
     private Path quarantined(String incarnation, String reason) throws IOException {
-        Path aside = data.resolve("quarantined").resolve(incarnation);
-        Files.createDirectories(aside.resolve("db"));
-        Files.write(aside.resolve("db/000007.sst"), new byte[300_000]);
-        Files.writeString(aside.resolve("why"), "eu/eu-1/" + incarnation + "\n" + reason + "\n");
-        return aside;
+        Path quarantined = data.resolve("quarantined").resolve(incarnation);
+        Files.createDirectories(quarantined.resolve("db"));
+        Files.write(quarantined.resolve("db/000007.sst"), new byte[300_000]);
+        Files.writeString(quarantined.resolve("why"), "eu/eu-1/" + incarnation + "\n" + reason + "\n");
+        return quarantined;
     }
 
     private CommandRun run(String... arguments) {

@@ -162,7 +162,7 @@ class ReplayCommandTest {
     @Test
     void aRegionThatStaysBehindIsFound() throws IOException {
         Path file = Files.writeString(directory.resolve("t.csv"), "1,u1,p1,like\n2,u2,p1,like\n");
-        try (FakeNode cutOff = new FakeNode("ap")) {
+        try (FakeNode partitioned = new FakeNode("ap")) {
             CommandRun run = CommandRun.of(
                     "replay",
                     file.toString(),
@@ -175,7 +175,7 @@ class ReplayCommandTest {
                     "--url",
                     us.url(),
                     "--url",
-                    cutOff.url());
+                    partitioned.url());
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
             JsonObject verification = run.json().object("verification");

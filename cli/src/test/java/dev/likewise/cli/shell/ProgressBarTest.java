@@ -8,7 +8,7 @@ class ProgressBarTest {
     private static final long SECOND = 1_000_000_000L;
 
     @Test
-    void showsWhatIsDoneHowFastAndHowLongTheRestTakes() {
+    void showsProgressRateAndRemainingTime() {
         ProgressBar bar = new ProgressBar(10_000, "taps", 0);
 
         assertThat(bar.at(5_000, 5 * SECOND))

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class TableTest {
     @Test
-    void columnsAreAsWideAsTheirWidestCellAndNumbersStandToTheRight() {
+    void columnsFitTheirWidestCellAndNumbersAreRightAligned() {
         assertThat(new Table("NAME", "N").row("a", 5).row("longer", 1_234_567L).lines(false))
                 .containsExactly(
                         "NAME            N", //
@@ -17,7 +17,7 @@ class TableTest {
     }
 
     @Test
-    void oneWordAmongNumbersMovesTheColumnToTheLeft() {
+    void columnWithANonNumericCellIsLeftAligned() {
         assertThat(new Table("N", "X").row(5, "x").row("hidden", "y").lines(false))
                 .containsExactly("N       X", "5       x", "hidden  y");
     }

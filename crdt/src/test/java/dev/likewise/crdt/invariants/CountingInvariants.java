@@ -51,7 +51,7 @@ final class CountingInvariants {
     }
 
     /** Resets the tracked entries of a replica that has learned of a loss and therefore derives an entry. */
-    void forget(ModelReplica replica) {
+    void resetBaseline(ModelReplica replica) {
         before.remove(replica.id());
     }
 
@@ -121,9 +121,9 @@ final class CountingInvariants {
     }
 
     /** Checks the invariants that hold after convergence. */
-    void checkConverged(List<ModelReplica> living) {
-        ModelReplica first = living.get(0);
-        for (ModelReplica replica : living) {
+    void checkConverged(List<ModelReplica> survivors) {
+        ModelReplica first = survivors.get(0);
+        for (ModelReplica replica : survivors) {
             require(replica.registers().equals(first.registers()), () -> "registers differ: " + replica + ", " + first);
             for (Subject subject : subjects(replica)) {
                 PnVector entries = replica.counterEntries(subject);

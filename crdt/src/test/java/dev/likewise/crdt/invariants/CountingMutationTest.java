@@ -27,37 +27,37 @@ class CountingMutationTest {
                     return isOwnTap ? Rule.super.correction(old, replacement, replica) : 0;
                 }
             }),
-            new Mutation("a count of present edges without credits", 100, 4, new Rule() {
+            new Mutation("a count of present registers without credits", 100, 4, new Rule() {
                 @Override
                 public int correction(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
                     return (replacement.present() ? 1 : 0) - (old.present() ? 1 : 0);
                 }
             }),
-            new Mutation("at equal times the register stays", 100, 2, new Rule() {
+            new Mutation("the local register wins a timestamp tie", 100, 2, new Rule() {
                 @Override
-                public LwwRegister merge(LwwRegister mine, LwwRegister heard) {
-                    return heard.stamp().time().compareTo(mine.stamp().time()) > 0 ? heard : mine;
+                public LwwRegister merge(LwwRegister local, LwwRegister remote) {
+                    return remote.stamp().time().compareTo(local.stamp().time()) > 0 ? remote : local;
                 }
             }),
-            new Mutation("at equal times the remote edge wins", 100, 2, new Rule() {
+            new Mutation("the remote register wins a timestamp tie", 100, 2, new Rule() {
                 @Override
-                public LwwRegister merge(LwwRegister mine, LwwRegister heard) {
-                    return heard.stamp().time().compareTo(mine.stamp().time()) >= 0 ? heard : mine;
+                public LwwRegister merge(LwwRegister local, LwwRegister remote) {
+                    return remote.stamp().time().compareTo(local.stamp().time()) >= 0 ? remote : local;
                 }
             }),
-            new Mutation("a tap forgets the credits before it", 100, 4, new Rule() {
+            new Mutation("a tap discards the previous credits", 100, 4, new Rule() {
                 @Override
                 public LwwRegister tap(LwwRegister old, boolean present, Stamp stamp) {
                     return new LwwRegister(stamp, present, Credits.of(stamp.replica(), present ? 1 : 0));
                 }
             }),
-            new Mutation("a remote edge comes without its credits", 100, 4, new Rule() {
+            new Mutation("a remote register is merged without its credits", 100, 4, new Rule() {
                 @Override
-                public LwwRegister merge(LwwRegister mine, LwwRegister heard) {
-                    LwwRegister merged = Rule.super.merge(mine, heard);
+                public LwwRegister merge(LwwRegister local, LwwRegister remote) {
+                    LwwRegister merged = Rule.super.merge(local, remote);
                     int credit = merged.present() ? 1 : 0;
-                    return merged.equals(mine)
-                            ? mine
+                    return merged.equals(local)
+                            ? local
                             : new LwwRegister(
                                     merged.stamp(),
                                     merged.present(),
@@ -70,13 +70,13 @@ class CountingMutationTest {
                     return old.present() == present ? old : Rule.super.tap(old, present, stamp);
                 }
             }),
-            new Mutation("the column heard last replaces the one before", 100, 8, new Rule() {
+            new Mutation("the last counter entry to arrive wins", 100, 8, new Rule() {
                 @Override
-                public CounterEntry merge(CounterEntry mine, CounterEntry heard) {
-                    return heard;
+                public CounterEntry merge(CounterEntry local, CounterEntry remote) {
+                    return remote;
                 }
             }),
-            new Mutation("a retired column stays as it was heard", 100, 6, new Rule() {
+            new Mutation("a retired replica's counter entry is not derived", 100, 6, new Rule() {
                 @Override
                 public boolean derivesRetired() {
                     return false;
@@ -84,13 +84,13 @@ class CountingMutationTest {
             }));
 
     private static final List<Mutation> OF_KINDS = List.of(
-            new Mutation("the column of the old kind stays", 100, 3, new Rule() {
+            new Mutation("the counter entry of the old kind is not corrected", 100, 3, new Rule() {
                 @Override
                 public List<ReplicaId> counterEntries(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
                     return List.of(replica.forKind(replacement.kind()));
                 }
             }),
-            new Mutation("a remote edge corrects only kind 0", 100, 4, new Rule() {
+            new Mutation("a remote register corrects only kind 0", 100, 4, new Rule() {
                 @Override
                 public List<ReplicaId> counterEntries(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
                     boolean isOwnTap = replacement.stamp().replica().equals(replica);
@@ -99,43 +99,43 @@ class CountingMutationTest {
             }),
             new Mutation("the later stamp wins, whatever the ranks", 100, 5, new Rule() {
                 @Override
-                public LwwRegister merge(LwwRegister mine, LwwRegister heard) {
-                    return heard.stamp().isAfter(mine.stamp()) ? heard : mine;
+                public LwwRegister merge(LwwRegister local, LwwRegister remote) {
+                    return remote.stamp().isAfter(local.stamp()) ? remote : local;
                 }
             }));
 
     @TestFactory
-    Stream<DynamicTest> everyBrokenRuleOfKindsIsNoticed() {
+    Stream<DynamicTest> everyBrokenRuleOfKindsIsDetected() {
         return OF_KINDS.stream()
                 .map(mutation -> dynamicTest(mutation.name(), () -> assertDetected(mutation, Histories.WITH_KINDS)));
     }
 
     @TestFactory
-    Stream<DynamicTest> everyBrokenRuleIsNoticed() {
+    Stream<DynamicTest> everyBrokenRuleIsDetected() {
         return MUTATIONS.stream()
                 .map(mutation -> dynamicTest(mutation.name(), () -> assertDetected(mutation, Histories.ANY)));
     }
 
     private static void assertDetected(Mutation mutation, Gen<List<Step>> histories) {
         OptionalLong seed = LongStream.rangeClosed(1, mutation.seedsMax())
-                .filter(candidate -> isNoticed(mutation, histories.draw(new Seeded(candidate))))
+                .filter(candidate -> isDetected(mutation, histories.draw(new Seeded(candidate))))
                 .findFirst();
         assertThat(seed)
                 .as("the seed among %d that detects the mutation", mutation.seedsMax())
                 .isPresent();
 
-        List<Step> noticing = histories.draw(new Seeded(seed.getAsLong()));
-        List<Step> smallest = Histories.SHRINKER.smallest(noticing, history -> isNoticed(mutation, history), 5_000);
+        List<Step> failing = histories.draw(new Seeded(seed.getAsLong()));
+        List<Step> smallest = Histories.SHRINKER.smallest(failing, history -> isDetected(mutation, history), 5_000);
         assertThat(smallest)
                 .as("the smallest history, from seed %d", seed.getAsLong())
                 .hasSizeLessThanOrEqualTo(mutation.stepsMax());
     }
 
-    private static boolean isNoticed(Mutation mutation, List<Step> history) {
+    private static boolean isDetected(Mutation mutation, List<Step> history) {
         try {
             ModelCluster.run(mutation.rule(), history);
             return false;
-        } catch (AssertionError noticed) {
+        } catch (AssertionError detected) {
             return true;
         }
     }

@@ -70,7 +70,7 @@ public final class Histories {
                         key,
                         verb,
                         random.pick(
-                                verb == Step.ChangeComment.Verb.JUDGE
+                                verb == Step.ChangeComment.Verb.MODERATE
                                         ? states
                                         : List.of(CommentStatus.VISIBLE, CommentStatus.RESTRICTED)));
             }

@@ -71,7 +71,7 @@ class LatticeInvariantsTest {
         int byGossip =
                 Arrays.compare(a.gossip().toArray(String[]::new), b.gossip().toArray(String[]::new));
         int byHttp = Arrays.compare(a.http().toArray(String[]::new), b.http().toArray(String[]::new));
-        int younger = byVersion != 0 ? byVersion : byGossip != 0 ? byGossip : byHttp;
-        return younger >= 0 && (a.retired() || !b.retired());
+        int order = byVersion != 0 ? byVersion : byGossip != 0 ? byGossip : byHttp;
+        return order >= 0 && (a.retired() || !b.retired());
     }
 }

@@ -67,7 +67,7 @@ public final class ModelCluster {
     private final List<ModelReplica> replicas = new ArrayList<>();
     private final SortedSet<ReplicaId> lost = new TreeSet<>();
     private final Map<ReplicaId, Long> skewMicros = new HashMap<>();
-    private final Set<List<ReplicaId>> cuts = new HashSet<>();
+    private final Set<List<ReplicaId>> partitions = new HashSet<>();
     private final List<Message> inFlight = new ArrayList<>();
     private final Map<Situation, Integer> seen = new EnumMap<>(Situation.class);
     private long wallMicros = 1_000;
@@ -132,31 +132,31 @@ public final class ModelCluster {
         RegisterKey sent = key(key);
         LwwRegister register = replica(from).register(sent);
         if (!register.isNever()) {
-            send(from, to, (hearer, wall) -> hearer.merge(sent, register, wall));
+            send(from, to, (receiver, wall) -> receiver.merge(sent, register, wall));
         }
     }
 
     void sendEntries(int from, int to, int key) {
         Subject subject = key(key).subject();
         PnVector entries = replica(from).counterEntries(subject);
-        send(from, to, (hearer, wall) -> hearer.merge(subject, entries));
+        send(from, to, (receiver, wall) -> receiver.merge(subject, entries));
     }
 
     void sendState(int from, int to) {
         ModelReplica state = replica(from).copy();
-        send(from, to, (hearer, wall) -> hearer.mergeAll(state, wall));
+        send(from, to, (receiver, wall) -> receiver.mergeAll(state, wall));
     }
 
     private void send(int from, int to, BiConsumer<ModelReplica, Long> content) {
         ModelReplica sender = replica(from);
-        ModelReplica hearer = replica(to);
-        boolean isPartitioned = cuts.contains(List.of(sender.id(), hearer.id()));
+        ModelReplica receiver = replica(to);
+        boolean isPartitioned = partitions.contains(List.of(sender.id(), receiver.id()));
         if (!isPartitioned
                 && !isLost(sender)
-                && !isLost(hearer)
-                && sender != hearer
+                && !isLost(receiver)
+                && sender != receiver
                 && inFlight.size() < MESSAGES_MAX) {
-            inFlight.add(new Message(hearer, content));
+            inFlight.add(new Message(receiver, content));
         }
     }
 
@@ -169,14 +169,14 @@ public final class ModelCluster {
     }
 
     private void deliver(Message message) {
-        ModelReplica hearer = message.to();
-        if (isLost(hearer)) {
+        ModelReplica receiver = message.to();
+        if (isLost(receiver)) {
             return;
         }
-        long own = own(hearer);
-        message.content().accept(hearer, wall(hearer));
-        count(Situation.CORRECTION, own == own(hearer) ? 0 : 1);
-        check(hearer);
+        long own = own(receiver);
+        message.content().accept(receiver, wall(receiver));
+        count(Situation.CORRECTION, own == own(receiver) ? 0 : 1);
+        check(receiver);
     }
 
     void drop(int message) {
@@ -200,17 +200,17 @@ public final class ModelCluster {
 
     /** Partitions one direction of a link. Messages in flight are still delivered. */
     void partition(int from, int to) {
-        cuts.add(List.of(replica(from).id(), replica(to).id()));
+        partitions.add(List.of(replica(from).id(), replica(to).id()));
     }
 
     void heal() {
-        cuts.clear();
+        partitions.clear();
     }
 
     /** Permanently loses a disk, including all data that only it had. The other replicas do not know yet. */
     void lose(int replica) {
         ModelReplica gone = replica(replica);
-        if (living().size() > 2 && !isLost(gone)) {
+        if (survivors().size() > 2 && !isLost(gone)) {
             count(Situation.LOSS);
             lost.add(gone.id());
             invariants.lost(gone.id());
@@ -221,7 +221,7 @@ public final class ModelCluster {
     void learn(int replica) {
         ModelReplica at = replica(replica);
         lost.forEach(at::retire);
-        invariants.forget(at);
+        invariants.resetBaseline(at);
         check(at);
     }
 
@@ -241,11 +241,11 @@ public final class ModelCluster {
         }
         List.copyOf(inFlight).forEach(this::deliver);
         for (int round = 0; round < 2; round++) {
-            for (ModelReplica from : living()) {
-                living().forEach(to -> deliver(new Message(to, (hearer, wall) -> hearer.mergeAll(from, wall))));
+            for (ModelReplica from : survivors()) {
+                survivors().forEach(to -> deliver(new Message(to, (receiver, wall) -> receiver.mergeAll(from, wall))));
             }
         }
-        invariants.checkConverged(living());
+        invariants.checkConverged(survivors());
     }
 
     private void check(ModelReplica replica) {
@@ -281,7 +281,7 @@ public final class ModelCluster {
         return wallMicros + skewMicros.getOrDefault(replica.id(), 0L);
     }
 
-    private List<ModelReplica> living() {
+    private List<ModelReplica> survivors() {
         return replicas.stream().filter(replica -> !isLost(replica)).toList();
     }
 

@@ -84,21 +84,21 @@ public final class ModelReplica {
     }
 
     /** Merges a register from another replica. */
-    public void merge(RegisterKey key, LwwRegister heard, long wallMicros) {
-        clock.observe(heard.stamp().time(), wallMicros);
+    public void merge(RegisterKey key, LwwRegister remote, long wallMicros) {
+        clock.observe(remote.stamp().time(), wallMicros);
         LwwRegister old = register(key);
-        LwwRegister merged = rule.merge(old, heard);
+        LwwRegister merged = rule.merge(old, remote);
         if (!merged.equals(old)) {
             replace(key, old, merged);
         }
     }
 
     /** Merges counter entries, except the local ones and those of retired replicas, which are derived. */
-    public void merge(Subject subject, PnVector heard) {
-        heard.forEach((replica, entry) -> {
+    public void merge(Subject subject, PnVector remote) {
+        remote.forEach((replica, entry) -> {
             if (!replica.owner().equals(id) && !derives(replica.owner())) {
-                PnVector mine = counterEntries(subject);
-                counterEntries.put(subject, mine.with(replica, rule.merge(mine.counterEntry(replica), entry)));
+                PnVector local = counterEntries(subject);
+                counterEntries.put(subject, local.with(replica, rule.merge(local.counterEntry(replica), entry)));
             }
         });
     }
@@ -113,7 +113,7 @@ public final class ModelReplica {
     public void retire(ReplicaId gone) {
         if (retired.add(gone) && derives(gone)) {
             counterEntries.forEach((subject, vector) -> vector.ownedBy(gone)
-                    .forEach((entry, heard) ->
+                    .forEach((entry, remote) ->
                             counterEntries.put(subject, counterEntries(subject).with(entry, CounterEntry.ZERO))));
             registers.forEach((key, register) -> derive(key.subject(), gone, LwwRegister.NEVER, register));
         }

@@ -25,16 +25,16 @@ class PropertyTest {
 
     @Test
     void aFailureNamesTheSeedFirstAndTheCommandLast() {
-        assertThatThrownBy(() -> Property.fixed("SomeTest#someLaw").check(10, random -> {
+        assertThatThrownBy(() -> Property.fixed("SomeTest#someInvariant").check(10, random -> {
                     throw new IllegalStateException("broken");
                 }))
                 .isInstanceOf(AssertionError.class)
                 .hasMessage("seed 1 fails: java.lang.IllegalStateException: broken\n"
-                        + "replay: mvn -pl crdt -am test -Dtest=SomeTest#someLaw -Dseed=1");
+                        + "replay: mvn -pl crdt -am test -Dtest=SomeTest#someInvariant -Dseed=1");
     }
 
     @Test
-    void aFailingListShrinksToWhatMatters() {
+    void failingListShrinksToAMinimalCounterexample() {
         assertThatThrownBy(() -> Property.fixed("T#t")
                         .forAll(
                                 1_000,
@@ -48,7 +48,7 @@ class PropertyTest {
     }
 
     @Test
-    void theSameSeedDrawsTheSame() {
+    void sameSeedGeneratesTheSameValues() {
         Gen<List<Integer>> lists = SMALL.list(5, 50);
 
         assertThat(lists.draw(new Seeded(7))).isEqualTo(lists.draw(new Seeded(7)));

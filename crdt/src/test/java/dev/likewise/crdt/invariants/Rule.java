@@ -28,13 +28,13 @@ public interface Rule {
     }
 
     /** See {@link LwwRegister#merge}. */
-    default LwwRegister merge(LwwRegister mine, LwwRegister heard) {
-        return LwwRegister.merge(mine, heard);
+    default LwwRegister merge(LwwRegister local, LwwRegister remote) {
+        return LwwRegister.merge(local, remote);
     }
 
     /** See {@link CounterEntry#merge}. */
-    default CounterEntry merge(CounterEntry mine, CounterEntry heard) {
-        return CounterEntry.merge(mine, heard);
+    default CounterEntry merge(CounterEntry local, CounterEntry remote) {
+        return CounterEntry.merge(local, remote);
     }
 
     /** Returns whether the counter entry of a retired replica is derived from the registers. */

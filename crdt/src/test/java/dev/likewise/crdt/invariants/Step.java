@@ -47,7 +47,7 @@ public sealed interface Step {
         enum Verb {
             ADD,
             EDIT,
-            JUDGE,
+            MODERATE,
             APPROVE,
             REMOVE
         }
@@ -60,7 +60,7 @@ public sealed interface Step {
                     switch (verb) {
                         case ADD -> new Comment(status, "ann", "added").add(HybridTimestamp.ZERO);
                         case EDIT -> Comment.edit("ann", "edited", status);
-                        case JUDGE ->
+                        case MODERATE ->
                             (old, stamp) ->
                                     Comment.moderate(status, versionIn(old)).apply(old, stamp);
                         case APPROVE ->

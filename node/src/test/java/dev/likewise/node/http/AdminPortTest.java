@@ -310,9 +310,9 @@ class AdminPortTest {
 
     @Test
     void faultRoutesAreNotFoundWithoutChaosMode() {
-        try (RunningNode sound = new RunningNode(TestSettings.usual(), false)) {
+        try (RunningNode withoutChaos = new RunningNode(TestSettings.usual(), false)) {
             HttpResponse<String> response =
-                    sound.call("PUT", sound.adminUri("/v1/admin/links/eu"), "{}", "Content-Type", JSON);
+                    withoutChaos.call("PUT", withoutChaos.adminUri("/v1/admin/links/eu"), "{}", "Content-Type", JSON);
             assertThat(response.statusCode()).isEqualTo(404);
             assertThat(TestJson.at(response.body(), "detail"))
                     .isEqualTo("this node runs without chaos; start it with --chaos true");

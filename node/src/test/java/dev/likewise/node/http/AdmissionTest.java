@@ -72,18 +72,18 @@ class AdmissionTest {
 
     private static final NewPostSettings ONLY_OK = new NewPostSettings(Optional.of("ok-[0-9]+"), 0, 1, 0);
 
-    private final Queue<String> questions = new ConcurrentLinkedQueue<>();
+    private final Queue<String> hookRequests = new ConcurrentLinkedQueue<>();
     private final AtomicInteger writes = new AtomicInteger();
-    private volatile Predicate<String> refuses = question -> false;
+    private volatile Predicate<String> refuses = hookRequest -> false;
     private HttpServer hook;
 
     @BeforeEach
     void startHook() throws IOException {
         hook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         hook.createContext("/", call -> {
-            String question = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            questions.add(question);
-            byte[] verdict = Ids.utf8(JsonText.of(Map.of("verdict", refuses.test(question) ? "refuse" : "pass")));
+            String hookRequest = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            hookRequests.add(hookRequest);
+            byte[] verdict = Ids.utf8(JsonText.of(Map.of("verdict", refuses.test(hookRequest) ? "refuse" : "pass")));
             call.sendResponseHeaders(200, verdict.length);
             call.getResponseBody().write(verdict);
             call.close();
@@ -152,15 +152,15 @@ class AdmissionTest {
         }
         for (ApiCase route : routes) {
             try (RunningNode node = start(false, true, NewPostSettings.OFF)) {
-                refuses = question -> false;
+                refuses = hookRequest -> false;
                 route.given().accept(node);
-                refuses = question -> true;
-                questions.clear();
+                refuses = hookRequest -> true;
+                hookRequests.clear();
                 countWrites(node);
 
                 ApiDriver.HTTP_1_1.execute(node.http.httpAddress(), route.call());
 
-                assertThat(questions)
+                assertThat(hookRequests)
                         .as("admission checks of %s", route.operation())
                         .hasSize(1);
                 assertThat(writes).as("writes of %s", route.operation()).hasValue(0);
@@ -234,14 +234,14 @@ class AdmissionTest {
 
     @Test
     void forgedVisitorSessionDoesNotBypassTheFilter() {
-        refuses = question -> question.contains("\"bot\"") || question.contains("\"p3\"");
+        refuses = hookRequest -> hookRequest.contains("\"bot\"") || hookRequest.contains("\"p3\"");
         List<String> posts =
                 IntStream.range(0, Session.TAPS_MAX).mapToObj(i -> "p" + i).toList();
         try (RunningNode node = start(true, true, NewPostSettings.OFF)) {
             countWrites(node);
 
             assertThat(adoptForged(node, "bot", posts).body()).isEqualTo("{\"adopted\":0,\"more\":false}");
-            assertThat(questions).hasSize(16).contains("{\"type\":\"tap\",\"post\":\"p0\",\"user\":\"bot\"}");
+            assertThat(hookRequests).hasSize(16).contains("{\"type\":\"tap\",\"post\":\"p0\",\"user\":\"bot\"}");
             assertThat(writes).hasValue(0);
 
             assertThat(adoptForged(node, "ann", posts).body()).isEqualTo("{\"adopted\":15,\"more\":false}");
@@ -253,7 +253,7 @@ class AdmissionTest {
 
     @Test
     void filterSeesAReactionThatOnlyTheSessionNames() {
-        refuses = question -> question.contains("😂") || question.contains("\\uD83D\\uDE02");
+        refuses = hookRequest -> hookRequest.contains("😂") || hookRequest.contains("\\uD83D\\uDE02");
         try (RunningNode node = start(true, true, NewPostSettings.OFF)) {
             String forged = sessionWithLikes("bot", 2, List.of("p"));
 
@@ -265,16 +265,18 @@ class AdmissionTest {
 
     @Test
     void filterAppliesToSocketTapsAndViewsButNotBackEnds() {
-        refuses = question -> true;
+        refuses = hookRequest -> true;
         try (RunningNode node = start(true, true, NewPostSettings.OFF);
                 SocketClient socket = socket(node, "bot")) {
             assertThat(socket.tap("like", "p", "1").next("error").toString()).contains("refused-by-filter");
             assertThat(view(node, "bot", "p", "q", "p").statusCode()).isEqualTo(403);
-            assertThat(questions).hasSize(2).contains("{\"type\":\"views\",\"posts\":[\"p\",\"q\"],\"user\":\"bot\"}");
+            assertThat(hookRequests)
+                    .hasSize(2)
+                    .contains("{\"type\":\"views\",\"posts\":[\"p\",\"q\"],\"user\":\"bot\"}");
 
             assertThat(view(node, "app", "p").statusCode()).isEqualTo(202);
             assertThat(batchLike(node, "p").body()).contains("\"accepted\":1");
-            assertThat(questions).hasSize(2);
+            assertThat(hookRequests).hasSize(2);
         }
     }
 

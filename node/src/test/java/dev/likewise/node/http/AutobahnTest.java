@@ -122,13 +122,13 @@ class AutobahnTest {
                         System::nanoTime,
                         Optional.empty())) {
             String url = "ws://127.0.0.1:" + server.address().getPort() + "/echo";
-            JsonNode cases = judge(url, List.of("*"));
+            JsonNode cases = runSuite(url, List.of("*"));
             assertThat(cases).as("all cases except the excluded ones").hasSizeGreaterThan(200);
             List<String> failed = failed(cases);
             // The suite waits one second for a response, which is not enough on a busy machine. A real defect fails
             // again.
             if (!failed.isEmpty()) {
-                assertThat(failed(judge(url, failed)))
+                assertThat(failed(runSuite(url, failed)))
                         .as("cases that failed twice, see " + REPORTS)
                         .isEmpty();
             }
@@ -148,7 +148,7 @@ class AutobahnTest {
     /**
      * @return the result of each case, keyed by its number
      */
-    private static JsonNode judge(String url, List<String> cases) throws IOException, InterruptedException {
+    private static JsonNode runSuite(String url, List<String> cases) throws IOException, InterruptedException {
         Files.createDirectories(REPORTS);
         Files.deleteIfExists(INDEX);
         String wanted = new ObjectMapper()

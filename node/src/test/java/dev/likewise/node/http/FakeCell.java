@@ -47,8 +47,8 @@ final class FakeCell implements OwnCell {
     }
 
     @Override
-    public synchronized void mergeMap(CellMap heard) {
-        map = CellMap.merge(map, heard);
+    public synchronized void mergeMap(CellMap received) {
+        map = CellMap.merge(map, received);
     }
 
     @Override

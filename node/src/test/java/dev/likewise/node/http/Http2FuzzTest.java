@@ -40,15 +40,15 @@ class Http2FuzzTest {
             running.startTimers();
             for (int i = 0; i < INPUTS; i++) {
                 byte[] input = Http2Inputs.next(random);
-                String story =
+                String description =
                         "seed " + SEED + ", input " + i + ": " + HexFormat.of().formatHex(input);
                 boolean admin = random.nextInt(4) == 0;
-                assertTolerated(admin ? running.http.adminAddress() : running.http.httpAddress(), input, story);
+                assertTolerated(admin ? running.http.adminAddress() : running.http.httpAddress(), input, description);
                 if (i % CHECK_EVERY == 0) {
                     try (Http2Client next = running.http2()) {
                         assertThat(next.response(next.request("GET", "/v1/ping"))
                                         .status())
-                                .as(story)
+                                .as(description)
                                 .isEqualTo(204);
                     }
                 }
@@ -57,19 +57,19 @@ class Http2FuzzTest {
         }
     }
 
-    private static void assertTolerated(InetSocketAddress server, byte[] input, String story) {
+    private static void assertTolerated(InetSocketAddress server, byte[] input, String description) {
         try (Http2Client client = Http2Client.silent(server)) {
             Http2Client.Frame goAway;
             try {
                 goAway = client.send(input).endOutput().untilEnd();
             } catch (UncheckedIOException e) {
                 // A reset means that the server closed before everything was sent, which is fine. A timeout is not.
-                assertThat(e.getCause()).as(story).isNotInstanceOf(SocketTimeoutException.class);
+                assertThat(e.getCause()).as(description).isNotInstanceOf(SocketTimeoutException.class);
                 return;
             }
-            assertThat(goAway == null ? 0 : goAway.error()).as(story).isNotEqualTo(INTERNAL_ERROR);
-            assertThat(client.statuses()).as(story).allMatch(status -> status < 500);
-            assertThat(client.resets()).as(story).doesNotContain(INTERNAL_ERROR);
+            assertThat(goAway == null ? 0 : goAway.error()).as(description).isNotEqualTo(INTERNAL_ERROR);
+            assertThat(client.statuses()).as(description).allMatch(status -> status < 500);
+            assertThat(client.resets()).as(description).doesNotContain(INTERNAL_ERROR);
         }
     }
 

@@ -152,9 +152,9 @@ class LoggedRequestsTest {
         HttpServer filter = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         filter.createContext("/", exchange -> {
             try (exchange) {
-                byte[] question = exchange.getRequestBody().readAllBytes();
+                byte[] hookRequest = exchange.getRequestBody().readAllBytes();
                 exchange.sendResponseHeaders(200, 0);
-                exchange.getResponseBody().write(question);
+                exchange.getResponseBody().write(hookRequest);
             }
         });
         filter.start();

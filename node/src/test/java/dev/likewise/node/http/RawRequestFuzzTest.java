@@ -86,12 +86,15 @@ class RawRequestFuzzTest {
             running.startTimers();
             for (int i = 0; i < INPUTS; i++) {
                 byte[] input = mutated(random);
-                String story = "seed " + SEED + ", input " + i + ": " + new String(input, StandardCharsets.ISO_8859_1);
+                String description =
+                        "seed " + SEED + ", input " + i + ": " + new String(input, StandardCharsets.ISO_8859_1);
                 boolean admin = random.nextInt(4) == 0;
                 boolean isHttp2 = Arrays.equals(Arrays.copyOf(input, Http2Client.PREFACE.length), Http2Client.PREFACE);
-                assertNoServerError(exchange(admin ? running.rawAdmin() : running.raw(), input), story, isHttp2);
+                assertNoServerError(exchange(admin ? running.rawAdmin() : running.raw(), input), description, isHttp2);
                 if (i % CHECK_EVERY == 0) {
-                    assertThat(running.get("/v1/ping").statusCode()).as(story).isEqualTo(204);
+                    assertThat(running.get("/v1/ping").statusCode())
+                            .as(description)
+                            .isEqualTo(204);
                 }
             }
         }
@@ -108,16 +111,16 @@ class RawRequestFuzzTest {
         }
     }
 
-    private static void assertNoServerError(String responses, String story, boolean isHttp2) {
+    private static void assertNoServerError(String responses, String description, boolean isHttp2) {
         if (!responses.isEmpty() && !isHttp2) {
-            assertThat(responses).as(story).startsWith("HTTP/1.1 ");
+            assertThat(responses).as(description).startsWith("HTTP/1.1 ");
         }
         Matcher response = RESPONSE.matcher(responses);
         while (response.find()) {
             int status = Integer.parseInt(response.group(1));
             // 505 concerns the client's HTTP version, so it is not a server failure.
             assertThat(status < 500 || status == 505)
-                    .as(story + "\n" + responses)
+                    .as(description + "\n" + responses)
                     .isTrue();
         }
     }

@@ -506,10 +506,10 @@ class RedisPortTest {
         String auth = "AUTH " + TestTokens.longLived("app", "likes:batch");
         Limits limits = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 4, 128, 1 << 20, 1 << 20, 1 << 20, 25);
         start(TestNodes.withTokens(RateSettings.OFF, limits)).send(auth).expect("+OK");
-        RedisSocket stranger = connect().send("PING").expect("-NOAUTH Authentication required.");
+        RedisSocket unauthenticated = connect().send("PING").expect("-NOAUTH Authentication required.");
         assertThat(connect().rest()).startsWith("-ERR max number of clients reached: this address has used its share");
 
-        stranger.send(auth).expect("+OK");
+        unauthenticated.send(auth).expect("+OK");
         connect().send(auth).expect("+OK");
         connect().send(auth).expect("+OK");
         assertThat(connect().rest())

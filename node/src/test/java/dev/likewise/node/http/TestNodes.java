@@ -122,11 +122,11 @@ final class TestNodes {
             try {
                 HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
                 server.createContext("/", call -> {
-                    String question = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-                    String word =
-                            call.getRequestURI().getPath().equals("/all") || !question.contains("\"type\":\"comment\"")
-                                    ? "refuse"
-                                    : "pass";
+                    String hookRequest = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+                    String word = call.getRequestURI().getPath().equals("/all")
+                                    || !hookRequest.contains("\"type\":\"comment\"")
+                            ? "refuse"
+                            : "pass";
                     byte[] verdict = ("{\"verdict\":\"" + word + "\"}").getBytes(StandardCharsets.UTF_8);
                     call.sendResponseHeaders(200, verdict.length);
                     call.getResponseBody().write(verdict);

@@ -128,7 +128,7 @@ class JedisTest {
         try (TestCluster cluster = new TestCluster(dir);
                 Jedis us = connect(start(cluster, "us", "us-1"), RedisProtocol.RESP2);
                 Jedis eu = connect(start(cluster, "eu", "eu-1"), RedisProtocol.RESP3)) {
-            Set<String> heard = new HashSet<>();
+            Set<String> received = new HashSet<>();
             JedisPubSub listener = new JedisPubSub() {
                 @Override
                 public void onPSubscribe(String pattern, int subscriptions) {
@@ -139,12 +139,12 @@ class JedisTest {
 
                 @Override
                 public void onPMessage(String pattern, String channel, String count) {
-                    heard.add(channel + " " + count);
+                    received.add(channel + " " + count);
                     punsubscribe();
                 }
             };
             eu.psubscribe(listener, "likes:*");
-            assertThat(heard).containsExactly("likes:p 1");
+            assertThat(received).containsExactly("likes:p 1");
         }
     }
 

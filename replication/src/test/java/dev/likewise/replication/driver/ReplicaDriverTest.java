@@ -120,7 +120,7 @@ class ReplicaDriverTest {
             @Override
             public void respond(List<StepOutcome.WriteReply> replies) {
                 replies.forEach(
-                        reply -> order.add("answer " + reply.write().key().element()));
+                        reply -> order.add("respond " + reply.write().key().element()));
             }
 
             @Override
@@ -128,6 +128,6 @@ class ReplicaDriverTest {
                 order.add("send");
             }
         });
-        assertThat(order).containsExactly("publish 0", "publish 1", "answer a", "answer b");
+        assertThat(order).containsExactly("publish 0", "publish 1", "respond a", "respond b");
     }
 }

@@ -20,24 +20,24 @@ public final class Transcript {
     }
 
     /** Returns the transcript with the current output of each command. */
-    public static String retold(String text, Function<String, List<String>> teller) {
-        return new Transcript(text.lines().toList()).retold(teller);
+    public static String rerun(String text, Function<String, List<String>> runner) {
+        return new Transcript(text.lines().toList()).rerun(runner);
     }
 
-    private String retold(Function<String, List<String>> teller) {
-        StringBuilder told = new StringBuilder();
+    private String rerun(Function<String, List<String>> runner) {
+        StringBuilder result = new StringBuilder();
         while (next < lines.size()) {
             String line = lines.get(next++);
-            told.append(line).append('\n');
+            result.append(line).append('\n');
             if (!line.isBlank() && !line.startsWith("#")) {
                 skipOutcome();
-                told.append(RULE).append('\n');
-                teller.apply(line).forEach(said -> told.append(said).append('\n'));
-                told.append('\n');
+                result.append(RULE).append('\n');
+                runner.apply(line).forEach(output -> result.append(output).append('\n'));
+                result.append('\n');
             }
         }
         // A block ends with an empty line, a file does not.
-        return told.toString().stripTrailing() + "\n";
+        return result.toString().stripTrailing() + "\n";
     }
 
     private void skipOutcome() {

@@ -8,21 +8,21 @@ import org.junit.jupiter.api.Test;
 class TranscriptTest {
     @Test
     void outcomesAreReplacedAndCommentsKept() {
-        String told = Transcript.retold(
+        String result = Transcript.rerun(
                 "# why\n\nlike a\n----\nold\n\n# then\nlike b\n", command -> List.of("did " + command, "ok"));
 
-        assertThat(told).isEqualTo("# why\n\nlike a\n----\ndid like a\nok\n\n# then\nlike b\n----\ndid like b\nok\n");
+        assertThat(result).isEqualTo("# why\n\nlike a\n----\ndid like a\nok\n\n# then\nlike b\n----\ndid like b\nok\n");
     }
 
     @Test
     void rerunningChangesNothing() {
-        String told = Transcript.retold("a\nb\n", command -> List.of(command));
+        String result = Transcript.rerun("a\nb\n", command -> List.of(command));
 
-        assertThat(Transcript.retold(told, command -> List.of(command))).isEqualTo(told);
+        assertThat(Transcript.rerun(result, command -> List.of(command))).isEqualTo(result);
     }
 
     @Test
-    void commandsWithoutOutcomeStayApart() {
-        assertThat(Transcript.retold("a\nb\n", command -> List.of())).isEqualTo("a\n----\n\nb\n----\n");
+    void commandsWithoutOutputRemainSeparateBlocks() {
+        assertThat(Transcript.rerun("a\nb\n", command -> List.of())).isEqualTo("a\n----\n\nb\n----\n");
     }
 }

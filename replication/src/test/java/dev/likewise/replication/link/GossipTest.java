@@ -300,8 +300,8 @@ class GossipTest {
             TestNode node = TestNode.of("a");
             long id = node.gossip.nextLinkId();
             node.gossip.connected(TestNode.at(0), id, "there:1", false);
-            for (byte[] sound : List.of(hello, report)) {
-                Frame frame = parsed(Corruptions.once(sound, random));
+            for (byte[] valid : List.of(hello, report)) {
+                Frame frame = parsed(Corruptions.once(valid, random));
                 node.gossip.received(TestNode.at(1), id, frame);
             }
             node.gossip.tick(TestNode.at(1_500));
@@ -331,9 +331,9 @@ class GossipTest {
         establish(B);
         a.driver.clear();
         receive(framed(report(2).addMembers(Frames.entry(a.id, ClusterMember.UNKNOWN.asRetired()))));
-        MemberTable told = a.driver.members.get(0);
-        assertThat(told.isRetired(a.id)).isTrue();
-        assertThat(told.get(a.id).gossip()).containsExactly("a:7");
+        MemberTable reported = a.driver.members.get(0);
+        assertThat(reported.isRetired(a.id)).isTrue();
+        assertThat(reported.get(a.id).gossip()).containsExactly("a:7");
     }
 
     /** As with three nodes that have one list of peers, while a name cannot be resolved. */

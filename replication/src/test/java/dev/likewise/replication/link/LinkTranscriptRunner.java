@@ -33,9 +33,9 @@ final class LinkTranscriptRunner {
     private final NavigableMap<String, TestNode> nodes = new TreeMap<>();
     private final Map<End, End> ends = new HashMap<>();
     private final Map<End, String> dialled = new HashMap<>();
-    private final List<InFlight> underWay = new ArrayList<>();
+    private final List<InFlight> inFlight = new ArrayList<>();
     private final Map<String, Consumer<List<String>>> commands = new HashMap<>();
-    private List<String> said = new ArrayList<>();
+    private List<String> output = new ArrayList<>();
     private long millis;
 
     LinkTranscriptRunner() {
@@ -47,24 +47,24 @@ final class LinkTranscriptRunner {
                 "fail",
                 words -> get(words.get(1))
                         .gossip
-                        .closed(TestNode.at(millis), Long.parseLong(words.get(2)), "nobody there"));
+                        .closed(TestNode.at(millis), Long.parseLong(words.get(2)), "connection failed"));
         commands.put("deliver", words -> deliverAll());
-        commands.put("next", words -> deliver(underWay.remove(0)));
-        commands.put("lose", words -> said.add("lost: " + describe(underWay.remove(0))));
+        commands.put("next", words -> deliver(inFlight.remove(0)));
+        commands.put("lose", words -> output.add("lost: " + describe(inFlight.remove(0))));
         commands.put(
                 "garble",
                 words -> get(words.get(1))
                         .gossip
-                        .malformedFrame(TestNode.at(millis), Long.parseLong(words.get(2)), "no frame"));
+                        .malformedFrame(TestNode.at(millis), Long.parseLong(words.get(2)), "invalid frame"));
         commands.put("break", this::breakLink);
         commands.put("stop", words -> get(words.get(1)).gossip.stop(TestNode.at(millis)));
-        commands.put("part", words -> get(words.get(1)).gossip.separateFrom(TestNode.at(millis), words.get(2)));
+        commands.put("separate", words -> get(words.get(1)).gossip.separateFrom(TestNode.at(millis), words.get(2)));
         commands.put("applied", this::applied);
         commands.put("status", this::status);
     }
 
-    List<String> tell(String command) {
-        said = new ArrayList<>();
+    List<String> execute(String command) {
+        output = new ArrayList<>();
         List<String> words = List.of(command.split(" ", -1));
         Consumer<List<String>> known = commands.get(words.get(0));
         if (known == null) {
@@ -73,7 +73,7 @@ final class LinkTranscriptRunner {
         }
         known.accept(words);
         each(this::collectOutput);
-        return said;
+        return output;
     }
 
     private void each(Consumer<TestNode> action) {
@@ -122,7 +122,7 @@ final class LinkTranscriptRunner {
         End dialling = new End(words.get(1), Long.parseLong(words.get(2)));
         String address = dialled.get(dialling);
         if (address == null) {
-            said.add(dialling + " is not dialled");
+            output.add(dialling + " is not dialled");
             return;
         }
         String name = address.substring(0, address.indexOf(':'));
@@ -139,7 +139,7 @@ final class LinkTranscriptRunner {
         closed(end, "broken");
         End other = ends.remove(end);
         ends.remove(other);
-        underWay.removeIf(frame -> frame.to().equals(end) || frame.to().equals(other));
+        inFlight.removeIf(frame -> frame.to().equals(end) || frame.to().equals(other));
         closed(other, "broken");
     }
 
@@ -148,13 +148,13 @@ final class LinkTranscriptRunner {
     }
 
     private void deliverAll() {
-        while (!underWay.isEmpty()) {
-            deliver(underWay.remove(0));
+        while (!inFlight.isEmpty()) {
+            deliver(inFlight.remove(0));
         }
     }
 
     private void deliver(InFlight next) {
-        said.add(describe(next));
+        output.add(describe(next));
         TestNode node = get(next.to().node());
         node.gossip.received(TestNode.at(millis), next.to().link(), next.frame());
         collectOutput(node);
@@ -169,7 +169,7 @@ final class LinkTranscriptRunner {
 
     private void status(List<String> words) {
         for (LinkStatus status : get(words.get(1)).gossip.status()) {
-            said.add(status.peer() + " at " + status.address()
+            output.add(status.peer() + " at " + status.address()
                     + (status.up() ? " up, round trip " + status.roundTripMicros() + " µs" : ": " + status.reason()));
         }
     }
@@ -180,19 +180,19 @@ final class LinkTranscriptRunner {
         FakeDriver driver = node.driver;
         driver.dials.forEach((link, address) -> {
             dialled.put(new End(name, link), address);
-            said.add(name + " dials " + address + " as " + name + link);
+            output.add(name + " dials " + address + " as " + name + link);
         });
-        driver.members.forEach(table -> said.add(name + " knows " + regions(table)));
-        driver.notes.forEach(note -> said.add(name + " notes " + note.kind() + " " + note.peer()
+        driver.members.forEach(table -> output.add(name + " knows " + regions(table)));
+        driver.notes.forEach(note -> output.add(name + " logs " + note.kind() + " " + note.peer()
                 + (note.detail().isEmpty() ? "" : ": ") + note.detail()));
         driver.delivered.forEach(delivered -> print(name, delivered));
         driver.written.forEach(written -> {
             End other = ends.get(new End(name, written.link()));
             if (other != null) {
-                underWay.add(new InFlight(other, written.frame()));
+                inFlight.add(new InFlight(other, written.frame()));
             }
         });
-        driver.closed.forEach(link -> said.add(name + " closes " + name + link));
+        driver.closed.forEach(link -> output.add(name + " closes " + name + link));
         driver.clear();
     }
 
@@ -200,10 +200,10 @@ final class LinkTranscriptRunner {
     private void print(String name, FakeDriver.Delivered delivered) {
         Input input = delivered.input();
         if (input instanceof Input.PeerReport report) {
-            said.add(name + " shard " + delivered.shard() + " hears of "
+            output.add(name + " shard " + delivered.shard() + " receives report from "
                     + report.from().region() + ": " + seqs(report.view().applied()));
         } else if (delivered.shard() == 0) {
-            said.add(name + " shards hear " + input.getClass().getSimpleName());
+            output.add(name + " shards receive " + input.getClass().getSimpleName());
         }
     }
 

@@ -11,11 +11,12 @@ import org.junit.jupiter.api.TestFactory;
 /** Runs the scenarios in {@code link-transcripts}: handshakes, heartbeats, and which of two connections is kept. */
 class LinkTranscriptsTest {
     @TestFactory
-    Stream<DynamicTest> storiesGoAsTheyAreWritten() {
+    Stream<DynamicTest> outputMatchesEachTranscript() {
         return ExpectedText.in("link-transcripts").stream()
                 .filter(file -> file.name().endsWith(".txt"))
-                .map(story -> dynamicTest(
-                        story.name(),
-                        () -> story.check(Transcript.retold(story.text(), new LinkTranscriptRunner()::tell))));
+                .map(transcript -> dynamicTest(
+                        transcript.name(),
+                        () -> transcript.check(
+                                Transcript.rerun(transcript.text(), new LinkTranscriptRunner()::execute))));
     }
 }

@@ -35,7 +35,7 @@ class LinksTest {
             }
         }
 
-        private long standing() {
+        private long activeLinkId() {
             return links.to(peer).orElseThrow().id;
         }
     }
@@ -53,8 +53,8 @@ class LinksTest {
         for (boolean own : List.of(ownFirstAtB, !ownFirstAtB)) {
             b.hello(own ? byB : byA, own);
         }
-        assertThat(a.standing()).isEqualTo(byA);
-        assertThat(b.standing()).isEqualTo(byA);
+        assertThat(a.activeLinkId()).isEqualTo(byA);
+        assertThat(b.activeLinkId()).isEqualTo(byA);
     }
 
     @Test
@@ -65,8 +65,8 @@ class LinksTest {
             dialling.hello(connection, true);
             accepting.hello(connection, false);
         }
-        assertThat(dialling.standing()).isEqualTo(2);
-        assertThat(accepting.standing()).isEqualTo(2);
+        assertThat(dialling.activeLinkId()).isEqualTo(2);
+        assertThat(accepting.activeLinkId()).isEqualTo(2);
     }
 
     @Test

@@ -21,14 +21,14 @@ class MembershipTest {
     }
 
     @Test
-    void addressesThatStayKeepTheirVersion() {
+    void unchangedAddressesKeepTheirVersion() {
         Membership first = startedAt("a:1", MemberTable.EMPTY);
         assertThat(first.table().get(A)).isEqualTo(at(1, "a:1"));
         assertThat(startedAt("a:1", first.table()).table()).isEqualTo(first.table());
     }
 
     @Test
-    void addressesThatMoveGetALaterVersion() {
+    void changedAddressesGetAHigherVersion() {
         Membership first = startedAt("a:1", MemberTable.EMPTY);
         assertThat(startedAt("a:2", first.table()).table().get(A)).isEqualTo(at(2, "a:2"));
     }

@@ -24,7 +24,7 @@ class PingsTest {
     }
 
     @Test
-    void onlyTheLastEightCount() {
+    void onlyTheLastEightSamplesAreUsed() {
         pings.add(1, 5_000, 0);
         for (int i = 0; i < 8; i++) {
             pings.add(10, -5, 0);

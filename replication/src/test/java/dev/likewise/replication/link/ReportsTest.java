@@ -95,29 +95,29 @@ class ReportsTest {
             Reports.Writer sending = new Reports.Writer();
             Reports.Reader receiving = new Reports.Reader(SHARDS);
             MemberTable members = MemberTable.EMPTY;
-            MemberTable heard = MemberTable.EMPTY;
+            MemberTable received = MemberTable.EMPTY;
             List<ShardView> views = views();
-            List<ReportFrame> underWay = new ArrayList<>();
+            List<ReportFrame> inFlight = new ArrayList<>();
             for (int step = 0; step < 60; step++) {
                 views = changed(views, random);
                 members = MemberTable.merge(members, Values.MEMBER_TABLE.draw(random));
-                underWay.add(sending.next(TestNode.at(step), new ReportedState(members, views, false, ""))
+                inFlight.add(sending.next(TestNode.at(step), new ReportedState(members, views, false, ""))
                         .build());
-                Collections.shuffle(underWay, new Random(random.anyLong()));
-                while (random.coin() && !underWay.isEmpty()) {
-                    heard = deliver(random.coin() ? underWay.remove(0) : underWay.get(0), receiving, heard);
+                Collections.shuffle(inFlight, new Random(random.anyLong()));
+                while (random.coin() && !inFlight.isEmpty()) {
+                    received = deliver(random.coin() ? inFlight.remove(0) : inFlight.get(0), receiving, received);
                 }
                 if (random.coin()) {
                     sending.seen(receiving.number());
                 }
             }
             sending.seen(receiving.number());
-            heard = deliver(
+            received = deliver(
                     sending.next(TestNode.at(99), new ReportedState(members, views, false, ""))
                             .build(),
                     receiving,
-                    heard);
-            assertThat(heard).isEqualTo(members);
+                    received);
+            assertThat(received).isEqualTo(members);
             for (ShardView view : views) {
                 assertThat(receiving.view(view.shard()).applied()).isEqualTo(view.applied());
                 assertThat(receiving.view(view.shard()).includedUntil()).isEqualTo(view.includedUntil());
@@ -126,9 +126,9 @@ class ReportsTest {
     }
 
     /** Invalid addresses would be rejected, and are irrelevant here. */
-    private static MemberTable deliver(ReportFrame report, Reports.Reader receiving, MemberTable heard) {
+    private static MemberTable deliver(ReportFrame report, Reports.Reader receiving, MemberTable received) {
         receiving.apply(report, 0);
-        MemberTable merged = heard;
+        MemberTable merged = received;
         for (var entry : report.getMembersList()) {
             merged = merged.with(
                     ReplicaId.parse(entry.getReplica()),
@@ -199,7 +199,7 @@ class ReportsTest {
     }
 
     @Test
-    void positionsTravelWhole() {
+    void logPositionsRoundTrip() {
         VersionVector vector = Values.VERSION_VECTOR.draw(new Seeded(11));
         assertThat(Frames.vector(Frames.positions(vector))).isEqualTo(vector);
     }

@@ -38,7 +38,7 @@ class MemoryCrashTest {
     }
 
     @Test
-    void crashKeepsAsManyAsAsked() {
+    void crashKeepsTheRequestedNumberOfCommits() {
         commits(5);
         store = store.crash(4);
         assertThat(held()).isEqualTo(4);

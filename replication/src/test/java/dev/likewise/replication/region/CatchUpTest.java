@@ -39,7 +39,7 @@ class CatchUpTest {
     private final Region region = new Region(Region.RegionSettings.STANDARD, SELF, 1, node, Optional.of(node));
     private final List<Frame> sent = new ArrayList<>();
     private long millis;
-    private long standings;
+    private long heartbeatNumber;
 
     /** The siblings for which the wait timed out; null while the node waits. */
     private List<ReplicaId> over;
@@ -79,7 +79,7 @@ class CatchUpTest {
                 SIBLING,
                 Frame.newBuilder()
                         .setHeartbeat(HeartbeatFrame.newBuilder()
-                                .setNumber(++standings)
+                                .setNumber(++heartbeatNumber)
                                 .setReceiverLags(receiverLags))
                         .build());
         pass(1);
@@ -262,7 +262,7 @@ class CatchUpTest {
         public void respond(List<StepOutcome.WriteReply> replies, Durability durability) {}
 
         @Override
-        public void serve(Region.IncomingForward visit) {}
+        public void serve(Region.IncomingForward incoming) {}
 
         @Override
         public void changed(Homes homes, List<Region.SiblingStatus> siblings) {}

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 /** Records the calls that a {@link Region} makes to its host. */
 public final class FakeHost implements Region.Host {
     final List<String> responses = new ArrayList<>();
-    final List<Region.IncomingForward> visits = new ArrayList<>();
+    final List<Region.IncomingForward> incomingForwards = new ArrayList<>();
     final List<Region.Forwarded> counted = new ArrayList<>();
     private final Supplier<List<ShardView>> views;
     boolean serving = true;
@@ -35,8 +35,8 @@ public final class FakeHost implements Region.Host {
     }
 
     @Override
-    public void serve(Region.IncomingForward visit) {
-        visits.add(visit);
+    public void serve(Region.IncomingForward incoming) {
+        incomingForwards.add(incoming);
     }
 
     @Override

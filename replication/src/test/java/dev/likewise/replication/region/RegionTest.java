@@ -36,7 +36,7 @@ class RegionTest {
     private static final long START_MICROS = 1_800_000_000_000_000L;
 
     private long end;
-    private long standings;
+    private long heartbeatNumber;
     private final FakeHost host = new FakeHost(() -> List.of(view()));
     private Region region = new Region(Region.RegionSettings.STANDARD, A, 1, host);
     private final Map<ReplicaId, List<Frame>> sent = new HashMap<>();
@@ -59,7 +59,7 @@ class RegionTest {
 
         @Override
         public void responded(ForwardResponseFrame response) {
-            ends.add("answered");
+            ends.add("responded");
         }
 
         @Override
@@ -96,11 +96,12 @@ class RegionTest {
     }
 
     private void says(ReplicaId peer, boolean serving, boolean receiverLags) {
-        HeartbeatFrame.Builder standing = HeartbeatFrame.newBuilder()
-                .setNumber(++standings)
+        HeartbeatFrame.Builder heartbeatFrame = HeartbeatFrame.newBuilder()
+                .setNumber(++heartbeatNumber)
                 .setServing(serving)
                 .setReceiverLags(receiverLags);
-        region.received(at(0), peer, Frame.newBuilder().setHeartbeat(standing).build());
+        region.received(
+                at(0), peer, Frame.newBuilder().setHeartbeat(heartbeatFrame).build());
     }
 
     private void tap(long millis, String user) {
@@ -154,7 +155,7 @@ class RegionTest {
                         .build());
     }
 
-    private void visit(long millis, long id) {
+    private void receiveForward(long millis, long id) {
         region.received(
                 at(millis),
                 B,
@@ -259,7 +260,7 @@ class RegionTest {
         responses(B, 1, false);
         responses(B, 1, false);
         region.tick(at(200));
-        assertThat(outgoing.ends).containsExactly("answered");
+        assertThat(outgoing.ends).containsExactly("responded");
     }
 
     @Test
@@ -280,7 +281,7 @@ class RegionTest {
     }
 
     @Test
-    void aNodeThatCannotTakeATapWaitsWhileTheHomeWaitsForItsDisk() {
+    void nonServingNodeWaitsLongerForTheHomeNode() {
         link(B);
         Outgoing outgoing = forward(B, A);
         host.serving = false;
@@ -343,12 +344,12 @@ class RegionTest {
     }
 
     @Test
-    void aNodeThatLagsOrDoesNotServeIsNoHome() {
+    void laggingOrNonServingNodeIsNotAHomeNode() {
         link(B);
         says(B, true, true);
         assertThat(host.homes.nodes()).containsExactly(B);
-        visit(0, 1);
-        assertThat(host.visits).isEmpty();
+        receiveForward(0, 1);
+        assertThat(host.incomingForwards).isEmpty();
         says(B, false, true);
         assertThat(host.homes.nodes()).containsExactly(A);
         says(B, true, false);
@@ -367,12 +368,12 @@ class RegionTest {
     }
 
     @Test
-    void aRequestThatComesTwiceOrTooLateIsNotServed() {
+    void duplicateOrExpiredRequestIsNotServed() {
         link(B);
-        visit(1, 1);
-        visit(2, 1);
-        visit(151, 2);
-        assertThat(host.visits).hasSize(1);
+        receiveForward(1, 1);
+        receiveForward(2, 1);
+        receiveForward(151, 2);
+        assertThat(host.incomingForwards).hasSize(1);
         assertThat(last(B).getForwardResponse())
                 .isEqualTo(ForwardResponseFrame.newBuilder().setId(2).build());
     }
@@ -380,10 +381,10 @@ class RegionTest {
     @Test
     void responseIsNeverSentOnALaterLink() {
         link(B);
-        visit(1, 1);
+        receiveForward(1, 1);
         region.down(at(2), B);
         link(B);
-        host.visits.get(0).reply().accept(ForwardResponseFrame.newBuilder());
+        host.incomingForwards.get(0).reply().accept(ForwardResponseFrame.newBuilder());
         assertThat(sent.get(B)).noneMatch(Frame::hasForwardResponse);
     }
 

@@ -36,26 +36,26 @@ class BrokenRulesTest {
                 }),
                 broken("the last register to arrive wins", "double-tap-across-a-partition", new Rules() {
                     @Override
-                    boolean replaces(LwwRegister heard, LwwRegister held) {
+                    boolean replaces(LwwRegister remote, LwwRegister local) {
                         return true;
                     }
                 }),
                 broken("the first register to arrive wins", "unlike-elsewhere", new Rules() {
                     @Override
-                    boolean replaces(LwwRegister heard, LwwRegister held) {
-                        return held.isNever();
+                    boolean replaces(LwwRegister remote, LwwRegister local) {
+                        return local.isNever();
                     }
                 }),
                 broken("the remote register wins a timestamp tie", "same-microsecond", new Rules() {
                     @Override
-                    boolean replaces(LwwRegister heard, LwwRegister held) {
-                        return heard.stamp().time().compareTo(held.stamp().time()) >= 0;
+                    boolean replaces(LwwRegister remote, LwwRegister local) {
+                        return remote.stamp().time().compareTo(local.stamp().time()) >= 0;
                     }
                 }),
                 broken("the local register wins a timestamp tie", "same-microsecond", new Rules() {
                     @Override
-                    boolean replaces(LwwRegister heard, LwwRegister held) {
-                        return heard.stamp().time().compareTo(held.stamp().time()) > 0;
+                    boolean replaces(LwwRegister remote, LwwRegister local) {
+                        return remote.stamp().time().compareTo(local.stamp().time()) > 0;
                     }
                 }),
                 broken("a gap is skipped", "lost-frame", new Rules() {
@@ -76,7 +76,7 @@ class BrokenRulesTest {
                         return true;
                     }
                 }),
-                broken("count lane entries are stored", "lane-of-a-lost-log", new Rules() {
+                broken("count lane entries are stored", "count-lane-after-rollback", new Rules() {
                     @Override
                     void acceptLaneValues(
                             StepState step,
@@ -105,16 +105,19 @@ class BrokenRulesTest {
                 }),
                 broken("purged registers are treated as missing", "digest", new Rules() {
                     @Override
-                    boolean isMissed(LwwRegister theirs, LwwRegister held) {
+                    boolean isMissed(LwwRegister theirs, LwwRegister local) {
                         return true;
                     }
                 }),
-                broken("digests are compared at different version vectors", "digest-of-another-moment", new Rules() {
-                    @Override
-                    boolean isComparable(VersionVector here, VersionVector there) {
-                        return true;
-                    }
-                }),
+                broken(
+                        "digests are compared at different version vectors",
+                        "digest-at-different-versions",
+                        new Rules() {
+                            @Override
+                            boolean isComparable(VersionVector here, VersionVector there) {
+                                return true;
+                            }
+                        }),
                 broken("a retired replica's counter entry is merged", "retired-peer", new Rules() {
                     @Override
                     boolean acceptsEntry(ReplicaId entry, ReplicaId self, boolean retired) {
@@ -123,24 +126,24 @@ class BrokenRulesTest {
                 }));
     }
 
-    private static Arguments broken(String what, String story, Rules rules) {
-        return Arguments.of(Named.of(what, rules), story);
+    private static Arguments broken(String what, String transcript, Rules rules) {
+        return Arguments.of(Named.of(what, rules), transcript);
     }
 
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("brokenRules")
-    void eachBrokenRuleIsDetectedByItsScenario(Rules rules, String story) {
-        ExpectedText file = ExpectedText.of("transcripts/" + story + ".txt");
+    void eachBrokenRuleIsDetectedByItsScenario(Rules rules, String transcript) {
+        ExpectedText file = ExpectedText.of("transcripts/" + transcript + ".txt");
 
-        assertThat(told(file, rules)).isNotEqualTo(file.text());
+        assertThat(outputOf(file, rules)).isNotEqualTo(file.text());
     }
 
     /** Runs the scenario, which ends early if an invariant fails or the store rejects a commit. */
-    private static String told(ExpectedText file, Rules rules) {
+    private static String outputOf(ExpectedText file, Rules rules) {
         try {
-            return Transcript.retold(file.text(), new TranscriptRunner(() -> rules)::tell);
-        } catch (AssertionError | IllegalStateException noticed) {
-            return "noticed: " + noticed.getMessage();
+            return Transcript.rerun(file.text(), new TranscriptRunner(() -> rules)::execute);
+        } catch (AssertionError | IllegalStateException detected) {
+            return "detected: " + detected.getMessage();
         }
     }
 }

@@ -211,16 +211,16 @@ class CountLaneSenderTest {
 
         int firstDelta = sent.indexOf(
                 sent.stream().filter(CountLaneSenderTest::isDeltas).findFirst().orElseThrow());
-        NavigableMap<Subject, PnVector> said = new TreeMap<>();
+        NavigableMap<Subject, PnVector> sentEntries = new TreeMap<>();
         lanes(sent.subList(0, firstDelta)).forEach(lane -> {
             assertThat(lane.counterEntries()).hasSizeLessThanOrEqualTo(4);
             lane.counterEntries()
-                    .forEach((subject, entry) -> assertThat(said.put(subject, entry))
+                    .forEach((subject, entry) -> assertThat(sentEntries.put(subject, entry))
                             .as("%s is sent once", subject)
                             .isNull());
         });
-        assertThat(said).hasSize(11).containsEntry(post("hot"), PnVector.of(a.id, new CounterEntry(30, 0)));
-        said.forEach((subject, entry) ->
+        assertThat(sentEntries).hasSize(11).containsEntry(post("hot"), PnVector.of(a.id, new CounterEntry(30, 0)));
+        sentEntries.forEach((subject, entry) ->
                 assertThat(entry).as(subject.id()).isEqualTo(PnVector.of(a.id, a.counterEntry(subject.id(), a.id))));
     }
 

@@ -44,7 +44,7 @@ class CountLaneValuesTest {
     }
 
     @Test
-    void valuesAreShownBesideTheEntriesAndStoredNowhere() {
+    void valuesAreServedButNotPersisted() {
         a.step(Steps.at(1), Steps.like("p", "u"));
         StepOutcome outcome = a.step(Steps.at(2), lane(B, 5, 3));
 
@@ -99,7 +99,7 @@ class CountLaneValuesTest {
     }
 
     @Test
-    void valuesOfSeveralOriginsAddUpAndGoOneByOne() {
+    void valuesOfSeveralOriginsAreSummedAndDroppedIndependently() {
         b.step(Steps.at(1), Steps.like("p", "u"));
         a.step(Steps.at(2), lane(B, 1, 1), lane(C, 4, 5));
         assertThat(count()).isEqualTo(6);
@@ -145,7 +145,7 @@ class CountLaneValuesTest {
     }
 
     @Test
-    void valuesOfARetiredOriginGoAndNoneAreTakenFromIt() {
+    void valuesOfARetiredOriginAreDroppedAndNewOnesIgnored() {
         a.step(Steps.at(1), lane(B, 5, 3));
         StepOutcome outcome = a.step(Steps.at(2), Steps.retired(B));
         assertThat(outcome.laneEntries()).containsOnly(Map.entry(POST, PnVector.EMPTY));

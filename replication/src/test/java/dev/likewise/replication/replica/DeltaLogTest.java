@@ -88,7 +88,7 @@ class DeltaLogTest {
     }
 
     @Test
-    void refreshMovesNoEntry() {
+    void refreshChangesNoCounterEntry() {
         TestReplica a = replica("a", 1);
         a.step(Steps.at(1), Steps.like("p", "u"), Steps.like("p", "u"));
         DecodedDelta refresh = decoded(a).get(1);

@@ -210,7 +210,7 @@ class DigestsTest implements TestCluster.Listener {
     }
 
     @Test
-    void registersThatAreThereTwiceAreFound() {
+    void duplicatedRegistersAreDetected() {
         twoWithLikes();
         StoredRegister doubled = cluster.get(B).storedRegisters().get(key(30));
         RegisterKey one = RegisterKey.like("p0", "copy-1");
@@ -336,7 +336,7 @@ class DigestsTest implements TestCluster.Listener {
     }
 
     @Test
-    void fewPostsAreNamedAndAllIsCounted() {
+    void faultNamesAFewPostsAndCountsAllDifferences() {
         twoWithLikes();
         RegisterKey first = RegisterKey.like("stray", "who");
         List<RegisterKey> strays = new ArrayList<>();
@@ -540,7 +540,7 @@ class DigestsTest implements TestCluster.Listener {
     }
 
     @Test
-    void nothingIsPurgedWhileSomethingIsCompared() {
+    void nothingIsPurgedDuringAntiEntropy() {
         start(new PurgeSettings(0, 1, 100), new Rules(), A, B);
         cluster.step(A, Steps.like("p1", "u1"));
         cluster.deliverAll();

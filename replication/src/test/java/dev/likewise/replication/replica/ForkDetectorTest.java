@@ -102,10 +102,10 @@ class ForkDetectorTest {
         assertThat(kinds(step(new Input.PeerUp(B, view(at(copy, 3), ForkTips.NONE)))))
                 .isEmpty();
         ForkTips theirs = ForkTips.NONE.with(C, at(copy, 3));
-        StepOutcome told = step(new Input.PeerReport(B, view(at(copy, 3), theirs)));
+        StepOutcome afterUpdate = step(new Input.PeerReport(B, view(at(copy, 3), theirs)));
 
-        assertThat(kinds(told)).containsExactly(ReplicaFault.ReplicaFaultKind.FORKED);
-        assertThat(asks(told)).isTrue();
+        assertThat(kinds(afterUpdate)).containsExactly(ReplicaFault.ReplicaFaultKind.FORKED);
+        assertThat(asks(afterUpdate)).isTrue();
     }
 
     @Test
@@ -166,9 +166,9 @@ class ForkDetectorTest {
         assertThat(last.view().forks()).isEqualTo(ForkTips.NONE);
         assertThat(a.reader().state().unproven().of(C)).containsExactly(at(c, 2));
 
-        StepOutcome told = step(new Input.MembersUpdate(RETIRED), new Input.Tick());
-        assertThat(told.view().forks().of(C)).containsExactly(at(c, 2), end);
-        assertThat(a.reader().state().forks()).isEqualTo(told.view().forks());
+        StepOutcome afterUpdate = step(new Input.MembersUpdate(RETIRED), new Input.Tick());
+        assertThat(afterUpdate.view().forks().of(C)).containsExactly(at(c, 2), end);
+        assertThat(a.reader().state().forks()).isEqualTo(afterUpdate.view().forks());
         assertThat(a.reader().state().unproven()).isEqualTo(ForkTips.NONE);
     }
 

@@ -35,10 +35,10 @@ class KindsAndBodiesTest {
     private static final RegisterMutator ADD =
             new Comment(CommentStatus.VISIBLE, "ann", "first").add(HybridTimestamp.ofMicros(TestCluster.START_MICROS));
 
-    private final EagerGcCluster played = new EagerGcCluster(RetentionSettings.STANDARD, SnapshotSettings.STANDARD, 0);
-    private final TestCluster cluster = played.cluster;
-    private final TestReplica a = played.add(A);
-    private final TestReplica b = played.add(B);
+    private final EagerGcCluster eagerGc = new EagerGcCluster(RetentionSettings.STANDARD, SnapshotSettings.STANDARD, 0);
+    private final TestCluster cluster = eagerGc.cluster;
+    private final TestReplica a = eagerGc.add(A);
+    private final TestReplica b = eagerGc.add(B);
 
     private static WriteResult.WriteResultKind kind(StepOutcome outcome) {
         return outcome.replies().get(0).result().kind();
@@ -56,7 +56,7 @@ class KindsAndBodiesTest {
     }
 
     private Stream<Frame> sent() {
-        return played.sent.stream().map(TestCluster.Message::frame);
+        return eagerGc.sent.stream().map(TestCluster.Message::frame);
     }
 
     @Test
@@ -82,7 +82,7 @@ class KindsAndBodiesTest {
         cluster.link(A, B);
 
         // Each step scans one piece of the log for changed subjects.
-        for (int steps = 0; steps < 20 && played.sent.isEmpty(); steps++) {
+        for (int steps = 0; steps < 20 && eagerGc.sent.isEmpty(); steps++) {
             cluster.step(A);
         }
         cluster.deliverSome(1);
@@ -90,7 +90,7 @@ class KindsAndBodiesTest {
         assertThat(b.registers()).isEmpty();
         assertThat(b.shown("p")).isEqualTo(a.counterEntries("p"));
         assertThat(b.shown("p").size()).isEqualTo(LwwRegister.KINDS);
-        played.settle();
+        eagerGc.settle();
         cluster.assertAgreement();
         int deltaBytesMax = a.settings.deltaBytes() + DeltaBuilder.ROW_BYTES_MAX;
         assertThat(sent().filter(Frame::hasDeltas))
@@ -102,30 +102,30 @@ class KindsAndBodiesTest {
     void aSnapshotOfTheLargestBodiesComesInChunksOfTheUsualSize() {
         flood();
         cluster.remove(B);
-        TestReplica newcomer = played.addNewcomer(C);
+        TestReplica newcomer = eagerGc.addNewcomer(C);
         cluster.link(A, C);
 
-        played.settle();
+        eagerGc.settle();
 
         assertThat(newcomer.registers()).hasSize(128).isEqualTo(a.registers());
         assertThat(newcomer.counterEntries("p")).isEqualTo(a.counterEntries("p"));
         assertThat(sent().filter(Frame::hasSnapshotPart))
                 .hasSizeGreaterThan(6)
                 .allMatch(frame -> frame.getSerializedSize() <= SnapshotSettings.CHUNK_BYTES + 2 * Body.BYTES_MAX);
-        assertThat(played.faults).isEmpty();
+        assertThat(eagerGc.faults).isEmpty();
     }
 
     @Test
     void aPurgedEntryOfAKindContinuesFromItsLastValue() {
         cluster.link(A, B);
         cluster.step(A, Steps.react("p", "u", 1), Steps.react("p", "u", 2), Steps.unlike("p", "u"));
-        played.settle();
+        eagerGc.settle();
         cluster.step(A, new Input.PurgeCounterEntries(POST));
-        played.settle();
+        eagerGc.settle();
         assertThat(a.counterEntries("p")).isEqualTo(PnVector.EMPTY);
 
         cluster.step(A, Steps.react("p", "v", 2));
-        played.settle();
+        eagerGc.settle();
 
         assertThat(b.counterEntry("p", A.forKind(2))).isEqualTo(new CounterEntry(2, 1));
         cluster.assertAgreement();
@@ -137,7 +137,7 @@ class KindsAndBodiesTest {
         cluster.step(A, Steps.change(COMMENT, ADD));
         cluster.deliverAll();
         cluster.step(B, Steps.tap(COMMENT, false, 0));
-        played.settle();
+        eagerGc.settle();
         assertThat(a.registers()).isEmpty();
 
         assertThat(kind(cluster.step(A, Steps.change(COMMENT, ADD)))).isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);

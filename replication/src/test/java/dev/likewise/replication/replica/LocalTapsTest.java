@@ -34,7 +34,7 @@ class LocalTapsTest {
     }
 
     /** A register that arrives in the first delta of another replica. */
-    private void hear(LwwRegister register) {
+    private void receive(LwwRegister register) {
         a.step(Steps.at(0), Steps.deltas(B, List.of(Steps.first(B, KEY, register, CounterEntry.ZERO))));
     }
 
@@ -101,9 +101,9 @@ class LocalTapsTest {
         WriteResult retried = take(10, new Input.LocalWrite(KEY, true, unliked, 6_000));
         assertThat(retried.kind()).isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
         assertThat(a.register(KEY).isNever()).isTrue();
-        WriteResult younger = take(10, new Input.LocalWrite(KEY, true, unliked, 4_000));
-        assertThat(younger.kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
-        assertThat(younger.register().stamp().time().micros()).isEqualTo(TestCluster.START_MICROS + 6_000);
+        WriteResult newer = take(10, new Input.LocalWrite(KEY, true, unliked, 4_000));
+        assertThat(newer.kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(newer.register().stamp().time().micros()).isEqualTo(TestCluster.START_MICROS + 6_000);
     }
 
     /** Its stamps are half a day in the future, so they do not show which tap was the last. */
@@ -129,14 +129,14 @@ class LocalTapsTest {
     @Test
     void fastClockDoesNotMakeALateTapNewer() {
         a.step(new Now(TestCluster.START_MICROS + DAY_MICROS / 2, 0), Steps.like("q", "u"));
-        hear(register(HybridTimestamp.ofMicros(TestCluster.START_MICROS + 5_000_000), false, Credits.NONE));
+        receive(register(HybridTimestamp.ofMicros(TestCluster.START_MICROS + 5_000_000), false, Credits.NONE));
         assertThat(take(10_000, Steps.tap(KEY, true, 8_000_000)).kind())
                 .isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
         assertThat(take(10_000, Steps.tap(KEY, true, 1_000_000)).kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
     }
 
     @Test
-    void agesOfAnySizeAreTaken() {
+    void anyTapAgeIsAccepted() {
         for (long age : new long[] {1, DAY_MICROS, Long.MAX_VALUE}) {
             WriteResult result = take(5, Steps.tap(RegisterKey.like("p", "u" + age), true, age));
             assertThat(result.kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
@@ -160,7 +160,7 @@ class LocalTapsTest {
 
     @Test
     void tapAfterTheMaximumTimestampIsRejected() {
-        hear(register(new HybridTimestamp(Long.MAX_VALUE), true, Credits.of(B, 1)));
+        receive(register(new HybridTimestamp(Long.MAX_VALUE), true, Credits.of(B, 1)));
         WriteResult result = take(1, Steps.unlike("p", "u"));
         assertThat(result.kind()).isEqualTo(WriteResult.WriteResultKind.CLOCK_REFUSED);
         assertThat(result.register().present()).isTrue();
@@ -181,7 +181,7 @@ class LocalTapsTest {
     @Test
     void registerWithTheLargestCreditsRefusesTheTapInsteadOfFailing() {
         Credits largest = Credits.of(a.id, Credits.MAX_AMOUNT).plus(B, -Credits.MAX_AMOUNT);
-        hear(register(HybridTimestamp.ofMicros(1), false, largest));
+        receive(register(HybridTimestamp.ofMicros(1), false, largest));
         assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.WriteResultKind.CLOCK_REFUSED);
         assertThat(a.register(KEY).present()).isFalse();
         a.audit();
@@ -193,7 +193,7 @@ class LocalTapsTest {
         for (int i = 0; i < DeltaBuilder.CREDITS_MAX; i++) {
             many = many.plus(ReplicaId.of("r", "n", Integer.toString(i)), i % 2 == 0 ? 1 : -1);
         }
-        hear(register(HybridTimestamp.ofMicros(1), false, many));
+        receive(register(HybridTimestamp.ofMicros(1), false, many));
         assertThat(take(1, Steps.unlike("p", "u")).kind()).isEqualTo(WriteResult.WriteResultKind.UNCHANGED);
         assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.WriteResultKind.CLOCK_REFUSED);
     }
@@ -201,7 +201,7 @@ class LocalTapsTest {
     @Test
     void queuedTapLosesToANewerRemoteTap() {
         HybridTimestamp elsewhere = HybridTimestamp.ofMicros(Steps.at(5_000).wallMicros());
-        hear(register(elsewhere, false, Credits.NONE));
+        receive(register(elsewhere, false, Credits.NONE));
 
         assertThat(takeWaited(9_000, Steps.like("p", "u"), 6_000_000).kind())
                 .isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);

@@ -141,13 +141,13 @@ class PeerStateTest {
     }
 
     @Test
-    void reportOfWhatIsAppliedCountsAtOnce() {
+    void watermarkOfAppliedDeltasTakesEffectImmediately() {
         reportWatermark(3, 50, 3);
         assertThat(peer.receivedUntil()).isEqualTo(time(50));
     }
 
     @Test
-    void reportOfMoreCountsWhenThatIsApplied() {
+    void watermarkWaitsUntilItsDeltasAreApplied() {
         reportWatermark(3, 50, 2);
         assertThat(peer.receivedUntil()).isNull();
         peer.applied(2);

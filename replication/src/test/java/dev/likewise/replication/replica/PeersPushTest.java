@@ -95,7 +95,7 @@ class PeersPushTest {
     }
 
     @Test
-    void peerThatClaimsMoreThanThereIsGetsNothing() {
+    void nothingIsSentToAPeerBeyondTheEndOfTheLog() {
         peer.ack(VersionVector.EMPTY.with(a.id, new LogPosition(Long.MAX_VALUE, 0)), 0);
         assertThat(pushed(ReplicaSettings.STANDARD, List.of(), DELTAS)).isEmpty();
     }

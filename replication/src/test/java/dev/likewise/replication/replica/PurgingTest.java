@@ -48,7 +48,7 @@ class PurgingTest {
     }
 
     @Test
-    void likeAndUnlikeAtOnePlaceLeaveNothing() {
+    void likeAndUnlikeAtOneReplicaArePurgedCompletely() {
         three();
         for (int i = 0; i < 10; i++) {
             eagerGc.like(A, "p", "u" + i);
@@ -99,7 +99,7 @@ class PurgingTest {
     }
 
     @Test
-    void onlyTheFirstSweepCountsAndTapsMeanwhileKeepTheNumberRight() {
+    void tombstonesAreCountedOnceAndCorrectlyUnderConcurrentTaps() {
         TestReplica alone = new TestReplica(A, sweeping(5_000, 7), new Rules());
         SplittableRandom random = new SplittableRandom(1);
         alone.step(Steps.at(0), new Input.AllMet());

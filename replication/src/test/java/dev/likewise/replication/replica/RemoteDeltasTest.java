@@ -38,17 +38,17 @@ class RemoteDeltasTest {
         log.addAll(Steps.log(a, a.id));
     }
 
-    private StepOutcome hear(List<StoredDelta> deltas) {
+    private StepOutcome receive(List<StoredDelta> deltas) {
         return b.step(Steps.at(10), Steps.deltas(a.id, deltas));
     }
 
     @Test
     void resultIsIndependentOfBatchBoundaries() {
-        for (int cut = 1; cut < log.size(); cut++) {
+        for (int boundary = 1; boundary < log.size(); boundary++) {
             TestReplica c = TestReplica.of("c");
-            c.step(Steps.at(9), Steps.deltas(a.id, log.subList(0, cut)));
-            assertThat(c.applied(a.id)).isEqualTo(cut);
-            c.step(Steps.at(9), Steps.deltas(a.id, log.subList(cut, log.size())));
+            c.step(Steps.at(9), Steps.deltas(a.id, log.subList(0, boundary)));
+            assertThat(c.applied(a.id)).isEqualTo(boundary);
+            c.step(Steps.at(9), Steps.deltas(a.id, log.subList(boundary, log.size())));
             assertThat(c.storedRegisters()).isEqualTo(a.storedRegisters());
             assertThat(c.counterEntries("p")).isEqualTo(a.counterEntries("p"));
         }
@@ -56,25 +56,25 @@ class RemoteDeltasTest {
 
     @Test
     void duplicateDeltasAreSkipped() {
-        hear(log);
-        StepOutcome again = hear(log);
+        receive(log);
+        StepOutcome again = receive(log);
         assertThat(again.commit()).isEmpty();
-        assertThat(again.sends()).isEqualTo(hear(log.subList(1, 2)).sends());
+        assertThat(again.sends()).isEqualTo(receive(log.subList(1, 2)).sends());
         assertThat(b.counterEntries("p").raw()).isEqualTo(2);
     }
 
     @Test
-    void batchThatOverlapsIsTakenFromWhereItIsNew() {
-        hear(log.subList(0, 2));
-        hear(log.subList(1, 4));
+    void overlappingBatchIsAppliedFromItsFirstNewDelta() {
+        receive(log.subList(0, 2));
+        receive(log.subList(1, 4));
         assertThat(b.applied(a.id)).isEqualTo(4);
         b.audit();
     }
 
     @Test
     void deltasAfterAGapAreDropped() {
-        hear(log.subList(0, 1));
-        StepOutcome outcome = hear(log.subList(2, 4));
+        receive(log.subList(0, 1));
+        StepOutcome outcome = receive(log.subList(2, 4));
         assertThat(outcome.commit()).isEmpty();
         assertThat(outcome.faults()).isEmpty();
         assertThat(b.applied(a.id)).isEqualTo(1);
@@ -82,7 +82,7 @@ class RemoteDeltasTest {
 
     @Test
     void everyMessageIsAcknowledgedWithTheAppliedPosition() {
-        StepOutcome outcome = hear(log.subList(2, 4));
+        StepOutcome outcome = receive(log.subList(2, 4));
         assertThat(outcome.sends()).hasSize(1);
         assertThat(outcome.sends().get(0).message()).isInstanceOf(Message.Ack.class);
     }
@@ -90,19 +90,19 @@ class RemoteDeltasTest {
     @Test
     void validDeltasBeforeAnInvalidOneAreApplied() {
         StoredDelta bad = garbled(log.get(2));
-        StepOutcome outcome = hear(List.of(log.get(0), log.get(1), bad, log.get(3)));
+        StepOutcome outcome = receive(List.of(log.get(0), log.get(1), bad, log.get(3)));
         assertThat(b.applied(a.id)).isEqualTo(2);
         assertThat(outcome.faults())
                 .extracting(StepOutcome.ReplicaFault::kind)
                 .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.CHAIN_BROKEN);
-        hear(log);
+        receive(log);
         assertThat(b.storedRegisters()).isEqualTo(a.storedRegisters());
     }
 
-    private static StoredDelta garbled(StoredDelta sound) {
-        byte[] bytes = sound.bytes().clone();
+    private static StoredDelta garbled(StoredDelta valid) {
+        byte[] bytes = valid.bytes().clone();
         bytes[bytes.length - 1] ^= 1;
-        return new StoredDelta(sound.origin(), sound.seq(), bytes);
+        return new StoredDelta(valid.origin(), valid.seq(), bytes);
     }
 
     @Test
@@ -135,7 +135,7 @@ class RemoteDeltasTest {
                 .addEntryNegatives(0)
                 .build()
                 .toByteArray();
-        StepOutcome outcome = hear(List.of(chained(body)));
+        StepOutcome outcome = receive(List.of(chained(body)));
         assertThat(outcome.commit()).isEmpty();
         assertThat(outcome.faults()).hasSize(1);
         assertThat(outcome.faults().get(0).kind())
@@ -154,9 +154,9 @@ class RemoteDeltasTest {
 
     @Test
     void hostileDeltasNeverFailAStepOrBreakAnInvariant(TestInfo info) {
-        byte[] sound = log.get(1).bytes();
+        byte[] valid = log.get(1).bytes();
         Property.of(info).check(3_000, random -> {
-            byte[] body = Corruptions.once(Arrays.copyOfRange(sound, Long.BYTES, sound.length), random);
+            byte[] body = Corruptions.once(Arrays.copyOfRange(valid, Long.BYTES, valid.length), random);
             TestReplica c = TestReplica.of("c");
             c.step(Steps.at(1), Steps.like("p", "u"), Steps.like("q", "u"));
             c.step(Steps.at(2), Steps.deltas(a.id, List.of(chained(body))), Steps.unlike("q", "u"));
@@ -176,7 +176,7 @@ class RemoteDeltasTest {
     }
 
     @Test
-    void entryOfARetiredOriginIsNotTakenButItsRegistersAre() {
+    void registersOfARetiredOriginAreMergedButNotItsEntry() {
         b.step(Steps.at(5), Steps.retired(a.id));
         TestReplica c = TestReplica.of("c");
         b.step(Steps.at(6), Steps.deltas(c.id, log));
@@ -186,9 +186,9 @@ class RemoteDeltasTest {
     }
 
     @Test
-    void correctionGoesIntoTheOwnLogWithTheEntryAfterIt() {
+    void correctionIsLoggedWithTheUpdatedEntry() {
         b.step(Steps.at(0), Steps.like("p", "u"));
-        StepOutcome outcome = hear(log.subList(0, 1));
+        StepOutcome outcome = receive(log.subList(0, 1));
         assertThat(outcome.commit().orElseThrow().deltas())
                 .extracting(StoredDelta::origin)
                 .containsExactly(a.id, b.id);

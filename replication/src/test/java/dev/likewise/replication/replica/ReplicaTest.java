@@ -56,7 +56,7 @@ class ReplicaTest {
     }
 
     @Test
-    void ownDeltasThatComeBackAreNotTaken() {
+    void echoedLocalDeltasAreNotApplied() {
         a.step(Steps.at(1), Steps.like("p", "u"));
         StepOutcome known = a.step(Steps.at(2), Steps.deltas(B, Steps.log(a, a.id)));
         assertThat(known.commit()).isEmpty();
@@ -68,7 +68,7 @@ class ReplicaTest {
     }
 
     @Test
-    void otherContentAtAKnownPlaceOfTheOwnLogIsALostLog() {
+    void conflictingDeltaInTheLocalLogIsReportedAsALostLog() {
         a.step(Steps.at(1), Steps.like("p", "u"));
         a.step(Steps.at(2), Steps.like("p", "v"));
         VersionVector right =
@@ -102,15 +102,15 @@ class ReplicaTest {
     }
 
     @Test
-    void nothingIsTakenFromARetiredPeer() {
+    void messagesFromARetiredPeerAreIgnored() {
         a.step(Steps.at(1), new Input.PeerUp(B, PeerView.NOTHING), Steps.like("p", "u"));
-        PeerView said = new PeerView(Steps.has(a.id, 1), VersionVector.EMPTY, HybridTimestamp.ofMicros(5));
+        PeerView reported = new PeerView(Steps.has(a.id, 1), VersionVector.EMPTY, HybridTimestamp.ofMicros(5));
         StepOutcome outcome = a.step(
                 Steps.at(2),
                 Steps.retired(B),
                 new Input.Received(B, new Message.Ack(Steps.has(a.id, 1))),
-                new Input.PeerReport(B, said),
-                new Input.PeerUp(B, said),
+                new Input.PeerReport(B, reported),
+                new Input.PeerUp(B, reported),
                 Steps.like("p", "v"));
         assertThat(outcome.sends()).isEmpty();
         assertThat(outcome.view().receivedUntil()).containsEntry(B, HybridTimestamp.ZERO);

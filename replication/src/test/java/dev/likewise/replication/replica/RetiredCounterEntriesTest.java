@@ -125,31 +125,31 @@ class RetiredCounterEntriesTest {
         }
     }
 
-    private static void play(SplittableRandom random, EagerGcCluster played) {
-        TestCluster cluster = played.cluster;
+    private static void play(SplittableRandom random, EagerGcCluster gcCluster) {
+        TestCluster cluster = gcCluster.cluster;
         int goneAt = random.nextInt(20, 60);
-        int heardAt = goneAt + random.nextInt(0, 20);
+        int announcedAt = goneAt + random.nextInt(0, 20);
         for (int i = 0; i < 100; i++) {
             if (i == goneAt) {
                 cluster.remove(C);
                 cluster.retire(A, C);
-            } else if (i == heardAt) {
+            } else if (i == announcedAt) {
                 cluster.retire(B, C);
             }
             List<ReplicaId> there =
                     cluster.all().stream().map(replica -> replica.id).toList();
             ReplicaId at = there.get(random.nextInt(there.size()));
             switch (random.nextInt(8)) {
-                case 0 -> played.like(at, "p" + random.nextInt(4), "u" + random.nextInt(3));
+                case 0 -> gcCluster.like(at, "p" + random.nextInt(4), "u" + random.nextInt(3));
                 case 1, 2 ->
                     cluster.step(at, Steps.react("p" + random.nextInt(4), "u" + random.nextInt(3), random.nextInt(3)));
-                case 3, 4 -> played.unlike(at, "p" + random.nextInt(4), "u" + random.nextInt(3));
+                case 3, 4 -> gcCluster.unlike(at, "p" + random.nextInt(4), "u" + random.nextInt(3));
                 case 5 -> cluster.deliverSome(random.nextInt(6));
                 case 6 -> cluster.restart(at, () -> cluster.get(at).restart());
                 default -> cluster.step(at);
             }
         }
-        played.settle();
+        gcCluster.settle();
         cluster.all().forEach(at -> assertDerived(at, C));
         cluster.assertAgreement();
     }

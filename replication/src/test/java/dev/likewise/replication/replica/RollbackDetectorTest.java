@@ -44,13 +44,13 @@ class RollbackDetectorTest {
         return Steps.log(a, a.id).get((int) seq - 1).position();
     }
 
-    private List<StepOutcome.ReplicaFault.ReplicaFaultKind> said(Input... inputs) {
+    private List<StepOutcome.ReplicaFault.ReplicaFaultKind> faultsAfter(Input... inputs) {
         return step(inputs).faults().stream()
                 .map(StepOutcome.ReplicaFault::kind)
                 .toList();
     }
 
-    private Input heard(LogPosition position) {
+    private Input reportOfKnown(LogPosition position) {
         return new Input.PeerReport(
                 B,
                 new PeerView(
@@ -68,18 +68,19 @@ class RollbackDetectorTest {
     @Test
     void reportsAcknowledgementsAndKnownPositionsAreChecked() {
         for (LogPosition wrong : List.of(OTHER, BEYOND)) {
-            assertThat(said(new Input.PeerUp(B, Steps.view(at(wrong)))))
+            assertThat(faultsAfter(new Input.PeerUp(B, Steps.view(at(wrong)))))
                     .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
-            assertThat(said(new Input.PeerReport(B, Steps.view(at(wrong)))))
+            assertThat(faultsAfter(new Input.PeerReport(B, Steps.view(at(wrong)))))
                     .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
-            assertThat(said(new Input.Received(B, new Message.Ack(at(wrong)))))
+            assertThat(faultsAfter(new Input.Received(B, new Message.Ack(at(wrong)))))
                     .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
-            assertThat(said(heard(wrong))).containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
+            assertThat(faultsAfter(reportOfKnown(wrong)))
+                    .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
         }
-        assertThat(said(
+        assertThat(faultsAfter(
                         new Input.PeerUp(B, Steps.view(at(right(2)))),
                         new Input.Received(B, new Message.Ack(at(right(3)))),
-                        heard(right(1))))
+                        reportOfKnown(right(1))))
                 .isEmpty();
     }
 
@@ -87,11 +88,11 @@ class RollbackDetectorTest {
     void aRestartComparesWithWhatIsOnTheDisk() {
         a.restart();
 
-        assertThat(said(
+        assertThat(faultsAfter(
                         new Input.Received(B, new Message.Ack(at(right(1)))),
                         new Input.Received(B, new Message.Ack(at(right(2))))))
                 .isEmpty();
-        assertThat(said(new Input.Received(B, new Message.Ack(at(OTHER)))))
+        assertThat(faultsAfter(new Input.Received(B, new Message.Ack(at(OTHER)))))
                 .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
     }
 
@@ -100,8 +101,9 @@ class RollbackDetectorTest {
         a.draft().trim(a.id, 2).commit();
         a.restart();
 
-        assertThat(said(new Input.Received(B, new Message.Ack(at(OTHER))))).isEmpty();
-        assertThat(said(new Input.Received(B, new Message.Ack(at(BEYOND)))))
+        assertThat(faultsAfter(new Input.Received(B, new Message.Ack(at(OTHER)))))
+                .isEmpty();
+        assertThat(faultsAfter(new Input.Received(B, new Message.Ack(at(BEYOND)))))
                 .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
     }
 
@@ -142,7 +144,7 @@ class RollbackDetectorTest {
     @Test
     void knownButUnappliedPositionsAreNotShared() {
         members(B);
-        step(heard(right(3)));
+        step(reportOfKnown(right(3)));
 
         assertThat(shared()).isZero();
     }
@@ -153,7 +155,7 @@ class RollbackDetectorTest {
         VersionVector purged = VersionVector.EMPTY.with(B, new LogPosition(1, 0));
         PeerView view = new PeerView(VersionVector.EMPTY, purged, HybridTimestamp.ZERO);
 
-        assertThat(said(new Input.PeerUp(B, view)))
+        assertThat(faultsAfter(new Input.PeerUp(B, view)))
                 .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.PURGED_BEYOND);
     }
 

@@ -61,7 +61,7 @@ class SiblingTapsTest {
         return keyedLike(Fence.above(time(150)), true);
     }
 
-    private static StepOutcome hears(TestReplica to, TestReplica from) {
+    private static StepOutcome receive(TestReplica to, TestReplica from) {
         return to.step(Steps.at(100), Steps.deltas(from.id, Steps.log(from, from.id)));
     }
 
@@ -74,14 +74,14 @@ class SiblingTapsTest {
         home.step(Steps.at(149), firstCopy());
         next.step(Steps.at(50), secondCopy());
         next.step(Steps.at(51), Steps.unlike("p", "u"));
-        hears(next, home);
+        receive(next, home);
         assertThat(next.register(KEY).present()).isFalse();
     }
 
     @Test
-    void theFirstCopyIsNotTakenAfterTheUnlikeHasArrived() {
+    void firstCopyIsNotAppliedAfterTheUnlikeHasArrived() {
         next.step(Steps.at(50), secondCopy(), Steps.unlike("p", "u"));
-        hears(home, next);
+        receive(home, next);
         StepOutcome late = home.step(Steps.at(101), firstCopy());
         assertThat(kind(late)).isEqualTo(WriteResult.WriteResultKind.FENCED);
         assertThat(late.idempotencyRecords()).isEmpty();
@@ -89,14 +89,14 @@ class SiblingTapsTest {
     }
 
     @Test
-    void theFirstCopyIsNotTakenWhenItsTimeIsOver() {
+    void firstCopyIsNotAppliedAfterItsDeadline() {
         assertThat(kind(home.step(Steps.at(151), firstCopy()))).isEqualTo(WriteResult.WriteResultKind.FENCED);
     }
 
     @Test
     void theSecondCopyIsNotSupersededByTheFirst() {
         home.step(Steps.at(90), firstCopy());
-        hears(next, home);
+        receive(next, home);
         Input.LocalWrite second = secondCopy();
         second.setWaited(150_000);
         assertThat(kind(next.step(Steps.at(150), second))).isEqualTo(WriteResult.WriteResultKind.UNCHANGED);
@@ -105,7 +105,7 @@ class SiblingTapsTest {
     @Test
     void aPeerWhoseClockIsAheadDoesNotStopForwarding() {
         next.step(Steps.at(400), Steps.like("p", "other"));
-        hears(home, next);
+        receive(home, next);
         assertThat(kind(home.step(Steps.at(101), firstCopy()))).isEqualTo(WriteResult.WriteResultKind.CHANGED);
     }
 
@@ -116,8 +116,8 @@ class SiblingTapsTest {
                 home.step(Steps.at(1), keyedLike(Fence.NONE, false)).idempotencyRecords());
         written.addAll(
                 home.step(Steps.at(2), Steps.like("p", "other"), firstCopy()).idempotencyRecords());
-        assertThat(hears(next, home).idempotencyRecords()).hasSize(2).isEqualTo(written);
-        assertThat(hears(replica("us/a/1"), home).idempotencyRecords()).isEmpty();
+        assertThat(receive(next, home).idempotencyRecords()).hasSize(2).isEqualTo(written);
+        assertThat(receive(replica("us/a/1"), home).idempotencyRecords()).isEmpty();
     }
 
     @Test

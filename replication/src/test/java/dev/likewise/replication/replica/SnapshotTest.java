@@ -94,12 +94,12 @@ class SnapshotTest {
         assertThat(staged.unfinished()).isFalse();
         assertThat(newcomer.step(Steps.at(3), new Input.Proceed()).unfinished()).isFalse();
 
-        StepOutcome told = newcomer.step(Steps.at(4), new Input.MembersUpdate(retired));
-        assertThat(told.unfinished()).isTrue();
-        for (int i = 5; told.unfinished(); i++) {
-            told = newcomer.step(Steps.at(i), new Input.Proceed());
+        StepOutcome afterUpdate = newcomer.step(Steps.at(4), new Input.MembersUpdate(retired));
+        assertThat(afterUpdate.unfinished()).isTrue();
+        for (int i = 5; afterUpdate.unfinished(); i++) {
+            afterUpdate = newcomer.step(Steps.at(i), new Input.Proceed());
         }
-        assertThat(told.view().pending()).isFalse();
+        assertThat(afterUpdate.view().pending()).isFalse();
     }
 
     /** A user who pages through their likes must not miss one because it was repeated in the meantime. */
@@ -252,7 +252,7 @@ class SnapshotTest {
     }
 
     @Test
-    void receiverPurgesNothingAndServesNobodyMeanwhile() {
+    void receiverNeitherPurgesNorServesSnapshots() {
         laggingReplica();
         eagerGc.unlike(C, "q", "x");
         cluster.link(A, C);
@@ -328,7 +328,7 @@ class SnapshotTest {
     }
 
     @Test
-    void newcomerTakesNothingButASnapshotAndIsExact() {
+    void joiningReplicaAcceptsOnlyASnapshotAndIsExact() {
         laggingReplica();
         ReplicaId d = TestReplica.id("d");
         TestReplica newcomer = eagerGc.addNewcomer(d);
@@ -347,7 +347,7 @@ class SnapshotTest {
     }
 
     @Test
-    void newcomerThatMeetsNobodyButNewcomersWaits() {
+    void joiningReplicaWaitsIfAllPeersAreJoining() {
         ReplicaId d = TestReplica.id("d");
         eagerGc.addNewcomer(d);
         eagerGc.addNewcomer(A);
@@ -367,9 +367,9 @@ class SnapshotTest {
     @Test
     void nonMemberIsNotServed() {
         laggingReplica();
-        ReplicaId stranger = TestReplica.id("stranger");
-        StepOutcome asked = cluster.step(A, new Input.Received(stranger, new Message.SnapshotPull(7, 1)));
-        assertThat(asked.sends()).containsExactly(new StepOutcome.Send(stranger, new Message.SnapshotGone(7)));
+        ReplicaId nonMember = TestReplica.id("stranger");
+        StepOutcome asked = cluster.step(A, new Input.Received(nonMember, new Message.SnapshotPull(7, 1)));
+        assertThat(asked.sends()).containsExactly(new StepOutcome.Send(nonMember, new Message.SnapshotGone(7)));
     }
 
     @Test

@@ -50,7 +50,7 @@ final class TestCluster {
     private final NavigableMap<ReplicaId, TestReplica> replicas = new TreeMap<>();
     private final NavigableMap<ReplicaId, Long> clockOffsets = new TreeMap<>();
     private final TreeSet<Pair> links = new TreeSet<>();
-    private final List<Message> underWay = new ArrayList<>();
+    private final List<Message> inFlight = new ArrayList<>();
     private final TreeSet<ReplicaId> unfinished = new TreeSet<>();
     private final TreeSet<ReplicaId> frozen = new TreeSet<>();
     private final Listener listener;
@@ -93,7 +93,7 @@ final class TestCluster {
         for (StepOutcome.Send send : outcome.sends()) {
             Message message = new Message(at, send.to(), Frames.of(0, send.message()));
             if (links.contains(new Pair(at, send.to()))) {
-                underWay.add(message);
+                inFlight.add(message);
                 listener.sent(message);
             }
         }
@@ -141,7 +141,7 @@ final class TestCluster {
     void partition(ReplicaId a, ReplicaId b) {
         links.remove(new Pair(a, b));
         links.remove(new Pair(b, a));
-        underWay.removeIf(message ->
+        inFlight.removeIf(message ->
                 List.of(a, b).contains(message.from()) && List.of(a, b).contains(message.to()));
         step(a, new Input.PeerDown(b));
         step(b, new Input.PeerDown(a));
@@ -164,26 +164,26 @@ final class TestCluster {
 
     /** Delivers all messages, including those that they cause. */
     void deliverAll() {
-        for (int i = 0; !underWay.isEmpty() || !unfinished.isEmpty(); i++) {
+        for (int i = 0; !inFlight.isEmpty() || !unfinished.isEmpty(); i++) {
             assertThat(i).as("steps until the network is idle").isLessThan(STEPS_MAX);
             if (!unfinished.isEmpty()) {
                 step(unfinished.pollFirst());
             } else {
-                deliver(underWay.remove(0));
+                deliver(inFlight.remove(0));
             }
         }
     }
 
     /** Delivers the given number of messages, oldest first. */
     void deliverSome(int messages) {
-        for (int i = 0; i < messages && !underWay.isEmpty(); i++) {
-            deliver(underWay.remove(0));
+        for (int i = 0; i < messages && !inFlight.isEmpty(); i++) {
+            deliver(inFlight.remove(0));
         }
     }
 
     /** Takes the next message of one direction off the network. */
     Optional<Message> take(ReplicaId from, ReplicaId to) {
-        for (Iterator<Message> all = underWay.iterator(); all.hasNext(); ) {
+        for (Iterator<Message> all = inFlight.iterator(); all.hasNext(); ) {
             Message message = all.next();
             if (message.from().equals(from) && message.to().equals(to)) {
                 all.remove();

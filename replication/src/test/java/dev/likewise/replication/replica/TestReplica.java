@@ -100,8 +100,8 @@ final class TestReplica {
 
     StepOutcome step(Now now, Input... inputs) {
         for (Input input : inputs) {
-            if (input instanceof Input.MembersUpdate heard) {
-                store.saveMembers(heard.table());
+            if (input instanceof Input.MembersUpdate update) {
+                store.saveMembers(update.table());
             }
         }
         StepOutcome outcome = replica.step(now, List.of(inputs));

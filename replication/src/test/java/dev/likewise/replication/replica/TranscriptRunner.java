@@ -30,7 +30,7 @@ final class TranscriptRunner implements TestCluster.Listener {
     private final TestCluster cluster = new TestCluster(this);
     private final Map<String, Consumer<CommandLine>> commands = new HashMap<>();
     private final Map<ReplicaId, MemoryNodeStore> copies = new HashMap<>();
-    private List<String> said = new ArrayList<>();
+    private List<String> output = new ArrayList<>();
     private boolean quiet;
 
     TranscriptRunner(Supplier<Rules> rules) {
@@ -91,8 +91,8 @@ final class TranscriptRunner implements TestCluster.Listener {
         }
     }
 
-    List<String> tell(String command) {
-        said = new ArrayList<>();
+    List<String> execute(String command) {
+        output = new ArrayList<>();
         CommandLine words = new CommandLine(List.of(command.split(" ", -1)));
         Consumer<CommandLine> known = commands.get(words.get(0));
         if (known == null) {
@@ -100,7 +100,7 @@ final class TranscriptRunner implements TestCluster.Listener {
                     "command: '" + command + "' (expected one of " + commands.keySet() + ")");
         }
         known.accept(words);
-        return said;
+        return output;
     }
 
     private void start(CommandLine words) {
@@ -139,7 +139,7 @@ final class TranscriptRunner implements TestCluster.Listener {
                 cluster.step(words.replica(1), tap).replies().get(0).result();
         String kind = result.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
         // The response comes before what was sent because of it.
-        said.add(
+        output.add(
                 0,
                 kind + ", " + describe(result.register()) + ", count "
                         + result.counterEntries().count());
@@ -154,13 +154,13 @@ final class TranscriptRunner implements TestCluster.Listener {
         cluster.deliverAll();
         quiet = false;
         cluster.assertAgreement();
-        said.add("all agree");
+        output.add("converged");
     }
 
     private void lose(CommandLine words) {
-        said.add(cluster.take(words.replica(1), words.replica(2))
+        output.add(cluster.take(words.replica(1), words.replica(2))
                 .map(message -> "lost: " + describe(message))
-                .orElse("nothing under way"));
+                .orElse("nothing in flight"));
     }
 
     /** The next message of one direction comes after all others, and once more. */
@@ -184,7 +184,7 @@ final class TranscriptRunner implements TestCluster.Listener {
             append(line, replica.counterEntries(words.get(1)));
             PnVector ahead = replica.laneEntries().getOrDefault(Subject.post(words.get(1)), PnVector.EMPTY);
             append(ahead.isEmpty() ? line : line.append("  ahead"), ahead);
-            said.add(line.toString());
+            output.add(line.toString());
         }
     }
 
@@ -199,12 +199,12 @@ final class TranscriptRunner implements TestCluster.Listener {
 
     private void register(CommandLine words) {
         RegisterKey key = RegisterKey.like(words.get(1), words.get(2));
-        cluster.all().forEach(replica -> said.add(replica.id.region() + ": " + describe(replica.register(key))));
+        cluster.all().forEach(replica -> output.add(replica.id.region() + ": " + describe(replica.register(key))));
     }
 
     private void vectors() {
         cluster.all()
-                .forEach(replica -> said.add(replica.id.region() + ": "
+                .forEach(replica -> output.add(replica.id.region() + ": "
                         + describe(replica.reader().state().applied())));
     }
 
@@ -233,14 +233,14 @@ final class TranscriptRunner implements TestCluster.Listener {
     @Override
     public void sent(TestCluster.Message message) {
         if (!quiet) {
-            said.add(describe(message));
+            output.add(describe(message));
         }
     }
 
     @Override
     public void fault(ReplicaId at, StepOutcome.ReplicaFault fault) {
         if (!quiet) {
-            said.add(at.region() + ": fault " + fault.kind() + " of "
+            output.add(at.region() + ": fault " + fault.kind() + " of "
                     + fault.origin().region() + " from " + fault.from().region());
         }
     }
@@ -251,7 +251,7 @@ final class TranscriptRunner implements TestCluster.Listener {
         if (frame.hasDeltas()) {
             DeltasFrame deltas = frame.getDeltas();
             long last = deltas.getFirstSeq() + deltas.getDeltasCount() - 1;
-            return way + "records " + region(deltas.getOrigin()) + " " + deltas.getFirstSeq() + " to " + last;
+            return way + "deltas " + region(deltas.getOrigin()) + " " + deltas.getFirstSeq() + " to " + last;
         }
         if (frame.hasAck()) {
             return way + "ack" + describe(Frames.vector(frame.getAck().getAppliedList()));
@@ -293,9 +293,9 @@ final class TranscriptRunner implements TestCluster.Listener {
 
     private static String describe(DigestFrame digest) {
         if (digest.getAppliedCount() == 0) {
-            return "not now";
+            return "digest declined";
         }
-        String what = digest.getBucketsCount() == 0 ? "asks for a digest of" : "digest of";
+        String what = digest.getBucketsCount() == 0 ? "requests a digest of" : "digest of";
         return what + describe(Frames.vector(digest.getAppliedList()));
     }
 

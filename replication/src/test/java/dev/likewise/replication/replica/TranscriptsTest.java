@@ -16,20 +16,21 @@ import org.junit.jupiter.api.TestFactory;
  * replication -am test -Dtest=TranscriptsTest -Dgolden.write=true} regenerates them.
  */
 class TranscriptsTest {
-    private static final List<ExpectedText> STORIES = ExpectedText.in("transcripts").stream()
+    private static final List<ExpectedText> TRANSCRIPTS = ExpectedText.in("transcripts").stream()
             .filter(file -> file.name().endsWith(".txt"))
             .toList();
 
     @TestFactory
-    Stream<DynamicTest> storiesGoAsTheyAreWritten() {
-        return STORIES.stream()
-                .map(story -> dynamicTest(
-                        story.name(),
-                        () -> story.check(Transcript.retold(story.text(), new TranscriptRunner(Rules::new)::tell))));
+    Stream<DynamicTest> outputMatchesEachTranscript() {
+        return TRANSCRIPTS.stream()
+                .map(transcript -> dynamicTest(
+                        transcript.name(),
+                        () -> transcript.check(
+                                Transcript.rerun(transcript.text(), new TranscriptRunner(Rules::new)::execute))));
     }
 
     @Test
     void transcriptsExist() {
-        assertThat(STORIES).hasSizeGreaterThanOrEqualTo(10);
+        assertThat(TRANSCRIPTS).hasSizeGreaterThanOrEqualTo(10);
     }
 }

@@ -49,7 +49,7 @@ class TrimmingTest {
     }
 
     @Test
-    void ownDeltasThatNobodyHasStayWhateverTheBounds() {
+    void unreplicatedLocalDeltasAreRetainedBeyondTheLimits() {
         three();
         eagerGc.cluster.partition(A, B);
         eagerGc.cluster.partition(A, C);
@@ -64,7 +64,7 @@ class TrimmingTest {
     }
 
     @Test
-    void ownDeltasThatSomeMemberHasGoAtTheBounds() {
+    void replicatedLocalDeltasAreTrimmedAtTheLimits() {
         three();
         eagerGc.cluster.partition(A, C);
         eagerGc.cluster.partition(B, C);
@@ -120,7 +120,7 @@ class TrimmingTest {
 
     /** The peer's log is equally long but on another branch, so the local deltas may exist only here. */
     @Test
-    void ownDeltasStayWhateverAPeerHasOfAnotherLog() {
+    void peerPositionInAForkedLogDoesNotTrimLocalDeltas() {
         TestReplica a = eagerGc.add(A);
         a.step(
                 Steps.at(1),

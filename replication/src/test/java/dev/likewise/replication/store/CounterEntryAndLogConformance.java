@@ -58,7 +58,7 @@ abstract class CounterEntryAndLogConformance extends ElementIndexConformance {
     }
 
     @Test
-    void zeroEntryIsNoEntry() {
+    void zeroEntryIsTreatedAsAbsent() {
         draft(0).state(s -> new ShardState(s.applied(), s.purged(), s.horizon(), s.clock(), Set.of(A)))
                 .counterEntry(POST, A, new CounterEntry(1, 0))
                 .counterEntry(POST, B, CounterEntry.ZERO)

@@ -72,7 +72,7 @@ abstract class DurabilityConformance extends RetentionAndSnapshotConformance {
     }
 
     @Test
-    void workGoesOnAfterACrash() {
+    void storeIsUsableAfterACrash() {
         NumberedCommits commits = new NumberedCommits(A, 2, 0);
         Seeded random = new Seeded(1);
         long durable = 0;

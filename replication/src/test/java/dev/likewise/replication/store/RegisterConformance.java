@@ -292,7 +292,7 @@ abstract class RegisterConformance extends StoreFixture {
     }
 
     @Test
-    void noneErases() {
+    void writingNoneDeletesTheRegister() {
         RegisterKey other = RegisterKey.like("post", "user2");
         draft(0).put(KEY, unliked(A, 1, 1)).put(other, liked(A, 2)).commit();
         draft(0).erase(KEY).commit();

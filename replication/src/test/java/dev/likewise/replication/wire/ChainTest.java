@@ -15,7 +15,7 @@ class ChainTest {
     }
 
     @Test
-    void allBytesAndANegativeChainCount() {
+    void chainCoversAllBytesAndANegativePreviousChain() {
         byte[] all = new byte[256];
         for (int i = 0; i < all.length; i++) {
             all[i] = (byte) i;

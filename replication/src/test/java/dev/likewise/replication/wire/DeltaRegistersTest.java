@@ -33,8 +33,8 @@ class DeltaRegistersTest {
     @Test
     void malformedDeltasDoNotThrow(TestInfo info) {
         Property.of(info).check(1_000, random -> {
-            byte[] sound = RandomDeltas.draw(random).stored().bytes();
-            byte[] worse = Corruptions.once(sound, random);
+            byte[] valid = RandomDeltas.draw(random).stored().bytes();
+            byte[] worse = Corruptions.once(valid, random);
             assertThat(DeltaScan.countRegisters(frame(worse, new byte[3]))).isBetween(0, worse.length);
         });
     }

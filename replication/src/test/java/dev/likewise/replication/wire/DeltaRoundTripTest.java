@@ -30,7 +30,7 @@ class DeltaRoundTripTest {
     private static final ReplicaId A = ReplicaId.of("a", "n", "1");
 
     @Test
-    void everyDeltaReadsAsItWasBuilt(TestInfo info) {
+    void everyDeltaRoundTrips(TestInfo info) {
         Property.of(info).check(2_000, random -> {
             RandomDeltas.Sample sample = RandomDeltas.draw(random);
 
@@ -59,7 +59,7 @@ class DeltaRoundTripTest {
     }
 
     @Test
-    void severalTapsOnOneKeyStandInTheirOrder() {
+    void tapsOnOneKeyKeepTheirOrder() {
         RegisterKey key = RegisterKey.like("p", "u");
         DeltaBuilder builder = new DeltaBuilder(A);
         builder.register(key, register(1, true, Credits.of(A, 1)));

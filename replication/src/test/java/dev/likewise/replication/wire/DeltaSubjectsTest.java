@@ -13,7 +13,7 @@ import org.junit.jupiter.api.TestInfo;
 
 class DeltaSubjectsTest {
     @Test
-    void subjectsAreThoseWhoseEntriesADeltaMoves(TestInfo info) {
+    void subjectsAreThoseWithChangedCounterEntries(TestInfo info) {
         Property.of(info).check(3_000, random -> {
             StoredDelta stored = RandomDeltas.draw(random).stored();
             assertThat(DeltaScan.changedSubjects(stored))
@@ -25,9 +25,9 @@ class DeltaSubjectsTest {
     @Test
     void garbledDeltasAreReadOrRefused(TestInfo info) {
         Property.of(info).check(1_000, random -> {
-            StoredDelta sound = RandomDeltas.draw(random).stored();
+            StoredDelta valid = RandomDeltas.draw(random).stored();
             for (int i = 0; i < 20; i++) {
-                readsOrRefuses(garbled(sound, random));
+                readsOrRefuses(garbled(valid, random));
             }
         });
     }
@@ -40,13 +40,13 @@ class DeltaSubjectsTest {
         }
     }
 
-    private static StoredDelta garbled(StoredDelta sound, Seeded random) {
-        byte[] body = Arrays.copyOfRange(sound.bytes(), Long.BYTES, sound.bytes().length);
+    private static StoredDelta garbled(StoredDelta valid, Seeded random) {
+        byte[] body = Arrays.copyOfRange(valid.bytes(), Long.BYTES, valid.bytes().length);
         byte[] worse = Corruptions.once(body, random);
         byte[] bytes = ByteBuffer.allocate(Long.BYTES + worse.length)
                 .putLong(0)
                 .put(worse)
                 .array();
-        return new StoredDelta(sound.origin(), sound.seq(), bytes);
+        return new StoredDelta(valid.origin(), valid.seq(), bytes);
     }
 }

@@ -68,9 +68,9 @@ class FramesTest {
     @Test
     void garbledFramesAreReadOrRefused(TestInfo info) {
         Property.of(info).check(1_000, random -> {
-            byte[] sound = anyFrame(random).toByteArray();
+            byte[] valid = anyFrame(random).toByteArray();
             for (int i = 0; i < 20; i++) {
-                byte[] garbled = Corruptions.once(Corruptions.once(sound, random), random);
+                byte[] garbled = Corruptions.once(Corruptions.once(valid, random), random);
                 readOrRefuse(garbled);
             }
         });
@@ -149,15 +149,15 @@ class FramesTest {
 
     @Test
     void invalidMembersAreRejected() {
-        MemberEntry.Builder sound = Frames.entry(A, ClusterMember.UNKNOWN).toBuilder();
-        refusedMember(sound.clone().setReplica(""));
-        refusedMember(sound.clone().setReplica("a/n/1\n"));
-        refusedMember(sound.clone().setAddressVersion(-1));
-        refusedMember(sound.clone().addGossip(""));
-        refusedMember(sound.clone().addGossip("two words:1"));
-        refusedMember(sound.clone().addGossip("a:1\r\n"));
-        refusedMember(sound.clone().addHttp("x".repeat(301)));
-        refusedMember(sound.clone().addAllGossip(Collections.nCopies(65, "a:1")));
+        MemberEntry.Builder valid = Frames.entry(A, ClusterMember.UNKNOWN).toBuilder();
+        refusedMember(valid.clone().setReplica(""));
+        refusedMember(valid.clone().setReplica("a/n/1\n"));
+        refusedMember(valid.clone().setAddressVersion(-1));
+        refusedMember(valid.clone().addGossip(""));
+        refusedMember(valid.clone().addGossip("two words:1"));
+        refusedMember(valid.clone().addGossip("a:1\r\n"));
+        refusedMember(valid.clone().addHttp("x".repeat(301)));
+        refusedMember(valid.clone().addAllGossip(Collections.nCopies(65, "a:1")));
     }
 
     private static void refusedMember(MemberEntry.Builder entry) {

@@ -56,12 +56,13 @@ class GoldenWireTest {
     private static final long MICROS = 1_800_000_000_000_000L;
     private static final RegisterKey KEY = RegisterKey.like("post", "user");
     private static final RegisterKey COMMENT = new RegisterKey(new Subject(Relation.COMMENT, "post"), "c1");
-    private static final ExpectedText DELTAS = ExpectedText.of("golden/records.txt");
+    private static final ExpectedText DELTAS = ExpectedText.of("golden/deltas.txt");
     private static final ExpectedText FRAMES = ExpectedText.of("golden/frames.txt");
 
     @Test
     void deltasEncodeToTheGoldenBytes() {
-        StringBuilder text = new StringBuilder("# Records: bytes with the chain, and what is read from them.\n");
+        StringBuilder text =
+                new StringBuilder("# Deltas: the bytes, including the hash chain, and their decoded form.\n");
         deltas().forEach((name, stored) -> text.append('\n')
                 .append(name)
                 .append("\nhex ")
@@ -84,7 +85,8 @@ class GoldenWireTest {
 
     @Test
     void framesEncodeToTheGoldenBytes() {
-        StringBuilder text = new StringBuilder("# Frames without their length, and what is read from them.\n");
+        StringBuilder text =
+                new StringBuilder("# Frames: the bytes, without the length prefix, and their decoded form.\n");
         frames().forEach((name, frame) -> text.append('\n')
                 .append(name)
                 .append("\nhex ")
@@ -196,7 +198,7 @@ class GoldenWireTest {
                                         : " with " + tap.register().body())
                         .append('\n'));
         read.counterEntries()
-                .forEach((subject, owned) -> owned.forEach((id, entry) -> text.append("  column ")
+                .forEach((subject, owned) -> owned.forEach((id, entry) -> text.append("  counter entry ")
                         .append(subject.relation() + ":" + subject.id())
                         .append(id.kind() == 0 ? "" : " of kind " + id.kind())
                         .append(" +" + entry.positive() + " -" + entry.negative() + "\n")));
@@ -260,7 +262,7 @@ class GoldenWireTest {
         frames.put("refusal", Frames.refusal(RefusalFrame.Code.CLUSTER, "cluster 'x' (expected: 'likes')"));
         frames.put("report", Frame.newBuilder().setReport(report).build());
         frames.put(
-                "records",
+                "deltas",
                 Frames.of(4, Message.Deltas.of(List.copyOf(deltasOfLikes().values()))));
         frames.put("pull", Frames.of(0, new Message.Pull(B, 41)));
         frames.put("ack", Frames.of(15, new Message.Ack(applied)));
@@ -297,12 +299,12 @@ class GoldenWireTest {
         keyed.register(KEY, like);
         keyed.idempotencyRecord(idempotencyRecord);
         frames.put(
-                "a record with a receipt",
+                "a delta with an idempotency record",
                 Frames.of(4, Message.Deltas.of(List.of(keyed.seal(1, 0, time(0), Map.of())))));
 
-        HeartbeatFrame.Builder standing =
+        HeartbeatFrame.Builder heartbeat =
                 HeartbeatFrame.newBuilder().setNumber(2).setServing(true).setReceiverLags(true);
-        frames.put("standing", Frame.newBuilder().setHeartbeat(standing).build());
+        frames.put("heartbeat", Frame.newBuilder().setHeartbeat(heartbeat).build());
 
         ForwardFrame.Builder forward = ForwardFrame.newBuilder()
                 .setId(5)
@@ -329,18 +331,18 @@ class GoldenWireTest {
                 .setReplayed(true)
                 .setCurrent(false);
         frames.put(
-                "answer to a forwarded tap",
+                "response to a forwarded tap",
                 Frame.newBuilder().setForwardResponse(response).build());
 
         Frame.Builder frame = Frame.newBuilder();
         frame.getIdempotencyPullBuilder().setId(2).setFrom(ByteString.copyFromUtf8("here"));
-        frames.put("receipts pull", frame.build());
+        frames.put("idempotency pull", frame.build());
         frame.getIdempotencyPageBuilder()
                 .setId(2)
                 .addIdempotencyRecords(IdempotencyEntries.entry(idempotencyRecord))
                 .setDay(20_000)
                 .setNext(ByteString.copyFromUtf8("there"))
                 .addApplied(Frames.of(0, new Message.Ack(applied)).getAck());
-        frames.put("receipts page", frame.build());
+        frames.put("idempotency page", frame.build());
     }
 }

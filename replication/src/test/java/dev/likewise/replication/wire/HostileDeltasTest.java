@@ -37,9 +37,9 @@ class HostileDeltasTest {
     void garbledDeltasAreReadOrRefused(TestInfo info) {
         List<Integer> outcomes = new ArrayList<>();
         Property.of(info).check(1_000, random -> {
-            byte[] sound = RandomDeltas.draw(random).stored().bytes();
+            byte[] valid = RandomDeltas.draw(random).stored().bytes();
             for (int i = 0; i < 60; i++) {
-                outcomes.add(readsOrRefuses(i % 10 == 0 ? noise(random) : garbled(sound, random)));
+                outcomes.add(readsOrRefuses(i % 10 == 0 ? noise(random) : garbled(valid, random)));
             }
         });
         assertThat(outcomes)
@@ -49,9 +49,9 @@ class HostileDeltasTest {
 
     @Test
     void truncatedDeltaIsDecodedOrRejected() {
-        byte[] sound = RandomDeltas.draw(new Seeded(4)).stored().bytes();
-        for (int length = Long.BYTES; length < sound.length; length++) {
-            readsOrRefuses(Arrays.copyOf(sound, length));
+        byte[] valid = RandomDeltas.draw(new Seeded(4)).stored().bytes();
+        for (int length = Long.BYTES; length < valid.length; length++) {
+            readsOrRefuses(Arrays.copyOf(valid, length));
         }
     }
 
@@ -65,8 +65,8 @@ class HostileDeltasTest {
         }
     }
 
-    private static byte[] garbled(byte[] sound, Seeded random) {
-        byte[] body = Arrays.copyOfRange(sound, Long.BYTES, sound.length);
+    private static byte[] garbled(byte[] valid, Seeded random) {
+        byte[] body = Arrays.copyOfRange(valid, Long.BYTES, valid.length);
         for (int n = random.between(1, 4); n > 0; n--) {
             body = Corruptions.once(body, random);
         }

@@ -31,7 +31,7 @@ class KindsOnTheWireTest {
     private static final ReplicaId A = ReplicaId.of("eu", "n1", "a");
 
     @Test
-    void everyChunkReadsAsItWasBuilt(TestInfo info) {
+    void everyChunkRoundTrips(TestInfo info) {
         Property.of(info).check(500, random -> {
             Map<RegisterKey, LwwRegister> registers = new TreeMap<>();
             Map<Subject, PnVector> entries = new TreeMap<>();
@@ -60,11 +60,11 @@ class KindsOnTheWireTest {
         builder.register(
                 RegisterKey.like("p", "u"),
                 CountingRule.put(0, Body.ERASED).apply(LwwRegister.NEVER, stamp).orElseThrow());
-        SnapshotChunk sound = SnapshotChunk.parseFrom(builder.build());
+        SnapshotChunk valid = SnapshotChunk.parseFrom(builder.build());
 
-        assertRefused(sound.toBuilder().setReplicas(0, A + "#1"), "a stamp whose replica id has a kind");
-        assertRefused(sound.toBuilder().clearRegisterFlags(), "a body that belongs to no register");
-        assertRefused(sound.toBuilder().clearBodyRanks().clearBodyBytes(), "body is missing");
+        assertRefused(valid.toBuilder().setReplicas(0, A + "#1"), "a stamp whose replica id has a kind");
+        assertRefused(valid.toBuilder().clearRegisterFlags(), "a body that belongs to no register");
+        assertRefused(valid.toBuilder().clearBodyRanks().clearBodyBytes(), "body is missing");
     }
 
     private static void assertRefused(SnapshotChunk.Builder chunk, String reason) {
@@ -74,7 +74,7 @@ class KindsOnTheWireTest {
     }
 
     @Test
-    void everyMessageOfTheCountLaneReadsAsItWasBuilt(TestInfo info) {
+    void everyCountLaneMessageRoundTrips(TestInfo info) {
         Property.of(info).check(500, random -> {
             NavigableMap<Subject, PnVector> entries = new TreeMap<>();
             Values.REGISTER_KEY
@@ -92,15 +92,15 @@ class KindsOnTheWireTest {
     void aLaneWhoseKindsDoNotFitIsRefused() {
         NavigableMap<Subject, PnVector> entries =
                 new TreeMap<>(Map.of(Subject.post("p"), PnVector.of(A.forKind(1), new CounterEntry(1, 0))));
-        CountLaneFrame sound = Frames.of(0, new Message.CountLane(new LogPosition(1, 1), entries))
+        CountLaneFrame valid = Frames.of(0, new Message.CountLane(new LogPosition(1, 1), entries))
                 .getLane();
 
         for (CountLaneFrame.Builder lane : List.of(
-                sound.toBuilder().setKindRows(0, 1),
-                sound.toBuilder().setKindRows(0, -1),
-                sound.toBuilder().setKindKinds(0, LwwRegister.KINDS),
-                sound.toBuilder().setKindPositives(0, -1),
-                sound.toBuilder().clearKindNegatives())) {
+                valid.toBuilder().setKindRows(0, 1),
+                valid.toBuilder().setKindRows(0, -1),
+                valid.toBuilder().setKindKinds(0, LwwRegister.KINDS),
+                valid.toBuilder().setKindPositives(0, -1),
+                valid.toBuilder().clearKindNegatives())) {
             assertThatIllegalArgumentException().isThrownBy(() -> Frames.message(lane.build(), A));
         }
     }

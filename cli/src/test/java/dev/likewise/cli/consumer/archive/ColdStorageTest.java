@@ -230,20 +230,20 @@ class ColdStorageTest {
         List<String> first = target.list("exports");
         String foreign = "exports/orders/000000000000.csv";
         target.create(foreign, new byte[] {1});
-        Schedule forgetful = new Schedule(USUAL.flushEvery(), USUAL.exportEvery(), Duration.ZERO);
+        Schedule noRetention = new Schedule(USUAL.flushEvery(), USUAL.exportEvery(), Duration.ZERO);
         Clock tomorrow = Clock.offset(Clock.systemUTC(), Duration.ofDays(1));
         List<RunningArchiver> both = Stream.generate(
-                        () -> closing(new RunningArchiver(target, forgetful, tomorrow, Fault.NONE, us)))
+                        () -> closing(new RunningArchiver(target, noRetention, tomorrow, Fault.NONE, us)))
                 .limit(2)
                 .toList();
 
-        AtomicInteger standing = new AtomicInteger();
+        AtomicInteger standby = new AtomicInteger();
         withRetries().until(() -> {
             tap(us);
-            standing.set(both.get(0).metric("archive.standby") == 1 ? 0 : 1);
-            return both.get(standing.get()).metric("archive.standby") == 1;
+            standby.set(both.get(0).metric("archive.standby") == 1 ? 0 : 1);
+            return both.get(standby.get()).metric("archive.standby") == 1;
         });
-        both.get(1 - standing.get()).close();
+        both.get(1 - standby.get()).close();
         us.call("last", "PUT /v1/me/likes/p0");
 
         awaitArchived(us);
@@ -389,11 +389,11 @@ class ColdStorageTest {
         catchUp(us);
         exportAfter(us, 2);
         List<String> before = target.list("exports");
-        Schedule forgetful = new Schedule(USUAL.flushEvery(), USUAL.exportEvery(), Duration.ZERO);
+        Schedule noRetention = new Schedule(USUAL.flushEvery(), USUAL.exportEvery(), Duration.ZERO);
         Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(3));
         stop(us);
 
-        try (RunningArchiver archiver = new RunningArchiver(target, forgetful, later, Fault.NONE, us)) {
+        try (RunningArchiver archiver = new RunningArchiver(target, noRetention, later, Fault.NONE, us)) {
             withRetries().until(() -> archiver.metric("consumer.failures") >= 2);
         }
 
@@ -462,9 +462,9 @@ class ColdStorageTest {
                 throw new IOException("no response");
             }
         };
-        Schedule forgetful = new Schedule(USUAL.flushEvery(), USUAL.exportEvery(), Duration.ZERO);
+        Schedule noRetention = new Schedule(USUAL.flushEvery(), USUAL.exportEvery(), Duration.ZERO);
         Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(2));
-        RunningArchiver archiver = closing(new RunningArchiver(target, forgetful, later, failing, us));
+        RunningArchiver archiver = closing(new RunningArchiver(target, noRetention, later, failing, us));
         withRetries().until(() -> archiver.metric("archive.flush.overdue.seconds") > 0);
         assertThat(archiver.metric("archive.export.overdue.seconds")).isGreaterThanOrEqualTo(86_400);
         assertThat(archiver.metric("archive.failures")).isPositive();
@@ -594,7 +594,7 @@ class ColdStorageTest {
     }
 
     private static ConditionFactory withRetries() {
-        return await().atMost(Duration.ofSeconds(Long.getLong("patience", 120)))
+        return await().atMost(Duration.ofSeconds(Long.getLong("archive.timeout.seconds", 120)))
                 .pollInterval(Duration.ofMillis(10))
                 .pollInSameThread();
     }

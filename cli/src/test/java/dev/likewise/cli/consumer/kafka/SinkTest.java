@@ -61,7 +61,7 @@ class SinkTest {
     private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 
     /** With this clock, the one-second interval between counts never elapses. */
-    private static final Time STANDING = new Time() {
+    private static final Time FROZEN = new Time() {
         @Override
         public long nanos() {
             return 0;
@@ -199,7 +199,7 @@ class SinkTest {
 
     @Test
     void nextSinkPublishesThePendingCounts() throws Exception {
-        time = STANDING;
+        time = FROZEN;
         TestCluster.likes(us, 0, 10);
         Running first = start("a");
         await().atMost(TIMEOUT).until(() -> first.count("events") == 10);

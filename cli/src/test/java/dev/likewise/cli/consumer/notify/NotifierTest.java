@@ -171,7 +171,7 @@ class NotifierTest {
     }
 
     @Test
-    void sumsEndWhenTheRushIsOver() {
+    void summariesEndAfterTheBurst() {
         for (int user = 0; user < 1001; user++) {
             like("u" + user);
         }
@@ -185,7 +185,7 @@ class NotifierTest {
     }
 
     @Test
-    void aRecipientAtTheLimitGetsTheRestAsASum() {
+    void recipientAtTheLimitGetsASummaryOfTheRest() {
         for (int post = 0; post < 120; post++) {
             stage.like("p" + post, "bob", "ann");
             stage.skip(ofSeconds(25));

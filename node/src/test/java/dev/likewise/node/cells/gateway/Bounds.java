@@ -21,9 +21,9 @@ final class Bounds {
     record Tap(String user, String post, boolean like, long sent, long responded) {}
 
     /** A count that was read. */
-    record Reading(String by, String post, long count, long began, long ended) {
-        Reading plus(long more) {
-            return new Reading(by, post, count + more, began, ended);
+    record Sample(String by, String post, long count, long began, long ended) {
+        Sample plus(long more) {
+            return new Sample(by, post, count + more, began, ended);
         }
     }
 
@@ -49,21 +49,21 @@ final class Bounds {
         }
     }
 
-    boolean allows(Reading reading, Duration lag) {
-        long sure = reading.began() - lag.toNanos();
+    boolean allows(Sample sample, Duration lag) {
+        long sure = sample.began() - lag.toNanos();
         long least = 0;
         long most = 0;
-        for (Step step : steps.getOrDefault(reading.post(), List.of())) {
+        for (Step step : steps.getOrDefault(sample.post(), List.of())) {
             Tap tap = step.tap();
             if (tap.responded() - sure < 0 || tap.responded() - settled < 0) {
                 least += step.change();
                 most += step.change();
-            } else if (tap.sent() - reading.ended() < 0) {
+            } else if (tap.sent() - sample.ended() < 0) {
                 least -= tap.like() ? 0 : 1;
                 most += tap.like() ? 1 : 0;
             }
         }
-        return least <= reading.count() && reading.count() <= most;
+        return least <= sample.count() && sample.count() <= most;
     }
 
     /** The count of each post after all taps. */

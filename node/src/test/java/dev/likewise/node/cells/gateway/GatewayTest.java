@@ -392,17 +392,17 @@ class GatewayTest {
     @Test
     void removingAnAdminTokenClosesOnlyTheLinksThatUseIt() throws Exception {
         String old = "the-old-admin-token\n";
-        String young = "the-new-admin-token\n";
-        Path ofNode = Files.writeString(dir.resolve("node"), old + young);
-        Path ofStale = Files.writeString(dir.resolve("stale"), old + young);
-        Path ofRotated = Files.writeString(dir.resolve("rotated"), young + old);
+        String newer = "the-new-admin-token\n";
+        Path ofNode = Files.writeString(dir.resolve("node"), old + newer);
+        Path ofStale = Files.writeString(dir.resolve("stale"), old + newer);
+        Path ofRotated = Files.writeString(dir.resolve("rotated"), newer + old);
         cells.cell("a", config -> config.with("admin-token-file", ofNode.toString()), "us");
         Gateway stale = cells.gateway(cells.config("us").with("cell-token-file", ofStale.toString()));
         Gateway rotated = cells.gateway(cells.config("us").with("cell-token-file", ofRotated.toString()));
         assertThat(like(stale, "p", "ann").status()).isEqualTo(201);
         List<CellLink> links = List.copyOf(rotated.client().cells().links().all());
 
-        Files.writeString(ofNode, young);
+        Files.writeString(ofNode, newer);
 
         await().untilAsserted(
                         () -> assertThat(stale.view().notReady().orElse("")).contains("401", "cell-token-file"));
@@ -410,7 +410,7 @@ class GatewayTest {
         assertThat(like(rotated, "p", "cy").status()).isEqualTo(201);
         assertThat(links).isNotEmpty().allMatch(CellLink::isUp);
 
-        Files.writeString(ofStale, young);
+        Files.writeString(ofStale, newer);
         await().until(() -> stale.view().notReady().isEmpty());
         assertThat(like(stale, "p", "bob").status()).isEqualTo(201);
     }

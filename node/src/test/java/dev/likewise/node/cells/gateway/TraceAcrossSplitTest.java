@@ -9,7 +9,7 @@ import dev.likewise.node.Gateway;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
-import dev.likewise.node.cells.gateway.Bounds.Reading;
+import dev.likewise.node.cells.gateway.Bounds.Sample;
 import dev.likewise.node.cells.gateway.Bounds.Tap;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.json.JsonObject;
@@ -95,7 +95,7 @@ class TraceAcrossSplitTest {
 
     private final ScheduledExecutorService others = Executors.newScheduledThreadPool(4);
     private final Queue<Tap> taps = new ConcurrentLinkedQueue<>();
-    private final Queue<Reading> readings = new ConcurrentLinkedQueue<>();
+    private final Queue<Sample> samples = new ConcurrentLinkedQueue<>();
     private final AtomicInteger retries = new AtomicInteger();
     private List<String> lines;
     private final AtomicInteger played = new AtomicInteger();
@@ -121,7 +121,7 @@ class TraceAcrossSplitTest {
             long settled = System.nanoTime();
             // The gateways' caches may still have older parts.
             awaitCorrectCounts(new Bounds(taps, settled).atTheEnd());
-            readings.clear();
+            samples.clear();
 
             List<Map<String, Long>> streams =
                     gateways.stream().map(this::stream).toList();
@@ -141,14 +141,14 @@ class TraceAcrossSplitTest {
             }
 
             Bounds bounds = new Bounds(taps, settled);
-            List<Reading> wrong =
-                    readings.stream().filter(one -> !bounds.allows(one, LAG)).toList();
+            List<Sample> wrong =
+                    samples.stream().filter(one -> !bounds.allows(one, LAG)).toList();
             System.out.printf(
                     "TraceAcrossSplitTest: %,d taps, %d retries, %,d counts read, %d wrong; the split took %.1f s;"
                             + " p99 of taps at %d a second: %.1f ms before, %.1f ms while nodes join, %.1f ms during%n",
                     played.get(),
                     retries.get(),
-                    readings.size(),
+                    samples.size(),
                     wrong.size(),
                     (ended - began) / 1e9,
                     RATE,
@@ -232,7 +232,7 @@ class TraceAcrossSplitTest {
         long responded = System.nanoTime();
         assertThat(response.get("liked").asBoolean()).isEqualTo(like);
         taps.add(new Tap(user, post, like, sent, responded));
-        readings.add(new Reading("tap", post, response.get("count").asLong(), sent, responded));
+        samples.add(new Sample("tap", post, response.get("count").asLong(), sent, responded));
         return responded;
     }
 
@@ -269,7 +269,7 @@ class TraceAcrossSplitTest {
             long began = System.nanoTime();
             Map<String, Long> page = counts(gateway, posts);
             long ended = System.nanoTime();
-            page.forEach((post, count) -> readings.add(new Reading("page", post, count, began, ended)));
+            page.forEach((post, count) -> samples.add(new Sample("page", post, count, began, ended)));
         }
     }
 
@@ -302,7 +302,7 @@ class TraceAcrossSplitTest {
         others.submit(() -> events.filter(line -> line.startsWith("data: ")).forEach(line -> {
             JsonObject data = JsonObject.read(line.substring("data: ".length()).getBytes(StandardCharsets.UTF_8));
             long now = System.nanoTime();
-            readings.add(new Reading("stream", data.text("post"), data.number("count"), now, now));
+            samples.add(new Sample("stream", data.text("post"), data.number("count"), now, now));
             newest.put(data.text("post"), data.number("count"));
         }));
         return newest;
@@ -311,7 +311,7 @@ class TraceAcrossSplitTest {
     /** Asserts that the bounds are tight enough to reject a count that omits the moved users or includes them twice. */
     private void assertBoundsDetectAMissingHalf(Bounds bounds, long settled, long began, long ended) {
         UserRange moved = gateways.get(0).map().rangeOf("c");
-        List<Reading> meanwhile = readings.stream()
+        List<Sample> meanwhile = samples.stream()
                 .filter(one -> one.ended() - began > 0 && one.began() - ended < 0)
                 .toList();
         for (int sign : new int[] {-1, 1}) {

@@ -134,7 +134,7 @@ final class Viewers implements AutoCloseable {
     private final class Stream extends SimpleChannelInboundHandler<Http2DataFrame> {
         private final AtomicLong count;
         private String rest = "";
-        private long heardAt;
+        private long receivedAt;
 
         Stream(AtomicLong count) {
             this.count = count;
@@ -152,9 +152,9 @@ final class Viewers implements AutoCloseable {
                     fell.incrementAndGet();
                 }
                 if (before >= 0) {
-                    pauseNanos.accumulateAndGet(System.nanoTime() - heardAt, Math::max);
+                    pauseNanos.accumulateAndGet(System.nanoTime() - receivedAt, Math::max);
                 }
-                heardAt = System.nanoTime();
+                receivedAt = System.nanoTime();
             }
         }
 

@@ -72,7 +72,7 @@ class CommentsInRegionsTest {
             site.as(us, "alice").delete(post, id).is(204);
             site.as(eu, "bob").reply(post, id, "answer");
             site.as(eu, "alice").edit(post, id, "edited").is(200);
-            site.as(eu, "mod", "moderate").judge(post, id, "visible").is(200);
+            site.as(eu, "mod", "moderate").moderate(post, id, "visible").is(200);
         });
 
         everywhere(0, "deleted");
@@ -85,7 +85,7 @@ class CommentsInRegionsTest {
         String id = site.as(us, "alice").comment(post, "spam");
 
         duringPartition(() -> {
-            site.as(us, "mod", "moderate").judge(post, id, "filtered").is(200);
+            site.as(us, "mod", "moderate").moderate(post, id, "filtered").is(200);
             site.as(eu, "alice").edit(post, id, "more spam").is(200);
         });
 
@@ -102,13 +102,15 @@ class CommentsInRegionsTest {
 
         duringPartition(() -> {
             site.as(eu, "alice").edit(post, edited, "unseen").is(200);
-            site.as(us, "mod", "moderate").judge(post, edited, "visible").is(200);
-            site.as(us, "mod", "moderate").judge(post, restricted, "restricted").is(200);
-            site.as(eu, "owner").judge(post, restricted, "visible").is(200);
+            site.as(us, "mod", "moderate").moderate(post, edited, "visible").is(200);
+            site.as(us, "mod", "moderate")
+                    .moderate(post, restricted, "restricted")
+                    .is(200);
+            site.as(eu, "owner").moderate(post, restricted, "visible").is(200);
         });
 
         everywhere(1, "harmless");
-        site.as(eu, "owner").judge(post, restricted, "visible").is(403);
+        site.as(eu, "owner").moderate(post, restricted, "visible").is(403);
     }
 
     @Test

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Slow
 class FilterHookTest {
-    private static final Queue<String> QUESTIONS = new ConcurrentLinkedQueue<>();
+    private static final Queue<String> HOOK_REQUESTS = new ConcurrentLinkedQueue<>();
     private static final Queue<HttpExchange> HANGING = new ConcurrentLinkedQueue<>();
 
     private static HttpServer filter;
@@ -45,16 +45,16 @@ class FilterHookTest {
     static void start(@TempDir Path dir) throws IOException {
         filter = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_000);
         filter.createContext("/", call -> {
-            String question = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            QUESTIONS.add(call.getRequestHeaders().getFirst("Authorization") + " " + question);
+            String hookRequest = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            HOOK_REQUESTS.add(call.getRequestHeaders().getFirst("Authorization") + " " + hookRequest);
             String verdict = List.of("hold", "refuse", "nonsense").stream()
-                    .filter(question::contains)
+                    .filter(hookRequest::contains)
                     .findFirst()
                     .orElse("pass");
             // The headers are sent immediately, so only a deadline for the whole response ends the wait.
             call.sendResponseHeaders(200, 0);
             call.getResponseBody().flush();
-            if (question.contains("hang")) {
+            if (hookRequest.contains("hang")) {
                 HANGING.add(call);
             } else {
                 call.getResponseBody().write(("{\"verdict\":\"" + verdict + "\"}").getBytes(StandardCharsets.UTF_8));
@@ -92,12 +92,12 @@ class FilterHookTest {
         alice.tryComment(post, "refuse").isProblem(403, "refused-by-filter");
         alice.edit(post, fine, "refuse").isProblem(403, "refused-by-filter");
 
-        assertThat(QUESTIONS)
+        assertThat(HOOK_REQUESTS)
                 .contains("Bearer s3cret {\"type\":\"comment\",\"post\":\"" + post + "\",\"comment\":\"" + fine
                         + "\",\"user\":\"alice\",\"text\":\"fine\",\"version\":\"" + Comment.versionOf("fine")
                         + "\",\"status\":\"visible\"}");
         assertThat(site.as(node, "").texts(post)).containsExactly("fine");
-        site.as(node, "filter", "moderate").judge(post, held, "visible").is(200);
+        site.as(node, "filter", "moderate").moderate(post, held, "visible").is(200);
         assertThat(site.as(node, "").texts(post)).containsExactly("fine", "hold");
     }
 
@@ -130,7 +130,7 @@ class FilterHookTest {
     void unlikeDoesNotOvertakeLikeWaitingForFilter() {
         String path = "/v1/me/likes/hang-" + post;
         CompletableFuture<Response> like = alice.send("PUT", path, Map.of());
-        eventually(() -> assertThat(QUESTIONS).anyMatch(question -> question.contains("hang-" + post)));
+        eventually(() -> assertThat(HOOK_REQUESTS).anyMatch(hookRequest -> hookRequest.contains("hang-" + post)));
 
         alice.call("DELETE", path).is(200);
         like.join().is(201);

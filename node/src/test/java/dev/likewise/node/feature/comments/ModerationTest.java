@@ -39,10 +39,10 @@ class ModerationTest extends SingleNodeFixture {
     @Test
     void hiddenCommentIsNotCountedButRemainsVisibleToItsAuthor() {
         String id = alice.comment(post, "hm");
-        alice.judge(post, id, "filtered").isProblem(403, "insufficient-scope");
+        alice.moderate(post, id, "filtered").isProblem(403, "insufficient-scope");
 
         for (String status : List.of("pending", "filtered", "restricted")) {
-            moderator.judge(post, id, status).is(200);
+            moderator.moderate(post, id, status).is(200);
             assertThat(reader.count(post)).isZero();
             assertThat(alice.texts(post)).containsExactly("hm");
             assertThat(textsIn(alice.get(comments(post)))).containsExactly("hm");
@@ -54,15 +54,15 @@ class ModerationTest extends SingleNodeFixture {
             assertThat(alice.get("/v1/likes?with=comments&posts=" + post).toString())
                     .doesNotContain(id);
         }
-        moderator.judge(post, id, "visible").is(200);
+        moderator.moderate(post, id, "visible").is(200);
         assertThat(bob.count(post)).isEqualTo(1);
     }
 
     @Test
     void deletionIsFinal() {
         String id = alice.comment(post, "gone");
-        assertThat(moderator.judge(post, id, "deleted").is(200).has("text")).isFalse();
-        moderator.judge(post, id, "visible").isProblem(409, "conflict");
+        assertThat(moderator.moderate(post, id, "deleted").is(200).has("text")).isFalse();
+        moderator.moderate(post, id, "visible").isProblem(409, "conflict");
     }
 
     @Test
@@ -118,11 +118,11 @@ class ModerationTest extends SingleNodeFixture {
         settings(Map.of("approve_first", true));
         String filtered = alice.comment(post, "filtered");
         assertThat(reader.count(post)).isZero();
-        moderator.judge(post, filtered, "filtered").is(200);
+        moderator.moderate(post, filtered, "filtered").is(200);
 
-        bob.judge(post, restricted, "visible").is(403);
-        author.judge(post, filtered, "visible").is(404);
-        author.judge(post, restricted, "visible").is(200);
+        bob.moderate(post, restricted, "visible").is(403);
+        author.moderate(post, filtered, "visible").is(404);
+        author.moderate(post, restricted, "visible").is(200);
         assertThat(reader.texts(post)).containsExactly("restricted");
     }
 
@@ -146,7 +146,7 @@ class ModerationTest extends SingleNodeFixture {
                 .is(200);
         bob.call("POST", reports).is(204);
         assertThat(queue()).isEmpty();
-        moderator.judge(post, id, "pending").is(200);
+        moderator.moderate(post, id, "pending").is(200);
         assertThat(queue()).hasSize(1);
     }
 
@@ -177,7 +177,7 @@ class ModerationTest extends SingleNodeFixture {
         alice.edit(post, id, "spam").is(200);
 
         for (String status : List.of("visible", "deleted")) {
-            moderator.judge(post, id, status, read).isProblem(409, "conflict");
+            moderator.moderate(post, id, status, read).isProblem(409, "conflict");
             reader.call("PUT", "/v1/admin/comments/" + id + "/status", Map.of("status", status, "version", read))
                     .isProblem(409, "conflict");
         }
@@ -188,7 +188,7 @@ class ModerationTest extends SingleNodeFixture {
         assertThat(reader.texts(post)).isEmpty();
         assertThat(reportedTexts()).containsExactly("harmless");
         moderator
-                .judge(post, id, "visible", queue().get(0).get("version").asText())
+                .moderate(post, id, "visible", queue().get(0).get("version").asText())
                 .is(200);
         assertThat(reader.texts(post)).containsExactly("spam");
     }
@@ -198,29 +198,33 @@ class ModerationTest extends SingleNodeFixture {
         settings(Map.of("approve_first", true));
         String id = alice.comment(post, "harmless");
         String read = author.get(comments(post) + "/" + id).get("version").asText();
-        moderator.judge(post, id, "visible").is(200);
+        moderator.moderate(post, id, "visible").is(200);
         alice.edit(post, id, "rude").is(200);
 
-        author.judge(post, id, "visible", read).isProblem(409, "conflict");
+        author.moderate(post, id, "visible", read).isProblem(409, "conflict");
 
         assertThat(reader.texts(post)).isEmpty();
-        author.judge(post, id, "visible").is(200);
+        author.moderate(post, id, "visible").is(200);
         assertThat(reader.texts(post)).containsExactly("rude");
     }
 
     @Test
     void postAuthorCannotPublishCommentRestrictedByModerator() {
         String id = alice.comment(post, "rude");
-        assertThat(moderator.judge(post, id, "restricted").is(200).get("locked").asBoolean())
+        assertThat(moderator
+                        .moderate(post, id, "restricted")
+                        .is(200)
+                        .get("locked")
+                        .asBoolean())
                 .isTrue();
 
-        author.judge(post, id, "visible").isProblem(403, "not-allowed");
+        author.moderate(post, id, "visible").isProblem(403, "not-allowed");
 
         assertThat(reader.texts(post)).isEmpty();
         Map<String, ?> referral = Map.of("status", "restricted", "version", Comment.versionOf("rude"), "locked", false);
         author.call("PUT", comments(post) + "/" + id + "/status", referral).isProblem(403, "insufficient-scope");
         moderator.call("PUT", comments(post) + "/" + id + "/status", referral).is(200);
-        author.judge(post, id, "visible").is(200);
+        author.moderate(post, id, "visible").is(200);
         assertThat(reader.texts(post)).containsExactly("rude");
     }
 
@@ -230,7 +234,7 @@ class ModerationTest extends SingleNodeFixture {
         report(bob, id);
         alice.edit(post, id, "polite").is(200);
         assertThat(reportedTexts()).containsExactly("rude");
-        moderator.judge(post, id, "visible").is(200);
+        moderator.moderate(post, id, "visible").is(200);
         assertThat(storedCopies(id)).isEmpty();
 
         alice.edit(post, id, "rude").is(200);
@@ -262,7 +266,7 @@ class ModerationTest extends SingleNodeFixture {
     @Test
     void onlyModeratorCanReadHiddenCommentOutsideQueue() {
         String id = alice.comment(post, "hidden");
-        moderator.judge(post, id, "filtered").is(200);
+        moderator.moderate(post, id, "filtered").is(200);
 
         assertThat(moderator.get("/v1/moderation/comments/" + id).get("text").asText())
                 .isEqualTo("hidden");

@@ -195,12 +195,12 @@ final class Site implements AutoCloseable {
         }
 
         /** Sets the status of the version that this node currently has. */
-        Response judge(String post, String id, String status) {
+        Response moderate(String post, String id, String status) {
             JsonNode current = as(node, "reviewer", "moderate").get("/v1/moderation/comments/" + id);
-            return judge(post, id, status, current.path("version").asText(Comment.versionOf("")));
+            return moderate(post, id, status, current.path("version").asText(Comment.versionOf("")));
         }
 
-        Response judge(String post, String id, String status, String version) {
+        Response moderate(String post, String id, String status, String version) {
             return call("PUT", comments(post) + "/" + id + "/status", Map.of("status", status, "version", version));
         }
 

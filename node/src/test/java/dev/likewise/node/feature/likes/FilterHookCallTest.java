@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests single calls to the filter hook, without a node. */
 class FilterHookCallTest {
-    private static final byte[] QUESTION = "{}".getBytes(UTF_8);
+    private static final byte[] HOOK_REQUEST = "{}".getBytes(UTF_8);
 
     private final CapturedLog log = new CapturedLog();
 
@@ -45,7 +45,9 @@ class FilterHookCallTest {
 
     private Optional<FilterVerdict> ask(String token, HttpHandler service) throws IOException {
         return withFilter(
-                token, service, filter -> filter.call(Client.TRUSTED, QUESTION).join());
+                token,
+                service,
+                filter -> filter.call(Client.TRUSTED, HOOK_REQUEST).join());
     }
 
     private <T> T withFilter(String token, HttpHandler service, Function<FilterHook, T> use) throws IOException {
@@ -81,11 +83,11 @@ class FilterHookCallTest {
         Client greedy = new Client(4, 1);
 
         withFilter("token", exchange -> {}, filter -> {
-            assertThat(filter.call(greedy, QUESTION)).isNotDone();
-            assertThatThrownBy(() -> filter.call(greedy, QUESTION)).hasMessageContaining("its share");
-            assertThat(filter.call(new Client(4, 2), QUESTION)).isNotDone();
-            assertThat(filter.call(new Client(4, 3), QUESTION)).isNotDone();
-            return assertThat(filter.call(new Client(4, 4), QUESTION)).isCompletedWithValue(Optional.empty());
+            assertThat(filter.call(greedy, HOOK_REQUEST)).isNotDone();
+            assertThatThrownBy(() -> filter.call(greedy, HOOK_REQUEST)).hasMessageContaining("its share");
+            assertThat(filter.call(new Client(4, 2), HOOK_REQUEST)).isNotDone();
+            assertThat(filter.call(new Client(4, 3), HOOK_REQUEST)).isNotDone();
+            return assertThat(filter.call(new Client(4, 4), HOOK_REQUEST)).isCompletedWithValue(Optional.empty());
         });
     }
 

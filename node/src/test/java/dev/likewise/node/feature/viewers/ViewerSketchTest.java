@@ -84,24 +84,24 @@ class ViewerSketchTest {
     void corruptBytesAreRejectedOrHarmless() {
         SplittableRandom random = new SplittableRandom(1);
         for (int viewers : List.of(1, 7, 8, 100, 1_536, 3_000, 400_000)) {
-            ViewerSketch sound = sketch("p", 0, viewers);
-            ViewerSketch united = ViewerSketch.union(List.of(sound, sketch("p", 0, 1)));
-            for (ViewerSketch exported : List.of(sound, united)) {
+            ViewerSketch valid = sketch("p", 0, viewers);
+            ViewerSketch united = ViewerSketch.union(List.of(valid, sketch("p", 0, 1)));
+            for (ViewerSketch exported : List.of(valid, united)) {
                 assertThat(ViewerSketch.of(exported.body().orElseThrow(), true).map(ViewerSketch::estimate))
                         .as("%d viewers", viewers)
-                        .contains(sound.estimate());
+                        .contains(valid.estimate());
             }
             for (int i = 0; i < Integer.getInteger("damages", 300); i++) {
-                byte[] bytes = sound.body().orElseThrow().bytes();
+                byte[] bytes = valid.body().orElseThrow().bytes();
                 for (int left = random.nextInt(3); left >= 0; left--) {
                     int within = random.nextBoolean() ? Math.min(bytes.length, 48) : bytes.length;
                     bytes[random.nextInt(within)] = (byte) random.nextInt(random.nextBoolean() ? 32 : 256);
                 }
                 ViewerSketch.of(Body.of(0, bytes), true).ifPresent(damaged -> {
-                    ViewerSketch union = ViewerSketch.union(List.of(damaged, sound));
+                    ViewerSketch union = ViewerSketch.union(List.of(damaged, valid));
                     assertThat(damaged.estimate()).isNotNegative();
                     assertThat(damaged.covers(damaged)).isTrue();
-                    assertThat(union.covers(sound)).isTrue();
+                    assertThat(union.covers(valid)).isTrue();
                     assertThat(union.body()).isPresent();
                 });
             }

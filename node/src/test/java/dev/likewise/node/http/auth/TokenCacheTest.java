@@ -123,17 +123,17 @@ class TokenCacheTest {
     @Test
     void tokenSignedWithARemovedKeyIsRejected() throws Exception {
         String old = TestTokens.hs256(TestTokens.claims("u1"));
-        String young =
+        String newer =
                 TestTokens.signed(JWSAlgorithm.HS256, null, TestTokens.claims("u2"), TestTokens.mac(OTHER_SECRET));
         check(old);
-        assertThatThrownBy(() -> check(young)).hasMessage("the signature is invalid");
+        assertThatThrownBy(() -> check(newer)).hasMessage("the signature is invalid");
         rewrite(secretFile, OTHER_SECRET);
         files.poll();
 
         assertThat(recall(old)).isNull();
         assertThatThrownBy(() -> check(old)).hasMessage("the signature is invalid");
-        assertThat(recall(young)).isNull();
-        assertThat(check(young).user()).isEqualTo("u2");
+        assertThat(recall(newer)).isNull();
+        assertThat(check(newer).user()).isEqualTo("u2");
     }
 
     @Test
@@ -186,16 +186,16 @@ class TokenCacheTest {
         Files.writeString(jwksFile, new JWKSet(TestTokens.rsa()).toString());
         files = watch(List.of(jwksFile), settings);
         String old = TestTokens.rs256("r1", TestTokens.claims("u1"));
-        String young = TestTokens.es256("e1", TestTokens.claims("u1"));
+        String newer = TestTokens.es256("e1", TestTokens.claims("u1"));
         check(old);
 
         rewrite(jwksFile, new JWKSet(List.of(TestTokens.rsa(), TestTokens.EC)).toString());
         files.poll();
-        assertThat(check(old).user()).isEqualTo(check(young).user());
+        assertThat(check(old).user()).isEqualTo(check(newer).user());
         rewrite(jwksFile, new JWKSet(TestTokens.EC).toString());
         files.poll();
         assertThatThrownBy(() -> check(old)).hasMessage("no key with that id for the algorithm");
-        assertThat(check(young).user()).isEqualTo("u1");
+        assertThat(check(newer).user()).isEqualTo("u1");
     }
 
     @Test
@@ -208,17 +208,17 @@ class TokenCacheTest {
 
         rewrite(jwksFile, new JWKSet(List.of(TestTokens.EC, TestTokens.rsa())).toString());
         files.poll();
-        Caller young = check(TestTokens.es256("e1", TestTokens.claims("u2")));
+        Caller newer = check(TestTokens.es256("e1", TestTokens.claims("u2")));
         assertThat(old.whyInvalid(clock.millis())).isEmpty();
 
         rewrite(jwksFile, new JWKSet(TestTokens.EC).toString());
         files.poll();
         assertThat(old.whyInvalid(clock.millis())).contains("the token has been revoked");
-        assertThat(young.whyInvalid(clock.millis())).isEmpty();
+        assertThat(newer.whyInvalid(clock.millis())).isEmpty();
 
         rewrite(jwksFile, new JWKSet(TestTokens.ec("e1")).toString());
         files.poll();
-        assertThat(young.whyInvalid(clock.millis()))
+        assertThat(newer.whyInvalid(clock.millis()))
                 .as("another key with the same id")
                 .isPresent();
     }

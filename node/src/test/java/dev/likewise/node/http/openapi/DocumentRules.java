@@ -158,8 +158,8 @@ public final class DocumentRules {
         }
     }
 
-    private void require(boolean sound, String complaint) {
-        if (!sound) {
+    private void require(boolean valid, String complaint) {
+        if (!valid) {
             violations.add(complaint);
         }
     }

@@ -82,14 +82,14 @@ class GzipTest {
 
     @Test
     void invalidGzipIsRejected() throws IOException {
-        byte[] sound = packed("a body that is long enough to be cut in many places".getBytes(US_ASCII));
-        for (int length = 0; length < sound.length; length++) {
-            assertRefused(Arrays.copyOf(sound, length));
+        byte[] valid = packed("a body that is long enough to be cut in many places".getBytes(US_ASCII));
+        for (int length = 0; length < valid.length; length++) {
+            assertRefused(Arrays.copyOf(valid, length));
         }
-        assertRefused(joined(sound, new byte[] {0}));
-        assertRefused(joined(sound, "and more".getBytes(US_ASCII)));
-        for (int at = sound.length - 8; at < sound.length; at++) {
-            byte[] wrong = sound.clone();
+        assertRefused(joined(valid, new byte[] {0}));
+        assertRefused(joined(valid, "and more".getBytes(US_ASCII)));
+        for (int at = valid.length - 8; at < valid.length; at++) {
+            byte[] wrong = valid.clone();
             wrong[at] ^= 1;
             assertRefused(wrong);
         }
@@ -98,9 +98,9 @@ class GzipTest {
     @Test
     void arbitraryInputNeitherCrashesNorExceedsTheLimit() throws IOException {
         SplittableRandom random = new SplittableRandom(2);
-        byte[] sound = packed("a body, and another, and another, and another".getBytes(US_ASCII));
+        byte[] valid = packed("a body, and another, and another, and another".getBytes(US_ASCII));
         for (int i = 0; i < 20_000; i++) {
-            byte[] mutant = sound.clone();
+            byte[] mutant = valid.clone();
             for (int flips = random.nextInt(1, 4); flips > 0; flips--) {
                 mutant[random.nextInt(mutant.length)] = (byte) random.nextInt();
             }

@@ -68,7 +68,7 @@ class BackupTest {
     }
 
     /** This node will stop during a partition, when it should not wait for acknowledgements that cannot arrive. */
-    private static Node foundForACut(TestCluster cluster, String region) {
+    private static Node bootstrapWithShortShutdown(TestCluster cluster, String region) {
         return cluster.start(cluster.config(region).with("bootstrap", "true").with("shutdown-sync-timeout", "100ms"));
     }
 
@@ -86,7 +86,7 @@ class BackupTest {
     void restoreRecoversBackupOnlyWritesAndLosesNoReplicatedOnes() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
-            Node eu = foundForACut(cluster, "eu");
+            Node eu = bootstrapWithShortShutdown(cluster, "eu");
             Node ap = cluster.bootstrap("ap");
             likes(eu, 0, 200);
             likes(us, 200, 250);
@@ -211,8 +211,8 @@ class BackupTest {
     /** Users 0 to 139 are in the backup of us, 0 to 99 and 120 to 179 in that of eu. */
     private void backUpDuringAPartitionAndLoseAllDisks() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us = foundForACut(cluster, "us");
-            Node eu = foundForACut(cluster, "eu");
+            Node us = bootstrapWithShortShutdown(cluster, "us");
+            Node eu = bootstrapWithShortShutdown(cluster, "eu");
             likes(us, 0, 100);
             cluster.awaitConverged();
             partition(cluster, "eu", "us");

@@ -65,7 +65,7 @@ class FreshnessTest {
     }
 
     @Test
-    void memberNeverHeardFromKeepsAsOfAtTheEpoch() {
+    void memberThatNeverReportedKeepsAsOfAtTheEpoch() {
         views.publish(view(0, ago(0), Map.of()));
         views.publish(view(1, ago(0), Map.of()));
 
@@ -130,7 +130,7 @@ class FreshnessTest {
         return new PeerProgress(0, reported, servedSibling, Set.of(passesTo));
     }
 
-    private void publish(Map<ReplicaId, HybridTimestamp> heard, ReplicaId peer, PeerProgress progress) {
+    private void publish(Map<ReplicaId, HybridTimestamp> received, ReplicaId peer, PeerProgress progress) {
         for (int shard = 0; shard < views.size(); shard++) {
             views.publish(new ShardView(
                     shard,
@@ -138,7 +138,7 @@ class FreshnessTest {
                     VersionVector.EMPTY,
                     HybridTimestamp.ZERO,
                     ago(0),
-                    heard,
+                    received,
                     0,
                     false,
                     ShardView.TombstoneGauges.NONE,
@@ -164,7 +164,7 @@ class FreshnessTest {
         return Instant.ofEpochSecond(time.micros() / 1_000_000, time.micros() % 1_000_000 * 1_000);
     }
 
-    private static ShardView view(int shard, HybridTimestamp own, Map<ReplicaId, HybridTimestamp> heard) {
-        return new ShardView(shard, VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, own, heard, 0);
+    private static ShardView view(int shard, HybridTimestamp own, Map<ReplicaId, HybridTimestamp> received) {
+        return new ShardView(shard, VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, own, received, 0);
     }
 }

@@ -21,7 +21,7 @@ class ClockWatchTest {
         return new PeerStatus(name, "eu", "", state, "", true, 0, 0, roundTripMicros, 1_000 * offsetMillis, 0, 0, 0, 0);
     }
 
-    private Assessment judge(String offsetsMillis) {
+    private Assessment assess(String offsetsMillis) {
         List<PeerStatus> peers = new ArrayList<>();
         for (String offset :
                 offsetsMillis.isBlank() ? new String[0] : offsetsMillis.strip().split(" ")) {
@@ -56,15 +56,15 @@ class ClockWatchTest {
                 "2000 2090 2180 0 1  | SUSPECT",
             })
     void clockIsWrongOnlyIfAnAgreeingMajorityDiffers(String offsetsMillis, Verdict verdict) {
-        assertThat(judge(offsetsMillis).verdict()).isEqualTo(verdict);
+        assertThat(assess(offsetsMillis).verdict()).isEqualTo(verdict);
     }
 
     @Test
     void messageNamesThePeersAndTheOffset() {
-        assertThat(judge("2000 2010").message())
+        assertThat(assess("2000 2010").message())
                 .isEqualTo(
                         "this node's clock is off by -2010 ms from p0 and p1, which agree with each other: correct this node's clock");
-        assertThat(judge("-700").message())
+        assertThat(assess("-700").message())
                 .isEqualTo("the clock of p0 is off by -700 ms from this node's: correct whichever clock is wrong");
     }
 

@@ -51,11 +51,11 @@ class GossipTlsTest {
 
     private static TestAuthority authority;
     private static String ours;
-    private static String strange;
+    private static String untrustedCaCertificate;
     private static Issued eu;
     private static Issued us;
     private static Issued usElsewhere;
-    private static Issued usOfAStranger;
+    private static Issued usFromUntrustedCa;
 
     @TempDir
     Path directory;
@@ -65,13 +65,13 @@ class GossipTlsTest {
     @BeforeAll
     static void certify() {
         authority = new TestAuthority("authority");
-        TestAuthority stranger = new TestAuthority("stranger");
+        TestAuthority untrustedCa = new TestAuthority("stranger");
         ours = authority.certificate();
-        strange = stranger.certificate();
+        untrustedCaCertificate = untrustedCa.certificate();
         eu = authority.issue("spiffe://test/eu");
         us = authority.issue("spiffe://test/us");
         usElsewhere = authority.issue("spiffe://other/us");
-        usOfAStranger = stranger.issue("spiffe://test/us");
+        usFromUntrustedCa = untrustedCa.issue("spiffe://test/us");
     }
 
     @AfterEach
@@ -186,7 +186,7 @@ class GossipTlsTest {
     @Test
     void certificateFromAnUntrustedCaIsRejectedOnBothSides() {
         TestNode there = startEu();
-        TestNode here = start("us/us-1/b", Optional.of(files("us", usOfAStranger, ours)), there.address);
+        TestNode here = start("us/us-1/b", Optional.of(files("us", usFromUntrustedCa, ours)), there.address);
 
         awaitRefusal(there, "the other side presented no certificate from a CA in gossip-tls-ca-file");
         awaitRefusal(here, "the other side does not accept our certificate");
@@ -247,7 +247,8 @@ class GossipTlsTest {
     @Test
     void dialledPeerNeedsAValidCertificateToo() {
         TestNode there = start("eu/eu-1/a", Optional.of(files("eu", eu, ours)));
-        TestNode here = start("us/us-1/b", Optional.of(files("us", usOfAStranger, strange)), there.address);
+        TestNode here =
+                start("us/us-1/b", Optional.of(files("us", usFromUntrustedCa, untrustedCaCertificate)), there.address);
 
         awaitRefusal(here, "the other side's certificate is not trusted");
         assertNeverConnected(here, there);
@@ -318,7 +319,7 @@ class GossipTlsTest {
     @Test
     void newCertificateIsLoadedWithoutARestart() {
         TestNode there = startEu();
-        GossipTlsFiles files = files("us", usOfAStranger, ours);
+        GossipTlsFiles files = files("us", usFromUntrustedCa, ours);
         TestNode here = start("us/us-1/b", Optional.of(files), there.address);
         awaitRefusal(here, "does not accept our certificate");
 

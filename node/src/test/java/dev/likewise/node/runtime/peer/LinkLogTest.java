@@ -40,12 +40,12 @@ class LinkLogTest {
         logger.setAdditive(true);
     }
 
-    private List<String> said() {
-        List<String> said = lines.list.stream()
+    private List<String> logged() {
+        List<String> logged = lines.list.stream()
                 .map(line -> line.getLevel() + " " + line.getFormattedMessage())
                 .toList();
         lines.list.clear();
-        return said;
+        return logged;
     }
 
     private void refused(String peer, String reason) {
@@ -58,11 +58,11 @@ class LinkLogTest {
             refused(EU, "another cluster");
             ticks += HOUR / 5;
         }
-        assertThat(said()).containsExactly("WARN Link to eu/eu-1/a REFUSED: another cluster");
+        assertThat(logged()).containsExactly("WARN Link to eu/eu-1/a REFUSED: another cluster");
 
         refused(EU, "another cluster");
         refused(EU, "another protocol");
-        assertThat(said())
+        assertThat(logged())
                 .containsExactly(
                         "WARN Link to eu/eu-1/a REFUSED: another cluster",
                         "WARN Link to eu/eu-1/a REFUSED: another protocol");
@@ -74,7 +74,7 @@ class LinkLogTest {
         refused("127.0.0.1:50002", "an HTTP request came");
         refused(ADDRESS, "an HTTP request came");
 
-        assertThat(said())
+        assertThat(logged())
                 .containsExactly(
                         "WARN Link to 127.0.0.1:50001 REFUSED: an HTTP request came",
                         "WARN Link to 127.0.0.1:9081 REFUSED: an HTTP request came");
@@ -86,14 +86,14 @@ class LinkLogTest {
         log.dialFailed(ADDRESS, "connection refused");
         log.dialFailed(ADDRESS, "no route to host");
         log.dialFailed(ADDRESS, "connection refused");
-        assertThat(said())
+        assertThat(logged())
                 .containsExactly(
                         "INFO Dialling 127.0.0.1:9081 failed: connection refused",
                         "INFO Dialling 127.0.0.1:9081 failed: no route to host");
 
         log.logEvent(new LinkEvent(LinkEventKind.UP, EU, ADDRESS));
         log.dialFailed(ADDRESS, "connection refused");
-        assertThat(said())
+        assertThat(logged())
                 .containsExactly(
                         "INFO Link to eu/eu-1/a UP 127.0.0.1:9081",
                         "INFO Dialling 127.0.0.1:9081 failed: connection refused");
@@ -108,7 +108,7 @@ class LinkLogTest {
             log.logEvent(new LinkEvent(LinkEventKind.DOWN, EU, "refused by the peer: a certificate for another"));
             ticks += 600;
         }
-        assertThat(said())
+        assertThat(logged())
                 .containsExactly(
                         "INFO Link to eu/eu-1/a UP 127.0.0.1:9081",
                         "WARN Link to eu/eu-1/a REFUSED_BY_PEER: a certificate for another",
@@ -120,7 +120,7 @@ class LinkLogTest {
         ticks += 10_000;
         log.logEvent(new LinkEvent(LinkEventKind.DOWN, EU, "closed"));
         log.logEvent(new LinkEvent(LinkEventKind.UP, EU, ADDRESS));
-        assertThat(said()).hasSize(3);
+        assertThat(logged()).hasSize(3);
     }
 
     @Test
@@ -128,7 +128,7 @@ class LinkLogTest {
         log.logEvent(new LinkEvent(LinkEventKind.PEER_STOPPING, EU, EU + " is shutting down"));
         log.logEvent(new LinkEvent(LinkEventKind.DOWN, EU, "refused by the peer: " + EU + " is shutting down"));
 
-        assertThat(said())
+        assertThat(logged())
                 .containsExactly("INFO Link to eu/eu-1/a DOWN: refused by the peer: eu/eu-1/a is shutting down");
     }
 
@@ -138,9 +138,9 @@ class LinkLogTest {
         for (int i = 0; i < 2_000; i++) {
             refused("10.0." + i / 250 + "." + i % 250 + ":1", "garbled");
         }
-        said();
+        logged();
 
         refused(EU, "another cluster");
-        assertThat(said()).hasSize(1);
+        assertThat(logged()).hasSize(1);
     }
 }

@@ -285,10 +285,10 @@ class GoldenFormatTest {
         Object read(byte[] bytes);
     }
 
-    private static void refuses(byte[] sound, Reading reading) {
-        for (int length = 0; length <= sound.length + 1; length++) {
-            byte[] damaged = Arrays.copyOf(sound, length);
-            if (length != sound.length) {
+    private static void refuses(byte[] valid, Reading reading) {
+        for (int length = 0; length <= valid.length + 1; length++) {
+            byte[] damaged = Arrays.copyOf(valid, length);
+            if (length != valid.length) {
                 assertThatThrownBy(() -> reading.read(damaged)).isInstanceOf(IllegalArgumentException.class);
             }
         }

@@ -14,6 +14,10 @@ import static dev.likewise.crdt.Relation.IdType.OPAQUE;
 import static dev.likewise.crdt.Relation.IdType.POST;
 import static dev.likewise.crdt.Relation.IdType.SINGLETON;
 import static dev.likewise.crdt.Relation.IdType.USER;
+import static dev.likewise.crdt.Relation.Payload.BODY;
+import static dev.likewise.crdt.Relation.Payload.KIND;
+import static dev.likewise.crdt.Relation.Payload.NONE;
+import static dev.likewise.crdt.Relation.Payload.STAMP;
 import static dev.likewise.crdt.Relation.Placement.BY_ELEMENT;
 import static dev.likewise.crdt.Relation.Placement.BY_SUBJECT;
 import static dev.likewise.crdt.Relation.Placement.EVERY_CELL;
@@ -28,9 +32,10 @@ import java.util.stream.IntStream;
 /**
  * The schema of the data: one row for each kind of (subject, element) pair, such as "post is liked by user".
  *
- * <p>Replication merges and counts all relations alike. Everything that does differ between them is a column here,
- * and cell placement, admission, erasure, export, import, audit and recovery all read it from here. To add a
- * relation, add a row; {@code RelationSchemaTest} takes every row through those paths.
+ * <p>Replication merges and counts all relations alike. Cell placement, admission, erasure, export, import, audit and
+ * recovery read what differs from the columns here, none of which has a default. Choices that cannot lose data, such as
+ * which counts are pushed live, belong to the features. To add a relation, add a row; {@code RelationSchemaTest} takes
+ * every row through export, import, audit, erasure and recovery.
  *
  * <p>There is one instance for each id, so instances are compared with {@code ==}. Immutable.
  */
@@ -51,98 +56,103 @@ public final class Relation implements Comparable<Relation> {
     private static final int FIRST_REACTION = 64;
     private static final Relation[] BY_ID = new Relation[MAX + 1];
 
-    // The columns: id, subject, element, placement, density, access, erasure, record type in exports, label.
+    // The columns: id, subject, element, payload, placement, density, access, erasure, record type in exports, label.
 
     /** The user likes the post. The register's kind is the reaction. */
-    public static final Relation LIKE = row(1, POST, USER, BY_ELEMENT, DENSE, END_USER, BY_KEY, "like", "likes");
+    public static final Relation LIKE = row(1, POST, USER, KIND, BY_ELEMENT, DENSE, END_USER, BY_KEY, "like", "likes");
 
     /** The user wrote the post. If a post has several authors, the newest register wins. */
     public static final Relation AUTHOR =
-            row(2, POST, USER, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "author", "authors");
+            row(2, POST, USER, STAMP, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "author", "authors");
 
     /** The post's author hides its count. */
     public static final Relation HIDES_COUNT =
-            row(3, POST, SINGLETON, FIRST_CELL, SPARSE, AUTHORIZED, BY_KEY, "hide_count", "hidden count");
+            row(3, POST, SINGLETON, STAMP, FIRST_CELL, SPARSE, AUTHORIZED, BY_KEY, "hide_count", "hidden count");
 
     /** The user has chosen to see no counts. */
     public static final Relation HIDES_COUNTS =
-            row(4, USER, SINGLETON, BY_SUBJECT, SPARSE, AUTHORIZED, BY_KEY, "hide_counts", "hidden counts");
+            row(4, USER, SINGLETON, STAMP, BY_SUBJECT, SPARSE, AUTHORIZED, BY_KEY, "hide_counts", "hidden counts");
 
     /** An open erasure request, or the proof of a completed one (ADR 0028). */
     public static final Relation ERASURE =
-            row(5, OPAQUE, OPAQUE, EVERY_CELL, DENSE, INTERNAL, RETAINED, "erased", "erasures");
+            row(5, OPAQUE, OPAQUE, STAMP, EVERY_CELL, DENSE, INTERNAL, RETAINED, "erased", "erasures");
 
     /** Has no registers. Its counters keep the last values of purged counters, under a hash of their subject. */
     public static final Relation PURGED_ENTRY =
-            row(6, OPAQUE, OPAQUE, EVERY_CELL, DENSE, INTERNAL, RETAINED, NOT_EXPORTED, "purged entries");
+            row(6, OPAQUE, OPAQUE, NONE, EVERY_CELL, DENSE, INTERNAL, RETAINED, NOT_EXPORTED, "purged entries");
 
     /** The account with this hash takes over the visitor's likes. The oldest register wins. */
     public static final Relation ADOPTED_BY =
-            row(7, USER, OPAQUE, BY_SUBJECT, DENSE, INTERNAL, BY_KEY, "adopted", "adoptions");
+            row(7, USER, OPAQUE, STAMP, BY_SUBJECT, DENSE, INTERNAL, BY_KEY, "adopted", "adoptions");
 
     /** A {@link Comment} under the post. */
     public static final Relation COMMENT =
-            row(8, POST, COMMENT_ID, FIRST_CELL, DENSE, END_USER, CASCADE, "comment", "comments");
+            row(8, POST, COMMENT_ID, BODY, FIRST_CELL, DENSE, END_USER, CASCADE, "comment", "comments");
 
     /** A {@link Comment} under another comment. */
     public static final Relation REPLY =
-            row(9, COMMENT_ID, COMMENT_ID, FIRST_CELL, DENSE, END_USER, CASCADE, "comment", "replies");
+            row(9, COMMENT_ID, COMMENT_ID, BODY, FIRST_CELL, DENSE, END_USER, CASCADE, "comment", "replies");
 
     /** The index through which an erasure finds all comments of a user. */
     public static final Relation WROTE =
-            row(10, USER, COMMENT_ID, FIRST_CELL, DENSE, AUTHORIZED, CASCADE, "wrote", "index of comments");
+            row(10, USER, COMMENT_ID, NONE, FIRST_CELL, DENSE, AUTHORIZED, CASCADE, "wrote", "index of comments");
 
     /** The comment is shown at the top of the first page. */
     public static final Relation PINNED =
-            row(11, POST, COMMENT_ID, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "pin", "pins");
+            row(11, POST, COMMENT_ID, NONE, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "pin", "pins");
 
     /** The body holds the post's settings for comments and reactions. */
-    public static final Relation COMMENT_SETTINGS =
-            row(12, POST, SINGLETON, FIRST_CELL, SPARSE, AUTHORIZED, BY_KEY, "comment_settings", "comment settings");
+    public static final Relation COMMENT_SETTINGS = row(
+            12, POST, SINGLETON, BODY, FIRST_CELL, SPARSE, AUTHORIZED, BY_KEY, "comment_settings", "comment settings");
 
     /** The body holds the words that an author hides under their posts. */
     public static final Relation HIDDEN_WORDS =
-            row(13, USER, SINGLETON, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "hidden_words", "hidden words");
+            row(13, USER, SINGLETON, BODY, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "hidden_words", "hidden words");
 
     /** The element cannot comment on the subject's posts. */
-    public static final Relation BLOCKS = row(14, USER, USER, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "block", "blocks");
+    public static final Relation BLOCKS =
+            row(14, USER, USER, NONE, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "block", "blocks");
 
     /** The element's comments on the subject's posts need approval. */
     public static final Relation RESTRICTS =
-            row(15, USER, USER, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "restrict", "restrictions");
+            row(15, USER, USER, NONE, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "restrict", "restrictions");
 
     /** The user has reported the comment. The body is a {@link CommentReport}. */
     public static final Relation REPORT =
-            row(16, COMMENT_ID, USER, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "report", "reports");
+            row(16, COMMENT_ID, USER, BODY, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "report", "reports");
 
     /** The comment is in the moderation queue. */
     public static final Relation QUEUE =
-            row(17, SINGLETON, COMMENT_ID, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "queued", "queue");
+            row(17, SINGLETON, COMMENT_ID, STAMP, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "queued", "queue");
 
     /** The user has shared the post. */
-    public static final Relation SHARE = row(18, POST, USER, BY_ELEMENT, DENSE, END_USER, BY_KEY, "share", "shares");
+    public static final Relation SHARE =
+            row(18, POST, USER, NONE, BY_ELEMENT, DENSE, END_USER, BY_KEY, "share", "shares");
 
     /** The user has saved the post. */
-    public static final Relation SAVE = row(19, POST, USER, BY_ELEMENT, DENSE, END_USER, BY_KEY, "save", "saves");
+    public static final Relation SAVE = row(19, POST, USER, NONE, BY_ELEMENT, DENSE, END_USER, BY_KEY, "save", "saves");
 
-    /** The body is an unranked sketch of some of the post's viewers, who are the union of all present sketches (ADR 0036).
+    /**
+     * The body is an unranked sketch of some of the post's viewers, who are the union of all present sketches
+     * (ADR 0036).
      *
      * <p>A replica overwrites the sketch that bears its own name, so nobody else may write under that name. An import
-     * must use {@link RegisterKey#importedSketch} and omit tombstones. */
+     * must use {@link RegisterKey#importedSketch} and omit tombstones.
+     */
     public static final Relation VIEWERS =
-            row(20, POST, OPAQUE, EVERY_CELL, DENSE, INTERNAL, BY_KEY, "viewers", "sketches of viewers");
+            row(20, POST, OPAQUE, BODY, EVERY_CELL, DENSE, INTERNAL, BY_KEY, "viewers", "sketches of viewers");
 
     /** The {@link CellMap}, and the phase markers of a split (ADR 0038). */
     public static final Relation CELLS =
-            row(21, OPAQUE, OPAQUE, EVERY_CELL, DENSE, INTERNAL, RETAINED, NOT_EXPORTED, "cell metadata");
+            row(21, OPAQUE, OPAQUE, BODY, EVERY_CELL, DENSE, INTERNAL, RETAINED, NOT_EXPORTED, "cell metadata");
 
     /** The body is a {@link ReportedText}, and the element is the version of that text. */
-    public static final Relation REPORTED_TEXT =
-            row(22, COMMENT_ID, OPAQUE, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "reported_text", "reported texts");
+    public static final Relation REPORTED_TEXT = row(
+            22, COMMENT_ID, OPAQUE, BODY, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "reported_text", "reported texts");
 
     /** The user likes the comment or reply. */
     public static final Relation COMMENT_LIKE =
-            row(23, COMMENT_ID, USER, FIRST_CELL, DENSE, END_USER, BY_KEY, "comment_like", "comment likes");
+            row(23, COMMENT_ID, USER, KIND, FIRST_CELL, DENSE, END_USER, BY_KEY, "comment_like", "comment likes");
 
     /** For posts that allow several reactions per user: one relation for each reaction. */
     private static final List<Relation> REACTIONS = IntStream.range(0, LwwRegister.KINDS)
@@ -150,6 +160,7 @@ public final class Relation implements Comparable<Relation> {
                     FIRST_REACTION + kind,
                     POST,
                     USER,
+                    NONE,
                     BY_ELEMENT,
                     DENSE,
                     END_USER,
@@ -165,7 +176,7 @@ public final class Relation implements Comparable<Relation> {
         // A newer version may send relations that this one does not know. They are stored and relayed unchanged.
         for (int id = 1; id <= MAX; id++) {
             if (BY_ID[id] == null) {
-                row(id, OPAQUE, OPAQUE, FIRST_CELL, DENSE, INTERNAL, RETAINED, NOT_EXPORTED, "relation " + id);
+                row(id, OPAQUE, OPAQUE, BODY, FIRST_CELL, DENSE, INTERNAL, RETAINED, NOT_EXPORTED, "relation " + id);
             }
         }
     }
@@ -180,7 +191,23 @@ public final class Relation implements Comparable<Relation> {
         /** Always {@link #FLAG}. */
         SINGLETON,
         /** A hash or an internal name. */
-        OPAQUE
+        OPAQUE;
+
+        private boolean isErasable() {
+            return this != SINGLETON && this != OPAQUE;
+        }
+    }
+
+    /** What a present register holds besides its creation time, and therefore what an export must preserve. */
+    public enum Payload {
+        /** Nothing. An export is dated by the register's creation, which orders lists. */
+        NONE,
+        /** A kind, such as the reaction of a like. An export is dated as for {@link #NONE}. */
+        KIND,
+        /** The time of its last change, which decides conflicts. An export is dated by that change. */
+        STAMP,
+        /** A {@link Body}, and for a comment also its status as the kind. An export is dated as for {@link #STAMP}. */
+        BODY
     }
 
     /** Which cell stores a register (ADR 0037). */
@@ -220,13 +247,14 @@ public final class Relation implements Comparable<Relation> {
         WITH_TEXT,
         /** After all registers that can only be found through it. The eraser handles each such relation itself. */
         CASCADE,
-        /** Never, because it is cluster metadata. */
+        /** Never, because it is cluster metadata. Its key must not name a user, post or comment. */
         RETAINED
     }
 
     private final int id;
     private final IdType subject;
     private final IdType element;
+    private final Payload payload;
     private final Placement placement;
     private final Density density;
     private final Access access;
@@ -238,6 +266,7 @@ public final class Relation implements Comparable<Relation> {
             int id,
             IdType subject,
             IdType element,
+            Payload payload,
             Placement placement,
             Density density,
             Access access,
@@ -247,6 +276,7 @@ public final class Relation implements Comparable<Relation> {
         this.id = id;
         this.subject = subject;
         this.element = element;
+        this.payload = payload;
         this.placement = placement;
         this.density = density;
         this.access = access;
@@ -259,6 +289,7 @@ public final class Relation implements Comparable<Relation> {
             int id,
             IdType subject,
             IdType element,
+            Payload payload,
             Placement placement,
             Density density,
             Access access,
@@ -268,7 +299,10 @@ public final class Relation implements Comparable<Relation> {
         if (BY_ID[id] != null) {
             throw new IllegalStateException("two relations have the id " + id);
         }
-        BY_ID[id] = new Relation(id, subject, element, placement, density, access, erasure, recordType, label);
+        if (erasure == RETAINED && (subject.isErasable() || element.isErasable())) {
+            throw new IllegalStateException("relation " + id + " names a user, post or comment, but is never erased");
+        }
+        BY_ID[id] = new Relation(id, subject, element, payload, placement, density, access, erasure, recordType, label);
         return BY_ID[id];
     }
 
@@ -307,6 +341,10 @@ public final class Relation implements Comparable<Relation> {
         return element;
     }
 
+    public Payload payload() {
+        return payload;
+    }
+
     public Placement placement() {
         return placement;
     }
@@ -323,9 +361,14 @@ public final class Relation implements Comparable<Relation> {
         return erasure;
     }
 
-    /** The name of its records in an export; empty if only its own cluster needs the relation. */
+    /** The name of its records in an export; empty if the relation is unknown or {@link #isClusterLocal}. */
     public Optional<String> recordType() {
         return recordType.isEmpty() ? Optional.empty() : Optional.of(recordType);
+    }
+
+    /** Whether it is the cluster's own state, which exports, the change feed and the recovery of writes omit. */
+    public boolean isClusterLocal() {
+        return recordType.isEmpty() && KNOWN.contains(this);
     }
 
     /** What its counters count, for audit reports. */

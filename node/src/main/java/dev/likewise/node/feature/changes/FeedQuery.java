@@ -1,6 +1,5 @@
 package dev.likewise.node.feature.changes;
 
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
@@ -75,7 +74,7 @@ public record FeedQuery(
         }
 
         boolean has(Subject subject) {
-            return (this == EVERYTHING && subject.relation() != Relation.CELLS) || subject.isLikesOfPost();
+            return (this == EVERYTHING && !subject.relation().isClusterLocal()) || subject.isLikesOfPost();
         }
     }
 

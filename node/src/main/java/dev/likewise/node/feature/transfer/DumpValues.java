@@ -7,6 +7,7 @@ import dev.likewise.crdt.CommentReport;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Relation.Payload;
 import dev.likewise.crdt.ReportedText;
 import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.comments.CommentText;
@@ -121,14 +122,17 @@ final class DumpValues {
         }
     }
 
-    /** Returns whether the registers of a relation have a body that {@link #value(Relation, Body)} converts. */
-    static boolean hasBody(Relation relation) {
-        return CODECS.containsKey(relation);
+    private static Codec codec(Relation relation) {
+        Codec codec = CODECS.get(relation);
+        if (codec == null) {
+            throw new IllegalStateException("relation " + relation + " has a body, but no codec in DumpValues");
+        }
+        return codec;
     }
 
-    /** Returns the value for the body of a register other than a comment; empty if the relation has no bodies. */
+    /** Returns the value for a body other than a comment or reported text; empty if the relation has no bodies. */
     static String value(Relation relation, Body body) {
-        return hasBody(relation) ? CODECS.get(relation).toValue().apply(body) : "";
+        return relation.payload() == Payload.BODY ? codec(relation).toValue().apply(body) : "";
     }
 
     private static String value(CommentReport report) {
@@ -148,7 +152,7 @@ final class DumpValues {
 
     /** The inverse of {@link #value(Relation, Body)}. */
     static Body body(Relation relation, String value) {
-        return hasBody(relation) ? CODECS.get(relation).toBody().apply(value) : Body.NONE;
+        return relation.payload() == Payload.BODY ? codec(relation).toBody().apply(value) : Body.NONE;
     }
 
     private static Body reportBody(String value) {

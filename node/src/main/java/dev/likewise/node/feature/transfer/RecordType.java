@@ -5,6 +5,7 @@ import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Relation.Payload;
 import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.feature.changes.Change;
@@ -156,11 +157,11 @@ final class RecordType {
     }
 
     boolean hasReactionKind() {
-        return relation.isReaction() || relation == Relation.COMMENT_LIKE;
+        return relation.isReaction() || (relation.payload() == Payload.KIND && this != UNLIKE);
     }
 
     private boolean hasValue() {
-        return this == COMMENT || this == REPORTED_TEXT || DumpValues.hasBody(relation);
+        return relation.payload() == Payload.BODY;
     }
 
     /** Throws if a field is missing, invalid, or not allowed for this record type. */
@@ -220,7 +221,7 @@ final class RecordType {
                 new RegisterKey(set, fieldValue(element, line, Relation.FLAG)),
                 this == UNLIKE ? 0 : 1,
                 date,
-                relation == Relation.COMMENT_LIKE ? line.reactionKind() : 0,
+                relation.payload() == Payload.KIND ? line.reactionKind() : 0,
                 body);
     }
 
@@ -253,7 +254,7 @@ final class RecordType {
             post = post.filter(own -> postOf(locations.apply(key), locations).equals(Optional.of(own)));
         }
         String user = fieldValues.apply(Field.USER);
-        String value = DumpValues.value(relation, change.body());
+        String value;
         if (this == COMMENT) {
             Comment comment = Comment.of(change.kind(), change.body());
             user = comment.author();
@@ -269,14 +270,16 @@ final class RecordType {
             }
             user = copy.get().author();
             value = DumpValues.value(copy.get());
+        } else {
+            value = DumpValues.value(relation, change.body());
         }
-        // These types are dated by their last change, which decides conflicts. The others are dated by their creation.
-        boolean byVersion =
-                hasValue() || has(Field.CONSTANT) || relation == Relation.AUTHOR || relation == Relation.ADOPTED_BY;
-        long date = (byVersion ? change.version().time() : change.since()).micros();
+        long date = switch (relation.payload()) {
+            case NONE, KIND -> change.since().micros();
+            case STAMP, BODY -> change.version().time().micros();
+        };
         int kind = relation.isReaction()
                 ? set.relation().reactionKind()
-                : relation == Relation.COMMENT_LIKE ? change.kind() : 0;
+                : relation.payload() == Payload.KIND ? change.kind() : 0;
         return post.isEmpty() || user.equals(Relation.UNKNOWN_LIKERS)
                 ? Optional.empty()
                 : Optional.of(new DumpLine(post.get(), user, date, DumpLine.NO_BASE, label(), kind, key, value));

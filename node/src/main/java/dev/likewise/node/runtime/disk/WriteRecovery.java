@@ -7,7 +7,6 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.SerializedString;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Writes.SubmitResult;
@@ -168,7 +167,7 @@ public final class WriteRecovery implements AutoCloseable {
                     continue;
                 }
                 // A cell map that no member has seen would start a split that the others do not know about.
-                if (left.isEmpty() || tap.key().subject().relation() == Relation.CELLS) {
+                if (left.isEmpty() || tap.key().subject().relation().isClusterLocal()) {
                     report.erased();
                 } else if (!batch.resubmit(left.get())) {
                     return false;

@@ -36,13 +36,15 @@ import dev.likewise.replication.store.StoredRegister;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Takes one register of every relation through export, import, audit, erasure and recovery. The registers are derived
@@ -54,40 +56,54 @@ class RelationSchemaTest {
     private static final String OTHER = "another-user";
     private static final String COMMENT = CommentIds.generate(Instant.parse("2026-01-01T00:00:00Z"));
     private static final String REPLY = CommentIds.generate(Instant.parse("2026-01-01T00:00:00Z"));
-    private static final Comment TEXT = new Comment(Comment.CommentStatus.VISIBLE, USER, "text");
+    private static final ReplicaId REPLICA = ReplicaId.parse("eu/eu-1/a");
+    private static final Comment TEXT = new Comment(Comment.CommentStatus.PENDING, USER, "text");
+    private static final ReportedText REPORTED = new ReportedText(USER, "text");
+    private static final Map<Relation, Body> BODIES = Map.of(
+            Relation.COMMENT, TEXT.body(1),
+            Relation.REPLY, TEXT.body(1),
+            Relation.COMMENT_SETTINGS, new PostPolicy("off", true, "hide", true).toBody(),
+            Relation.HIDDEN_WORDS, HiddenWords.toBody(List.of("spam")),
+            Relation.REPORT, new CommentReport("rude", 0).body(),
+            Relation.REPORTED_TEXT, REPORTED.body(),
+            Relation.VIEWERS, Body.of(Body.UNRANKED, new byte[] {1}));
 
     @TempDir
     Path dir;
 
+    /** Omits the cluster's own state, and erasure requests, which would erase the other samples. */
     private static Stream<Relation> userData() {
-        return Relation.all().stream().filter(relation -> relation.erasure() != Relation.ErasureRule.RETAINED);
+        return Relation.all().stream()
+                .filter(relation -> relation != Relation.ERASURE)
+                .filter(relation -> !relation.isClusterLocal() || relation.erasure() != Relation.ErasureRule.RETAINED);
     }
 
     private static BackdatedWrite sample(Relation relation) {
-        Subject subject = new Subject(relation, idFor(relation.subject()));
+        HybridTimestamp now = HybridTimestamp.ofMicros(System.currentTimeMillis() * 1_000 - 1_000);
+        RegisterKey key = keyFor(relation);
+        return switch (relation.payload()) {
+            case NONE, STAMP -> new BackdatedWrite(key, 1, now);
+            case KIND -> new BackdatedWrite(key, 1, now, 3, Body.NONE);
+            case BODY ->
+                new BackdatedWrite(
+                        key,
+                        1,
+                        now,
+                        relation.holdsComments() ? TEXT.status().kind() : 0,
+                        Objects.requireNonNull(BODIES.get(relation), "BODIES needs a sample of " + relation.label()));
+        };
+    }
+
+    private static RegisterKey keyFor(Relation relation) {
+        if (relation == Relation.REPORTED_TEXT) {
+            return REPORTED.key(COMMENT);
+        }
+        if (relation == Relation.VIEWERS) {
+            return RegisterKey.importedSketch(POST, BODIES.get(relation));
+        }
         boolean twice = relation.element() == relation.subject();
         String element = !twice ? idFor(relation.element()) : relation.element() == IdType.USER ? OTHER : REPLY;
-        RegisterKey key = new RegisterKey(subject, element);
-        Body body = Body.NONE;
-        if (relation.holdsComments()) {
-            body = TEXT.body(1);
-        } else if (relation == Relation.COMMENT_SETTINGS) {
-            body = new PostPolicy("off", true, "hide", true).toBody();
-        } else if (relation == Relation.HIDDEN_WORDS) {
-            body = HiddenWords.toBody(List.of("spam"));
-        } else if (relation == Relation.REPORT) {
-            body = new CommentReport("rude", 0).body();
-        } else if (relation == Relation.REPORTED_TEXT) {
-            ReportedText copy = new ReportedText(USER, "text");
-            key = copy.key(COMMENT);
-            body = copy.body();
-        } else if (relation == Relation.VIEWERS) {
-            body = Body.of(Body.UNRANKED, new byte[] {1});
-            key = RegisterKey.importedSketch(POST, body);
-        }
-        HybridTimestamp now = HybridTimestamp.ofMicros(System.currentTimeMillis() * 1_000 - 1_000);
-        return new BackdatedWrite(
-                key, 1, now, relation.holdsComments() ? TEXT.status().kind() : 0, body);
+        return new RegisterKey(new Subject(relation, idFor(relation.subject())), element);
     }
 
     private static String idFor(IdType type) {
@@ -105,7 +121,7 @@ class RelationSchemaTest {
     }
 
     private static LwwRegister registerOf(BackdatedWrite write) {
-        Stamp stamp = new Stamp(write.date(), ReplicaId.parse("eu/eu-1/a"));
+        Stamp stamp = new Stamp(write.date(), REPLICA);
         return CountingRule.tap(LwwRegister.NEVER, 1, write.kind(), write.body(), write.date(), stamp);
     }
 
@@ -113,7 +129,15 @@ class RelationSchemaTest {
     @MethodSource("userData")
     void exportedLineImportsAsTheSameRegister(Relation relation) {
         BackdatedWrite write = sample(relation);
-        Change change = Change.of("", 0, write.key(), registerOf(write), "");
+        // The register was created and last changed at different times, of which the line must have the right one.
+        long micros = write.date().micros();
+        long created = switch (relation.payload()) {
+            case NONE, KIND -> micros;
+            case STAMP, BODY -> micros - 1;
+        };
+        Stamp changed = new Stamp(HybridTimestamp.ofMicros(created + 1), REPLICA);
+        Change change = new Change(
+                "", 0, write.key(), 1, write.kind(), write.body(), HybridTimestamp.ofMicros(created), changed, "");
 
         DumpLine line = DumpLine.of(
                         Change.decode(Change.encode(List.of(change))).get(0),
@@ -124,14 +148,15 @@ class RelationSchemaTest {
                 .isEqualTo(write);
     }
 
-    @Test
-    void auditOfAPostReadsEveryRelationOfThatPost() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void auditReadsEveryRelationInItsScope(boolean wholeStore) throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node node = cluster.bootstrap("eu");
             BackdatedWrites.write(node.writes(), samples());
 
             String id = node.audits()
-                    .start(new Audits.AuditRequest(List.of(POST), false))
+                    .start(new Audits.AuditRequest(wholeStore ? List.of() : List.of(POST), false))
                     .id();
             AuditReport report = await().until(
                             () -> node.audits().find(id).orElseThrow(),
@@ -142,15 +167,16 @@ class RelationSchemaTest {
                             .mapToLong(AuditReport.AuditedShard::registers)
                             .sum())
                     .isEqualTo(userData()
-                            .filter(relation ->
-                                    relation.subject() == IdType.POST || relation.subject() == IdType.COMMENT_ID)
+                            .filter(relation -> wholeStore
+                                    || relation.subject() == IdType.POST
+                                    || relation.subject() == IdType.COMMENT_ID)
                             .count());
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    void erasureRemovesEveryRegisterThatNamesItsTargetAndRecoveryRestoresNone(ErasureKind kind) throws Exception {
+    void erasureRemovesEveryRegisterThatNamesItsTargetAndRecoveryRestoresOnlyOthers(ErasureKind kind) throws Exception {
         IdType erased = kind == ErasureKind.POST ? IdType.POST : IdType.USER;
         List<BackdatedWrite> all = samples();
         List<BackdatedWrite> doomed = all.stream()
@@ -168,16 +194,24 @@ class RelationSchemaTest {
 
             await().untilAsserted(() -> assertThat(present(node, doomed)).isEmpty());
             assertThat(present(node, all)).as("all other registers remain").hasSize(all.size() - doomed.size());
-            var screen = new ErasureRecoveryFilter(node.reads(), storeOf(all)).forNextBatch();
+            List<BackdatedWrite> recovered = recovered(node, all);
+            assertThat(all).filteredOn(write -> !doomed.contains(write)).isSubsetOf(recovered);
             assertThat(doomed)
-                    .filteredOn(write -> screen.apply(new LostWrites.LostWrite(write.key(), registerOf(write)))
-                            .isPresent())
+                    .filteredOn(recovered::contains)
                     .extracting(write -> write.key().subject().relation())
                     // A pin or a queue entry holds no personal data, and readers skip it once the comment is deleted.
                     .allMatch(relation -> erased == IdType.USER
                             && relation.element() == IdType.COMMENT_ID
                             && relation.erasure() == Relation.ErasureRule.WITH_TEXT);
         }
+    }
+
+    private static List<BackdatedWrite> recovered(Node node, List<BackdatedWrite> lost) {
+        var screen = new ErasureRecoveryFilter(node.reads(), storeOf(lost)).forNextBatch();
+        return lost.stream()
+                .filter(write -> screen.apply(new LostWrites.LostWrite(write.key(), registerOf(write)))
+                        .isPresent())
+                .toList();
     }
 
     private static boolean isErasedWith(IdType erased, Relation relation) {

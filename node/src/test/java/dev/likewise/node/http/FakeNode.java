@@ -153,6 +153,16 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
         return SubmitResult.ACCEPTED;
     }
 
+    /** Fails the tests of a route that stores something that an export would lose. */
+    private static void requireDeclaredPayload(Relation relation, LwwRegister register) {
+        boolean kindFits =
+                register.kind() == 0 || relation.payload() == Relation.Payload.KIND || relation.holdsComments();
+        boolean bodyFits = register.body().isNone() || relation.payload() == Relation.Payload.BODY;
+        if (register.present() && !(kindFits && bodyFits)) {
+            throw new IllegalStateException("the row of " + relation.label() + " does not declare this kind or body");
+        }
+    }
+
     private synchronized WriteResult apply(Input.LocalWrite tap, UserRange range) {
         LwwRegister old = registers.getOrDefault(tap.key(), LwwRegister.NEVER);
         PnVector before = sum(tap.key().subject(), range);
@@ -182,6 +192,7 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
             return new WriteResult(WriteResult.WriteResultKind.SUPERSEDED, old, old, before);
         }
         LwwRegister register = made.get();
+        requireDeclaredPayload(tap.key().subject().relation(), register);
         int d = register.weight() - old.weight();
         registers.put(tap.key(), register);
         events.tap(placement().shardOf(tap.key()), tap.key(), register);

@@ -1,11 +1,14 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.http.openapi.ApiDocument;
+import dev.likewise.node.http.openapi.Operation;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Success cases and route-specific failures of multiple reactions, shares and saves. */
+/** Success cases and route-specific failures of multiple reactions, and of all relations like shares and saves. */
 final class RelationCases {
     private static final String HEART = "/v1/posts/p1/reactions/%E2%9D%A4%EF%B8%8F?user=u1";
+    private static final List<String> POST_LISTS = postLists();
 
     private RelationCases() {}
 
@@ -14,9 +17,18 @@ final class RelationCases {
                         List.of(ApiCase.of("the names of reactions", "GET", "/v1/reactions", "/v1/reactions")),
                         reactions("PUT"),
                         reactions("DELETE"),
-                        sharesAndSaves("/v1/me/shares"),
-                        sharesAndSaves("/v1/me/saves"))
+                        POST_LISTS.stream()
+                                .flatMap(path -> postList(path).stream())
+                                .toList())
                 .flatMap(List::stream);
+    }
+
+    /** Returns the documented paths that list a user's posts, such as {@code /v1/me/saves}. */
+    private static List<String> postLists() {
+        return ApiDocument.fromSource().operations().stream()
+                .filter(operation -> operation.respondsWithSchema(200, "PostsPage"))
+                .map(Operation::template)
+                .toList();
     }
 
     private static List<ApiCase> reactions(String method) {
@@ -29,7 +41,7 @@ final class RelationCases {
                 call.named("a reaction by the wrong route").refused(409, "conflict"));
     }
 
-    private static List<ApiCase> sharesAndSaves(String path) {
+    private static List<ApiCase> postList(String path) {
         ApiCase put = ApiCase.of("a share or save", "PUT", path + "/{post}", path + "/p1?user=u1")
                 .with("X-User-Id", "u1");
         ApiCase page = ApiCase.of("no shares or saves", "GET", path, path + "?user=u1&limit=1&cursor=")

@@ -3,20 +3,17 @@ package dev.likewise.node.http.openapi;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.testkit.GeneratedDocs;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Generates the endpoint tables of {@code docs/reference/http-api.md} from the OpenAPI document. */
 class HttpApiReferenceTest {
-    private static final Path SOURCE = Path.of(System.getProperty("likewise.root"), "docs", "openapi.yaml");
     private static final Pattern SCOPE = Pattern.compile("Requires\\s+the\\s+scope\\s+(`[^`]+`)");
 
     @Test
     void endpointsAreCurrent() throws IOException {
-        ApiDocument document = ApiDocument.parse(Files.readString(SOURCE));
+        ApiDocument document = ApiDocument.fromSource();
 
         GeneratedDocs.assertSection(
                 "reference/http-api.md",

@@ -6,6 +6,7 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.CommentIndex;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
@@ -14,7 +15,6 @@ import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.feature.likes.PostPolicy;
 import dev.likewise.node.http.server.JsonBytes;
-import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.UnreadableRowException;
 import java.time.Instant;
@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The comments under one post, as one viewer sees them. This is the only place that decides who sees which comment.
@@ -41,12 +40,6 @@ final class Discussion {
      * partition.
      */
     private static final int PINS_READ = 16;
-
-    /**
-     * The maximum number of keys to read for one id. An id has several only if different regions accepted it during a
-     * network partition.
-     */
-    private static final int KEYS_PER_ID_MAX = 16;
 
     private static final int ROWS_PER_READ_MAX = 128;
 
@@ -123,29 +116,15 @@ final class Discussion {
         this.session = session;
     }
 
-    /** Returns the keys of all comments with this id, under any post. */
-    static List<RegisterKey> keysOf(LikeReader reader, String id) {
-        List<ElementRow> rows = reader.rowsOf(id, Relation.COMMENT, Optional.empty(), KEYS_PER_ID_MAX);
-        return (rows.isEmpty() ? reader.rowsOf(id, Relation.REPLY, Optional.empty(), KEYS_PER_ID_MAX) : rows)
-                .stream().map(ElementRow::key).toList();
-    }
-
-    /** Returns the post that a comment or reply belongs to, or empty if it has not replicated here yet. */
-    static Optional<String> postOf(LikeReader reader, String id) {
-        return keysOf(reader, id).stream()
-                .flatMap(key -> key.subject().relation() == Relation.COMMENT
-                        ? Stream.of(key)
-                        : reader.topLevelCommentKey(key.subject().id()).stream())
-                .map(key -> key.subject().id())
-                .findFirst();
-    }
-
     /**
      * Returns an anonymous view of the discussion that contains a comment or reply, or empty if it has not replicated
      * here yet.
      */
     static Optional<Discussion> containing(LikeReader reader, String id) {
-        return postOf(reader, id).map(post -> new Discussion(reader, post, null, Session.EMPTY));
+        return new CommentIndex(reader::rowsOf)
+                .postsOf(id)
+                .findFirst()
+                .map(post -> new Discussion(reader, post, null, Session.EMPTY));
     }
 
     /** Returns the name under which a session records that its user has written or deleted a comment. */
@@ -216,10 +195,11 @@ final class Discussion {
     /** Returns a comment or reply under this post, regardless of visibility. */
     Optional<Row> find(String id) {
         return findTopLevel(id)
-                .or(() -> reader.rowsOf(id, Relation.REPLY, Optional.empty(), KEYS_PER_ID_MAX).stream()
-                        .filter(row -> findTopLevel(row.subject().id()).isPresent())
+                .or(() -> new CommentIndex(reader::rowsOf)
+                        .replyKeys(id)
+                        .filter(key -> findTopLevel(key.subject().id()).isPresent())
                         .findFirst()
-                        .flatMap(row -> at(row.key())));
+                        .flatMap(this::at));
     }
 
     /**

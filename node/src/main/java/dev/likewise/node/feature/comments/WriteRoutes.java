@@ -9,6 +9,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
+import dev.likewise.node.api.CommentIndex;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.api.ServiceException;
@@ -181,7 +182,7 @@ final class WriteRoutes {
     private void addIfAbsent(
             NewComment newComment, String id, Optional<IdempotencyRecord> idempotencyRecord, Responder responder) {
         Discussion discussion = newComment.discussion();
-        if (!Discussion.keysOf(likes.reader(), id).isEmpty()) {
+        if (new CommentIndex(likes.reader()::rowsOf).contains(id)) {
             Row first = discussion.find(id).orElseThrow(WriteRoutes::idTaken);
             // The first attempt may not be durable yet. This no-op write completes once it is.
             write(newComment, List.of(RegisterUpdate.change(first.key(), (old, stamp) -> Optional.empty())), responder);

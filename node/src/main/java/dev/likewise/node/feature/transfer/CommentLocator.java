@@ -4,8 +4,8 @@ import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.CommentIndex;
 import dev.likewise.node.api.Reads;
-import dev.likewise.replication.store.ElementRow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +16,6 @@ import java.util.Optional;
  * the store. Not thread-safe; blocks on disk reads.
  */
 final class CommentLocator {
-    /** A comment id has more than one location only if several regions accepted it during a network partition. */
-    private static final int LOCATIONS_MAX = 16;
-
     /**
      * Where a comment is stored.
      *
@@ -52,10 +49,10 @@ final class CommentLocator {
     }
 
     private Optional<Location> reply(String post, String id) {
-        return reads.rowsOf(id, Relation.REPLY, Optional.empty(), LOCATIONS_MAX).stream()
-                .filter(row -> top(post, row.subject().id()).isPresent())
+        return new CommentIndex(reads::rowsOf)
+                .replyKeys(id)
+                .filter(key -> top(post, key.subject().id()).isPresent())
                 .findFirst()
-                .map(ElementRow::key)
                 .flatMap(this::stored);
     }
 

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -203,6 +204,28 @@ class RelationSchemaTest {
                     .allMatch(relation -> erased == IdType.USER
                             && relation.element() == IdType.COMMENT_ID
                             && relation.erasure() == Relation.ErasureRule.WITH_TEXT);
+        }
+    }
+
+    /** Clients choose comment ids, so two regions can accept the same id under different posts. */
+    @ParameterizedTest
+    @ValueSource(strings = {"post-a", "post-b"})
+    void recoveryChecksEveryPostOfACommentId(String erased) throws Exception {
+        String kept = erased.equals("post-a") ? "post-b" : "post-a";
+        BackdatedWrite comment = sample(Relation.COMMENT);
+        Function<String, BackdatedWrite> under = post -> new BackdatedWrite(
+                new RegisterKey(Subject.comments(post), COMMENT), 1, comment.date(), comment.kind(), comment.body());
+        BackdatedWrite index = sample(Relation.WROTE);
+        List<BackdatedWrite> lost =
+                List.of(under.apply(erased), under.apply(kept), index, sample(Relation.REPLY), sample(Relation.REPORT));
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node node = cluster.bootstrap("eu");
+            node.erasures()
+                    .erase(List.of(new Erasure(ErasureKind.POST, erased)))
+                    .toCompletableFuture()
+                    .join();
+
+            assertThat(recovered(node, lost)).containsExactly(under.apply(kept), index);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
+import dev.likewise.node.api.CommentIndex;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.node.runtime.disk.WriteRecovery;
@@ -14,7 +15,6 @@ import dev.likewise.replication.store.NodeStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Filters erased users and posts out of the writes that are recovered from a quarantined store.
@@ -35,11 +35,9 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
         // Use a comment's creation time, so that a later moderation decision does not make it look new.
         HybridTimestamp time =
                 isComment ? write.register().since() : write.stamp().time();
-        Stream<Erasure> posts =
-                key.comment().stream().flatMap(this::postsOf).map(post -> new Erasure(ErasureKind.POST, post));
         List<Erasure> named = Erasure.namedBy(key);
         named.addAll(Erasure.reportedTextAuthor(key, write.register().body()));
-        if (Stream.concat(named.stream(), posts).anyMatch(name -> name.covers(reads, time))) {
+        if (named.stream().anyMatch(name -> name.covers(reads, time)) || isUnderErasedPost(key, time)) {
             return Optional.empty();
         }
         Optional<Comment> comment = isComment ? Comment.living(write.register()) : Optional.empty();
@@ -61,13 +59,16 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
     }
 
     /** Reads the quarantined store, because the current one has no data for an erased post. */
-    private Stream<String> postsOf(String comment) {
-        return Stream.concat(Stream.of(comment), subjectOf(comment, Relation.REPLY))
-                .flatMap(top -> subjectOf(top, Relation.COMMENT));
-    }
-
-    private Stream<String> subjectOf(String comment, Relation relation) {
-        return quarantined.elementRows(comment, relation, Optional.empty(), 1).stream()
-                .map(row -> row.subject().id());
+    private boolean isUnderErasedPost(RegisterKey key, HybridTimestamp time) {
+        List<String> posts = key.comment().stream()
+                .flatMap(new CommentIndex(quarantined::elementRows)::postsOf)
+                .toList();
+        long erased = posts.stream()
+                .filter(post -> new Erasure(ErasureKind.POST, post).covers(reads, time))
+                .count();
+        // A comment with the same id under another post remains, and its author's erasure needs the index to find it.
+        Relation relation = key.subject().relation();
+        boolean remainsWithOtherPost = relation == Relation.COMMENT || relation == Relation.WROTE;
+        return erased > 0 && (erased == posts.size() || !remainsWithOtherPost);
     }
 }

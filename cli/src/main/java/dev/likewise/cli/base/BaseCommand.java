@@ -26,7 +26,7 @@ public abstract class BaseCommand implements Callable<Integer> {
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "Also show each request and its status, on standard error.")
+            description = "Print more detail on standard error, such as each request to a node.")
     private boolean verbose;
 
     @Option(names = "--debug", description = "Print a stack trace with an error.")

@@ -32,7 +32,7 @@ public final class ArchiveCommand extends ConsumerCommand {
     @Option(
             names = "--to",
             required = true,
-            paramLabel = "PLACE",
+            paramLabel = "LOCATION",
             description = "A directory, or s3://BUCKET/PREFIX. It must be empty, or an archive of this cluster.")
     String to;
 

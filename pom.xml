@@ -620,7 +620,7 @@
         </property>
       </activation>
       <properties>
-        <test.excluded.groups>privileged | containers | judges</test.excluded.groups>
+        <test.excluded.groups>privileged | containers | third-party</test.excluded.groups>
         <test.quiet>false</test.quiet>
       </properties>
     </profile>
@@ -628,7 +628,7 @@
     <profile>
       <id>full</id>
       <properties>
-        <test.excluded.groups>privileged | containers | judges | exclusive</test.excluded.groups>
+        <test.excluded.groups>privileged | containers | third-party | exclusive</test.excluded.groups>
         <test.quiet>false</test.quiet>
       </properties>
       <build>
@@ -754,11 +754,11 @@
         <test.quiet>false</test.quiet>
       </properties>
     </profile>
-    <!-- Only the third-party test suites. They are downloaded (110 MB) into node/target/judges. -->
+    <!-- Only the third-party test suites. They are downloaded (110 MB) into node/target/third-party. -->
     <profile>
-      <id>judges</id>
+      <id>third-party</id>
       <properties>
-        <test.groups>judges</test.groups>
+        <test.groups>third-party</test.groups>
         <test.excluded.groups/>
         <test.quiet>false</test.quiet>
       </properties>

@@ -291,7 +291,7 @@
   <profiles>
     <!-- Third-party test suites. They run as separate programs, so they are not dependencies. -->
     <profile>
-      <id>judges</id>
+      <id>third-party</id>
       <build>
         <plugins>
           <plugin>
@@ -299,13 +299,13 @@
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
-                <id>judges</id>
+                <id>third-party</id>
                 <phase>generate-test-resources</phase>
                 <goals>
                   <goal>copy</goal>
                 </goals>
                 <configuration>
-                  <outputDirectory>${project.build.directory}/judges</outputDirectory>
+                  <outputDirectory>${project.build.directory}/third-party</outputDirectory>
                   <stripVersion>true</stripVersion>
                   <artifactItems>
                     <!-- The test suite for WebSockets, in Python, and its interpreter. -->

@@ -169,7 +169,7 @@ public record Comment(
      */
     public static RegisterMutator edit(String author, String text, CommentStatus statusIfNew) {
         check(text);
-        return (old, stamp) -> living(old)
+        return (old, stamp) -> undeleted(old)
                 .filter(current -> current.author.equals(author))
                 .map(held -> {
                     CommentStatus status = held.status == CommentStatus.VISIBLE ? statusIfNew : held.status;
@@ -194,14 +194,14 @@ public record Comment(
     }
 
     private static RegisterMutator verdict(CommentStatus status, boolean locked, String version) {
-        return (old, stamp) -> living(old)
+        return (old, stamp) -> undeleted(old)
                 .filter(current -> current.version().equals(version))
                 .map(held -> held.with(status, locked).replace(old, verdictRank(old, stamp), stamp));
     }
 
     /** Approves a restricted comment for the post's author, unless it is locked or has a different version. */
     public static RegisterMutator approve(String version) {
-        return (old, stamp) -> living(old)
+        return (old, stamp) -> undeleted(old)
                 .filter(current -> current.status == CommentStatus.RESTRICTED && !current.locked)
                 .filter(held -> held.version().equals(version))
                 .map(held -> held.with(CommentStatus.VISIBLE, false).replace(old, userRank(old), stamp));
@@ -209,25 +209,25 @@ public record Comment(
 
     /** Deletes a comment regardless of its author and version. */
     public static RegisterMutator delete() {
-        return (old, stamp) -> living(old).map(current -> DELETED.replace(old, Body.FINAL, stamp));
+        return (old, stamp) -> undeleted(old).map(current -> DELETED.replace(old, Body.FINAL, stamp));
     }
 
     /** Deletes a comment if this user is its author. */
     public static RegisterMutator delete(String author) {
-        return (old, stamp) -> living(old)
+        return (old, stamp) -> undeleted(old)
                 .filter(current -> current.author.equals(author))
                 .flatMap(held -> delete().apply(old, stamp));
     }
 
     /** Removes an erased user from a reply's mention. The rank is kept, so that no verdict is lost. */
     public static RegisterMutator unmention(String user) {
-        return (old, stamp) -> living(old)
+        return (old, stamp) -> undeleted(old)
                 .filter(current -> current.mention.equals(user))
                 .map(held -> held.withoutMention().replace(old, old.body().rank(), stamp));
     }
 
     /** Like {@link #in}, but also empty for a deleted comment, and for a corrupt one because a step must not throw. */
-    public static Optional<Comment> living(LwwRegister register) {
+    public static Optional<Comment> undeleted(LwwRegister register) {
         try {
             return in(register).filter(current -> current.status != CommentStatus.DELETED);
         } catch (IllegalArgumentException corrupt) {

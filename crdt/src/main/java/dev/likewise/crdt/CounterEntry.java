@@ -2,7 +2,8 @@ package dev.likewise.crdt;
 
 /**
  * One replica's entry in a PN-counter ({@link PnVector}): the total of its increments (P) and of its decrements (N).
- * Both totals only grow. Only the owning replica updates the entry, and other replicas merge it by maximum.
+ * Both totals only grow. Only the owning replica updates the entry, and other replicas merge it by maximum. The
+ * exception is the entry of a retired replica, which each replica derives from the credits in its registers.
  *
  * <p>Source: Shapiro et al., INRIA RR-7506, 2011, specification 7.
  *

@@ -130,7 +130,7 @@ public final class CountingRule {
      * @return −1, 0 or 1 for a local tap. A remote register can cause a larger change: likes in one region and unlikes
      *     in another accumulate credits, and a winning tap that has not observed them reverses them all (ADR 0006).
      */
-    public static int correction(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
+    public static int creditChange(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
         return replacement.credits().of(replica) - old.credits().of(replica);
     }
 }

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * The state-based PN-counter of one subject: a vector with one {@link CounterEntry} entry per replica and kind. Its value
- * is the sum of all increments minus the sum of all decrements, and it is merged by entry-wise maximum.
+ * The state-based PN-counter of one subject: a vector with one {@link CounterEntry} entry per replica and kind. Its
+ * value is the sum of all increments minus the sum of all decrements, and it is merged by entry-wise maximum.
  *
  * <p>Immutable, sorted by replica, and without zero entries. An update copies the vector, which is cheap because there
  * are few replicas.
@@ -66,14 +66,14 @@ public final class PnVector {
             changed[at] = entry;
             return new PnVector(replicas, changed);
         }
-        int place = -at - 1;
+        int index = -at - 1;
         int n = replicas.length;
         ReplicaId[] ids = Arrays.copyOf(replicas, n + 1);
         CounterEntry[] values = Arrays.copyOf(counterEntries, n + 1);
-        System.arraycopy(replicas, place, ids, place + 1, n - place);
-        System.arraycopy(counterEntries, place, values, place + 1, n - place);
-        ids[place] = replica;
-        values[place] = entry;
+        System.arraycopy(replicas, index, ids, index + 1, n - index);
+        System.arraycopy(counterEntries, index, values, index + 1, n - index);
+        ids[index] = replica;
+        values[index] = entry;
         return new PnVector(ids, values);
     }
 

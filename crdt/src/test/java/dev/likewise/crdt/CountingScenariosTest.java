@@ -148,8 +148,10 @@ class CountingScenariosTest {
         ap.tap(KEY, true, ++clock);
 
         assertThat(toggled.credits()).hasToString("{eu/n1/a:-5, us/n1/a:+6}");
-        assertThat(CountingRule.correction(toggled, ap.register(KEY), us.id())).isEqualTo(-6);
-        assertThat(CountingRule.correction(toggled, ap.register(KEY), eu.id())).isEqualTo(5);
+        assertThat(CountingRule.creditChange(toggled, ap.register(KEY), us.id()))
+                .isEqualTo(-6);
+        assertThat(CountingRule.creditChange(toggled, ap.register(KEY), eu.id()))
+                .isEqualTo(5);
         exchangeAllState();
         assertThatAllCount(1);
     }

@@ -231,7 +231,7 @@ final class NodeInstance implements AutoCloseable {
                 config,
                 new HealthMonitor.HealthSources(
                         view,
-                        () -> facts(view),
+                        () -> healthState(view),
                         metrics::samples,
                         links::healthOfPeers,
                         clock::ticks,
@@ -291,7 +291,7 @@ final class NodeInstance implements AutoCloseable {
                 Clock.systemUTC());
     }
 
-    private HealthMonitor.NodeState facts(NodeView view) {
+    private HealthMonitor.NodeState healthState(NodeView view) {
         return new HealthMonitor.NodeState(
                 view.self(),
                 view.members(),
@@ -331,13 +331,13 @@ final class NodeInstance implements AutoCloseable {
      * Starts an instance; see {@link Node#start(NodeConfig)}.
      *
      * @param regions all nodes of this process, if the public port serves them too
-     * @param ended called once, on any thread, with the reason if this replica is quarantined. The instance rejects
-     *     writes from then on
+     * @param onQuarantine called once, on any thread, with the reason if this replica is quarantined. The instance
+     *     rejects writes from then on
      */
     static NodeInstance start(
-            NodeConfig config, Optional<LocalRegions> regions, BiConsumer<NodeInstance, String> ended) {
+            NodeConfig config, Optional<LocalRegions> regions, BiConsumer<NodeInstance, String> onQuarantine) {
         requireKeys(config);
-        NodeInstance node = assemble(config, regions, ended);
+        NodeInstance node = assemble(config, regions, onQuarantine);
         try {
             node.startComponents();
             return node;
@@ -574,8 +574,8 @@ final class NodeInstance implements AutoCloseable {
     }
 
     /**
-     * Durably marks this replica for replacement at the next start. Reads are served until {@link #stopNow}. Blocks on disk
-     * I/O, and may be repeated.
+     * Durably marks this replica for replacement at the next start. Reads are served until {@link #stopNow}. Blocks on
+     * disk I/O, and may be repeated.
      *
      * @throws UncheckedIOException if the marker cannot be written
      * @throws StoreException if the disk has no room for a new store

@@ -341,7 +341,7 @@ class CellTest {
                     return late;
                 }
                 eu.cell().change(TWO);
-                assertThatCode(writes::awaitFence).doesNotThrowAnyException();
+                assertThatCode(writes::drainAndSealRange).doesNotThrowAnyException();
                 return unlike(users(LOWER, 1).get(0));
             }
 
@@ -369,7 +369,7 @@ class CellTest {
         CompletableFuture<WriteResult> foreignResult = BackdatedWrites.futureOf(foreign);
         like(eu, "p", List.of(own.key().element(), foreign.key().element()));
         eu.cell().change(TWO);
-        writes.awaitFence();
+        writes.drainAndSealRange();
         List<RegisterKey> notified = new CopyOnWriteArrayList<>();
         eu.reads().watch(new Reads.CountWatch() {
             @Override

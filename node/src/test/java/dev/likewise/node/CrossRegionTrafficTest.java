@@ -44,7 +44,7 @@ class CrossRegionTrafficTest {
         start("eu", 2);
         await().until(() -> us.view().shards().stream()
                 .allMatch(shard -> shard.peers().values().stream()
-                                .filter(peer -> !peer.passesTo().isEmpty())
+                                .filter(peer -> !peer.forwardsTo().isEmpty())
                                 .count()
                         == 3));
         long withTwo = bytesOfLikes(us, LIKES);

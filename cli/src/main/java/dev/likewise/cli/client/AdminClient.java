@@ -131,8 +131,8 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /** Returns a page of the moderation queue. */
-    public NodeResponse<CommentPage> queue(CommentPage.CommentPageRequest place) {
-        return caller.send(place.in(get("v1", "admin", "comments", "queue")), CommentPage::of);
+    public NodeResponse<CommentPage> queue(CommentPage.CommentPageRequest pageRequest) {
+        return caller.send(pageRequest.in(get("v1", "admin", "comments", "queue")), CommentPage::of);
     }
 
     /** Returns a comment of any status, with its reports. */

@@ -25,12 +25,12 @@ public final class CommentClient {
     }
 
     /** @param sort {@code top}, {@code new} or {@code old} */
-    public NodeResponse<CommentPage> page(String sort, CommentPageRequest place) {
-        return caller.send(place.in(call("GET").withQuery("sort", sort)), CommentPage::of);
+    public NodeResponse<CommentPage> page(String sort, CommentPageRequest pageRequest) {
+        return caller.send(pageRequest.in(call("GET").withQuery("sort", sort)), CommentPage::of);
     }
 
-    public NodeResponse<CommentPage> replies(String id, CommentPageRequest place) {
-        return caller.send(place.in(call("GET", id, "replies")), CommentPage::of);
+    public NodeResponse<CommentPage> replies(String id, CommentPageRequest pageRequest) {
+        return caller.send(pageRequest.in(call("GET", id, "replies")), CommentPage::of);
     }
 
     /**

@@ -96,8 +96,8 @@ public final class NodeClient implements AutoCloseable {
     }
 
     /** Returns a page of the moderation queue. */
-    public NodeResponse<CommentPage> queue(CallerIdentity who, CommentPage.CommentPageRequest place) {
-        return caller.send(place.in(who.call("GET", "v1", "moderation", "queue")), CommentPage::of);
+    public NodeResponse<CommentPage> queue(CallerIdentity who, CommentPage.CommentPageRequest pageRequest) {
+        return caller.send(pageRequest.in(who.call("GET", "v1", "moderation", "queue")), CommentPage::of);
     }
 
     /** Returns a comment of any status, with its reports. Requires the scope {@code moderate}. */

@@ -79,14 +79,14 @@ public final class CommentsCommand extends ClientCommand {
             }
             list.print(
                     output,
-                    place -> nearest.call(node -> node.comments(who, post).page(order, place)),
+                    pageRequest -> nearest.call(node -> node.comments(who, post).page(order, pageRequest)),
                     false,
                     post + " has no comments");
         } else if (sort == null) {
             String id = checkComment("--replies", parent);
             list.print(
                     output,
-                    place -> nearest.call(node -> node.comments(who, post).replies(id, place)),
+                    pageRequest -> nearest.call(node -> node.comments(who, post).replies(id, pageRequest)),
                     false,
                     id + " has no replies");
         } else {

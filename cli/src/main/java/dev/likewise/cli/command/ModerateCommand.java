@@ -133,7 +133,7 @@ public final class ModerateCommand extends ClientCommand {
         }
         CallerIdentity who = identity.whoRequired();
         Nearest nearest = urls.nearest();
-        return place -> nearest.call(node -> node.queue(who, place));
+        return pageRequest -> nearest.call(node -> node.queue(who, pageRequest));
     }
 
     private Function<String, NodeResponse<CommentView>> review() {

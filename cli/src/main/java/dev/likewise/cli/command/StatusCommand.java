@@ -296,11 +296,11 @@ public final class StatusCommand extends ClientCommand {
      * Prints one report for each side of a network partition, since a report covers all nodes that its author reaches.
      */
     private static void printEachSide(List<Health> healths, Set<String> reached, Output output) {
-        Set<String> heard = new HashSet<>();
+        Set<String> covered = new HashSet<>();
         for (Health health : healths) {
-            if (!heard.contains(health.seenBy())) {
+            if (!covered.contains(health.seenBy())) {
                 print(health, reached, output);
-                health.nodes().stream().filter(NodeHealth::reporting).forEach(node -> heard.add(node.node()));
+                health.nodes().stream().filter(NodeHealth::reporting).forEach(node -> covered.add(node.node()));
             }
         }
     }
@@ -379,10 +379,10 @@ public final class StatusCommand extends ClientCommand {
         List<String> silent =
                 status.behind().stream().map(region -> silent(region, peers)).toList();
         String behind = silent.isEmpty() ? "" : "; nothing received from " + String.join(", ", silent);
-        long strangers = peers.stream().filter(peer -> !peer.isIdentified()).count();
-        String unmet = strangers == 0
+        long unidentified = peers.stream().filter(peer -> !peer.isIdentified()).count();
+        String unmet = unidentified == 0
                 ? ""
-                : "; " + Text.count(strangers, "peer") + " never contacted, whose likes are not included";
+                : "; " + Text.count(unidentified, "peer") + " never contacted, whose likes are not included";
         return "as of " + JsonText.time(status.asOf()) + (lag.isEmpty() ? "" : " (" + lag + ")") + behind + unmet;
     }
 

@@ -23,15 +23,15 @@ public final class DumpConverter {
         this.lines = lines;
     }
 
-    /** @param places see {@link DumpLine#of} */
-    public void convert(Change change, Function<String, Optional<Subject>> places) throws IOException {
+    /** @param locations see {@link DumpLine#of} */
+    public void convert(Change change, Function<String, Optional<Subject>> locations) throws IOException {
         if (!change.isWellFormed()) {
             skipped++;
             return;
         }
         Optional<DumpLine> line;
         try {
-            line = DumpLine.of(change, places);
+            line = DumpLine.of(change, locations);
         } catch (IllegalArgumentException | JsonException invalid) {
             skipped++;
             return;

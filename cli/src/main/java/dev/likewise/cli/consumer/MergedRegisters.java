@@ -21,7 +21,7 @@ public final class MergedRegisters implements AutoCloseable {
     /** relation, subject, 0, element → the winning change. */
     private static final byte REGISTERS = 'r';
     /** The id of a comment → relation, subject. Lines about a comment need its post, which may be in another shard. */
-    private static final byte PLACES = 'p';
+    private static final byte LOCATIONS = 'p';
 
     private final ScratchStore store;
 
@@ -44,24 +44,24 @@ public final class MergedRegisters implements AutoCloseable {
             store.put(key, Change.encode(List.of(change)));
             if (subject.relation().holdsComments() && change.present()) {
                 store.put(
-                        key(PLACES, 0, register.element()),
-                        key(PLACES, subject.relation().id(), subject.id()));
+                        key(LOCATIONS, 0, register.element()),
+                        key(LOCATIONS, subject.relation().id(), subject.id()));
             } else if (subject.relation().holdsComments()) {
-                store.delete(key(PLACES, 0, register.element()));
+                store.delete(key(LOCATIONS, 0, register.element()));
             }
         }
     }
 
     /** Writes a line for each register that is present. */
     public void writeTo(DumpConverter dump) throws IOException {
-        store.scan(REGISTERS, value -> dump.convert(Change.decode(value).get(0), this::placeOf));
+        store.scan(REGISTERS, value -> dump.convert(Change.decode(value).get(0), this::locationOf));
     }
 
-    private Optional<Subject> placeOf(String comment) {
-        return store.get(key(PLACES, 0, comment))
-                .map(place -> new Subject(
-                        Relation.of(Byte.toUnsignedInt(place[1])),
-                        new String(place, 2, place.length - 2, StandardCharsets.UTF_8)));
+    private Optional<Subject> locationOf(String comment) {
+        return store.get(key(LOCATIONS, 0, comment))
+                .map(location -> new Subject(
+                        Relation.of(Byte.toUnsignedInt(location[1])),
+                        new String(location, 2, location.length - 2, StandardCharsets.UTF_8)));
     }
 
     private static byte[] key(byte table, int relation, String text) {

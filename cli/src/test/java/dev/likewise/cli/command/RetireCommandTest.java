@@ -22,7 +22,7 @@ class RetireCommandTest {
               {"replica":"us/us-1/0c","region":"us","node":"us-1","gossip":["h2:9080"],"http":[],"retired":false}]}
             """;
     private static final String PEERS = """
-            {"peers":[{"replica":"eu/eu-1/0b","state":"down","reason":"nothing heard for 5000 ms",
+            {"peers":[{"replica":"eu/eu-1/0b","state":"down","reason":"nothing received for 5000 ms",
               "lag_deltas":7,"lag_seconds":1.5,"round_trip_us":-1,"clock_offset_us":0,"bytes_in":0,"bytes_out":0}]}
             """;
 
@@ -69,7 +69,7 @@ class RetireCommandTest {
                 .containsExactly(
                         "REPLICA     STATE    LINK                             GOSSIP",
                         "eu/eu-1/0a  retired  none                             h1:9080",
-                        "eu/eu-1/0b  away     down: nothing heard for 5000 ms  h1:9080",
+                        "eu/eu-1/0b  away     down: nothing received for 5000 ms  h1:9080",
                         "us/us-1/0c  active   this node                        h2:9080");
     }
 
@@ -77,7 +77,7 @@ class RetireCommandTest {
     void membersAsJson() {
         assertThat(run("cluster", "members", "--json").out())
                 .contains("\"replica\":\"eu/eu-1/0b\"")
-                .contains("\"link\":\"down: nothing heard for 5000 ms\"");
+                .contains("\"link\":\"down: nothing received for 5000 ms\"");
     }
 
     @Test
@@ -105,7 +105,7 @@ class RetireCommandTest {
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
         assertThat(run.out())
-                .isEqualTo("would retire eu/eu-1/0b (its link is down: nothing heard for 5000 ms), permanently;"
+                .isEqualTo("would retire eu/eu-1/0b (its link is down: nothing received for 5000 ms), permanently;"
                         + " 1 active member remains.\n");
         assertThat(retirements()).isEmpty();
     }

@@ -22,14 +22,14 @@ class CountingMutationTest {
     private static final List<Mutation> MUTATIONS = List.of(
             new Mutation("a plain PN counter, without corrections", 100, 3, new Rule() {
                 @Override
-                public int correction(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
+                public int creditChange(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
                     boolean isOwnTap = replacement.stamp().replica().equals(replica);
-                    return isOwnTap ? Rule.super.correction(old, replacement, replica) : 0;
+                    return isOwnTap ? Rule.super.creditChange(old, replacement, replica) : 0;
                 }
             }),
             new Mutation("a count of present registers without credits", 100, 4, new Rule() {
                 @Override
-                public int correction(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
+                public int creditChange(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
                     return (replacement.present() ? 1 : 0) - (old.present() ? 1 : 0);
                 }
             }),

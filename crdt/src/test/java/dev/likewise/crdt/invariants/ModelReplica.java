@@ -123,7 +123,7 @@ public final class ModelReplica {
         registers.put(key, replacement);
         Subject subject = key.subject();
         for (ReplicaId entry : rule.counterEntries(old, replacement, id)) {
-            int d = rule.correction(old, replacement, entry);
+            int d = rule.creditChange(old, replacement, entry);
             if (d != 0) {
                 counterEntries.put(
                         subject,
@@ -142,7 +142,7 @@ public final class ModelReplica {
         for (ReplicaId entry : rule.counterEntries(old, replacement, gone)) {
             PnVector vector = counterEntries(subject);
             CounterEntry derived =
-                    CounterEntry.ofNet(vector.counterEntry(entry).net() + rule.correction(old, replacement, entry));
+                    CounterEntry.ofNet(vector.counterEntry(entry).net() + rule.creditChange(old, replacement, entry));
             counterEntries.put(subject, vector.with(entry, derived));
         }
     }

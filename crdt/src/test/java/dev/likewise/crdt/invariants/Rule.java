@@ -17,9 +17,9 @@ public interface Rule {
         return CountingRule.tap(old, present, stamp);
     }
 
-    /** See {@link CountingRule#correction}. */
-    default int correction(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
-        return CountingRule.correction(old, replacement, replica);
+    /** See {@link CountingRule#creditChange}. */
+    default int creditChange(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
+        return CountingRule.creditChange(old, replacement, replica);
     }
 
     /** See {@link CountingRule#counterEntries}. */

@@ -73,7 +73,7 @@ public sealed interface Step {
         }
 
         private static String versionIn(LwwRegister register) {
-            return Comment.living(register).map(Comment::version).orElse("");
+            return Comment.undeleted(register).map(Comment::version).orElse("");
         }
     }
 

@@ -16,7 +16,7 @@ public final class WriteSubmitter {
     }
 
     /** Returns the underlying port, for callers that handle rejections themselves. */
-    public Writes port() {
+    public Writes delegate() {
         return writes;
     }
 
@@ -48,14 +48,14 @@ public final class WriteSubmitter {
     }
 
     /** @throws ServiceException if the register belongs to another cell */
-    public void requireOwn(RegisterKey key) {
+    public void requireInThisCell(RegisterKey key) {
         if (!writes.range().contains(key)) {
             throw errorFor(Writes.SubmitResult.MISDIRECTED);
         }
     }
 
     /** @throws ServiceException if the user belongs to another cell */
-    public void requireOwn(String user) {
+    public void requireInThisCell(String user) {
         UserRange range = writes.range();
         if (!range.isAll() && !range.contains(UserRange.positionOf(user))) {
             throw errorFor(Writes.SubmitResult.MISDIRECTED);

@@ -65,7 +65,7 @@ public record Services(
         return (request, responder) -> {
             String user = request.caller().user();
             if (user != null && !request.isForwarded()) {
-                writes.requireOwn(user);
+                writes.requireInThisCell(user);
             }
             read.handle(request, responder);
         };

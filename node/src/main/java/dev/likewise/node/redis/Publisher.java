@@ -119,7 +119,7 @@ final class Publisher implements CountWatch, AutoCloseable {
         List<Count> all = new ArrayList<>();
         Map<Subscriber, List<Count>> messages = new HashMap<>();
         List<String> posts = List.copyOf(changed);
-        reader.expect(posts, Relation.LIKE, Relation.HIDES_COUNT);
+        reader.prefetch(posts, Relation.LIKE, Relation.HIDES_COUNT);
         for (String post : posts) {
             String text = read(post);
             if (text != null) {

@@ -99,7 +99,7 @@ final class Queries {
     /** Like {@link #posts}, but also lets a gateway fetch their counts in one batch. */
     private static List<Subject> prefetchedPosts(Command command, LikeReader reader) {
         List<Subject> posts = posts(command);
-        reader.expect(posts.stream().map(Subject::id).toList(), Relation.LIKE, Relation.HIDES_COUNT);
+        reader.prefetch(posts.stream().map(Subject::id).toList(), Relation.LIKE, Relation.HIDES_COUNT);
         return posts;
     }
 
@@ -120,7 +120,7 @@ final class Queries {
         if (visibility == LikersVisibility.SCOPE && !caller.has(LikersVisibility.SCOPE_NAME)) {
             throw new RedisError("NOPERM the token lacks the scope " + LikersVisibility.SCOPE_NAME);
         }
-        List<PresentElement> found = reader.members(from.post(), from.after(), max);
+        List<PresentElement> found = reader.elementsAfter(from.post(), from.after(), max);
         // A list of likers would reveal their number.
         if (reader.isHidden(from.post().id(), null)) {
             throw hidden();

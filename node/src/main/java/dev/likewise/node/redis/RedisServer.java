@@ -61,7 +61,7 @@ public final class RedisServer implements Feature {
         this.pushes = pushes;
         this.configured = address;
         queries = new Queries(
-                services.settings().auth().likersVisibility(), services.writes().port());
+                services.settings().auth().likersVisibility(), services.writes().delegate());
         publisher = new Publisher(likes.reader(), services.settings().live(), services.supervisor());
     }
 

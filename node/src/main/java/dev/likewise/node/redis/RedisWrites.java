@@ -55,7 +55,7 @@ final class RedisWrites {
         this.connection = connection;
         // The window yields so that mailbox capacity remains for taps from HTTP. hasRoom() bounds its size.
         this.window = new WriteWindow<>(
-                services.writes().port(),
+                services.writes().delegate(),
                 connection.executor(),
                 Integer.MAX_VALUE,
                 true,

@@ -82,7 +82,8 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
     final FakeEvents events = new FakeEvents(SHARDS, this::members, this::failIfInjected);
     private final Map<RegisterKey, LwwRegister> registers = new TreeMap<>();
     /**
-     * The counter entries of each half of the users, so that the node can also act as two cells; see {@link FakeNodeRange}.
+     * The counter entries of each half of the users, so that the node can also act as two cells; see {@link
+     * FakeNodeRange}.
      */
     private final Map<UserRange, Map<Subject, PnVector>> counterEntries =
             Map.of(LOWER, new TreeMap<>(), UPPER, new TreeMap<>());
@@ -199,7 +200,7 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
         UserRange half = halfOf(tap.key());
         PnVector after = sum(tap.key().subject(), half);
         for (ReplicaId entry : CountingRule.counterEntries(old, register, SELF)) {
-            after = after.with(entry, after.counterEntry(entry).plus(CountingRule.correction(old, register, entry)));
+            after = after.with(entry, after.counterEntry(entry).plus(CountingRule.creditChange(old, register, entry)));
         }
         counterEntries.get(half).put(tap.key().subject(), after);
         boolean changed = d != 0 || old.kind() != register.kind();

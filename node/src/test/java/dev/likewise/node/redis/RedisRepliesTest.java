@@ -47,7 +47,7 @@ class RedisRepliesTest {
     }
 
     @Test
-    @Tag("judges")
+    @Tag("third-party")
     void realRedisMatchesTheTranscript() throws Exception {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
         Process redis = new ProcessBuilder(

@@ -43,7 +43,7 @@ public final class ReplicaDriver {
         private final int number;
         private final List<Input> inputs = new ArrayList<>();
         private final NavigableMap<ReplicaId, PeerView> linked = new TreeMap<>();
-        private boolean allMet;
+        private boolean allPeersContacted;
         private Stepper replica;
 
         private Shard(int number) {
@@ -84,8 +84,8 @@ public final class ReplicaDriver {
             shard.replica = replicas.make(shard.number, members, store.shard(shard.number));
             published.accept(shard.replica.view());
             shard.linked.forEach((peer, view) -> add(shard, new Input.PeerUp(peer, view)));
-            if (shard.allMet) {
-                add(shard, new Input.AllMet());
+            if (shard.allPeersContacted) {
+                add(shard, new Input.AllPeersContacted());
             }
         }
     }
@@ -116,7 +116,7 @@ public final class ReplicaDriver {
      * Schedules one increment of background work for the shard that has waited longest. A write is thus delayed by at
      * most one increment, even if many shards have such work.
      */
-    public void proceed() {
+    public void scheduleBackgroundWork() {
         Iterator<Shard> longest = unfinished.iterator();
         if (longest.hasNext()) {
             add(longest.next(), new Input.Proceed());
@@ -138,8 +138,8 @@ public final class ReplicaDriver {
             shard.linked.computeIfPresent(report.from(), (peer, before) -> report.view());
         } else if (input instanceof Input.PeerDown peer) {
             shard.linked.remove(peer.peer());
-        } else if (input instanceof Input.AllMet) {
-            shard.allMet = true;
+        } else if (input instanceof Input.AllPeersContacted) {
+            shard.allPeersContacted = true;
         }
     }
 
@@ -148,8 +148,8 @@ public final class ReplicaDriver {
         return touched.isEmpty();
     }
 
-    /** Whether any shard is waiting for {@link #proceed}. */
-    public boolean isUnfinished() {
+    /** Whether any shard is waiting for {@link #scheduleBackgroundWork}. */
+    public boolean hasBackgroundWork() {
         return !unfinished.isEmpty();
     }
 

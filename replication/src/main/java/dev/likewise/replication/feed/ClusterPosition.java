@@ -111,9 +111,9 @@ public record ClusterPosition(SortedMap<Long, List<OriginPosition>> open, Sorted
             out.writeUInt32NoTag(open.size());
             for (Map.Entry<Long, List<OriginPosition>> origin : open.entrySet()) {
                 out.writeFixed64NoTag(origin.getKey());
-                for (OriginPosition positionIn : origin.getValue()) {
-                    out.writeUInt64NoTag(positionIn.seq());
-                    out.writeUInt32NoTag(positionIn.chain());
+                for (OriginPosition position : origin.getValue()) {
+                    out.writeUInt64NoTag(position.seq());
+                    out.writeUInt32NoTag(position.chain());
                 }
             }
             out.writeUInt32NoTag(closed.size());

@@ -80,7 +80,7 @@ public final class ClusterReader {
      * @param seq the sequence number of the delta, from 1
      * @param row the index among the delta's writes, from 0
      */
-    public record ExportPosition(int shard, long seq, int row) {
+    public record WritePosition(int shard, long seq, int row) {
         /** Returns the {@code event_id} of the write at this position in an origin's log. */
         public String id(ReplicaId origin) {
             return origin + ":" + shard + "." + seq + "." + row;
@@ -90,9 +90,9 @@ public final class ClusterReader {
     /**
      * One write of a register.
      *
-     * @param place its position in the log of the register's writer
+     * @param position its position in the log of the register's writer
      */
-    public record RegisterChange(ExportPosition place, RegisterKey key, LwwRegister register) {}
+    public record RegisterChange(WritePosition position, RegisterKey key, LwwRegister register) {}
 
     /**
      * The content of a batch of deltas.
@@ -191,7 +191,7 @@ public final class ClusterReader {
             for (int row = 0; row < delta.registers().size(); row++) {
                 DecodedDelta.DecodedRegister tap = delta.registers().get(row);
                 writes.add(
-                        new RegisterChange(new ExportPosition(log.shard(), log.seq(), row), tap.key(), tap.register()));
+                        new RegisterChange(new WritePosition(log.shard(), log.seq(), row), tap.key(), tap.register()));
                 // A write can change the counter entry of a retired replica, which no delta carries.
                 subjects.add(tap.key().subject());
             }
@@ -266,7 +266,7 @@ public final class ClusterReader {
         if (!write.register().present()) {
             return false;
         }
-        int shard = write.place().shard();
+        int shard = write.position().shard();
         StoredRegister now;
         try {
             now = shards.get(shard).register(write.key());

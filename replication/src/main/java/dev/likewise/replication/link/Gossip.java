@@ -57,7 +57,7 @@ public final class Gossip {
 
     private Optional<PreviousIncarnations> previousIncarnations = Optional.empty();
     private String health = "";
-    private boolean allMet;
+    private boolean allPeersContacted;
     private long lastLinkId;
     private boolean stopped;
 
@@ -367,10 +367,10 @@ public final class Gossip {
         updateMembers(now, members.table());
         previousIncarnations.ifPresent(incarnations ->
                 incarnations.tick(now.ticks(), members.table()).forEach(incarnation -> retire(now, incarnation)));
-        announceIfAllMet();
+        announceIfAllPeersContacted();
         for (Link link : List.copyOf(links.open())) {
-            if (now.ticks() - link.lastHeardTicks() >= settings.linkTimeoutMillis()) {
-                drop(now, link, "nothing heard for " + settings.linkTimeoutMillis() + " ms");
+            if (now.ticks() - link.lastReceivedTicks() >= settings.linkTimeoutMillis()) {
+                drop(now, link, "nothing received for " + settings.linkTimeoutMillis() + " ms");
             } else if (links.isUp(link) && link.isReportDue(now, settings.heartbeatMillis())) {
                 driver.write(link.id, link.heartbeat(now, localState(health)));
             }
@@ -390,7 +390,7 @@ public final class Gossip {
         long idle = Long.MAX_VALUE;
         for (Link link : links.open()) {
             long untilReport = links.isUp(link) ? link.millisUntilReport(now, settings.heartbeatMillis()) : 0;
-            long untilTimeout = settings.linkTimeoutMillis() - (now.ticks() - link.lastHeardTicks());
+            long untilTimeout = settings.linkTimeoutMillis() - (now.ticks() - link.lastReceivedTicks());
             idle = Math.min(idle, Math.min(untilReport, untilTimeout));
         }
         return Math.max(0, idle);
@@ -413,10 +413,10 @@ public final class Gossip {
     }
 
     /** Lets the shards purge once all configured peers are met. Until then, an unknown member may need a tombstone. */
-    private void announceIfAllMet() {
-        if (!allMet && unmet.isEmpty()) {
-            allMet = true;
-            toAllShards(new Input.AllMet());
+    private void announceIfAllPeersContacted() {
+        if (!allPeersContacted && unmet.isEmpty()) {
+            allPeersContacted = true;
+            toAllShards(new Input.AllPeersContacted());
         }
     }
 
@@ -539,7 +539,7 @@ public final class Gossip {
                 link.id,
                 link.pings.roundTripMicros(),
                 link.pings.offsetMicros(),
-                link.lastHeardTicks(),
+                link.lastReceivedTicks(),
                 link.peerReports.views());
     }
 
@@ -571,7 +571,7 @@ public final class Gossip {
      * @param link the driver's id of the link; −1 if there is none
      * @param roundTripMicros the shortest recent round trip; −1 if there is none
      * @param clockOffsetMicros the peer's wall clock minus the local one, measured in that round trip
-     * @param lastHeardTicks when the last frame arrived, see {@link Now#ticks}
+     * @param lastReceivedTicks when the last frame arrived, see {@link Now#ticks}
      * @param views the peer's report of each shard, by number; empty if the link is down
      */
     public record LinkStatus(
@@ -584,7 +584,7 @@ public final class Gossip {
             long link,
             long roundTripMicros,
             long clockOffsetMicros,
-            long lastHeardTicks,
+            long lastReceivedTicks,
             List<PeerView> views) {
         /** The reason until the first attempt has ended. */
         public static final String NOT_DIALLED = "not dialled yet";

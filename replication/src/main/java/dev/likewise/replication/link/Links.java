@@ -84,7 +84,7 @@ final class Links {
         final Pings pings = new Pings();
         private final Reports.Writer reports = new Reports.Writer();
         private ReplicaId peer;
-        private long lastHeardTicks;
+        private long lastReceivedTicks;
         private long lastReportTicks;
 
         Link(long id, String address, boolean dialled, int shards, long ticks) {
@@ -92,7 +92,7 @@ final class Links {
             this.address = address;
             this.dialled = dialled;
             this.peerReports = new Reports.Reader(shards);
-            this.lastHeardTicks = ticks;
+            this.lastReceivedTicks = ticks;
         }
 
         /** The replica on the other side; {@code null} before its Hello. */
@@ -105,11 +105,11 @@ final class Links {
         }
 
         void markActivity(long ticks) {
-            lastHeardTicks = ticks;
+            lastReceivedTicks = ticks;
         }
 
-        long lastHeardTicks() {
-            return lastHeardTicks;
+        long lastReceivedTicks() {
+            return lastReceivedTicks;
         }
 
         /** Builds the first frame of the handshake. */

@@ -35,10 +35,10 @@ final class Reports {
      *
      * @param members all replicas that it knows
      * @param views its shards, by number
-     * @param allMet whether it has met all its configured peers
+     * @param allPeersContacted whether it has contacted all its configured peers
      * @param health its health summary; may be empty
      */
-    record ReportedState(MemberTable members, List<ShardView> views, boolean allMet, String health) {}
+    record ReportedState(MemberTable members, List<ShardView> views, boolean allPeersContacted, String health) {}
 
     /** Builds this side's reports, and retains them until the peer acknowledges one. */
     static final class Writer {
@@ -57,7 +57,7 @@ final class Reports {
             ReportFrame.Builder report = ReportFrame.newBuilder()
                     .setNumber(++number)
                     .setWallMicros(now.wallMicros())
-                    .setAllMet(known.allMet());
+                    .setAllPeersContacted(known.allPeersContacted());
             addMembers(report, known.members());
             if (!known.health().equals(seen.health())) {
                 report.setHealth(known.health());
@@ -86,7 +86,7 @@ final class Reports {
             // Reports do not include the progress of peers, so a change in it alone needs no report.
             if (known != null
                     && view.withoutPeers().equals(known.withoutPeers())
-                    && view.passesTo().equals(known.passesTo())) {
+                    && view.forwardsTo().equals(known.forwardsTo())) {
                 return Optional.empty();
             }
             return Optional.of(ShardReport.newBuilder()
@@ -97,10 +97,10 @@ final class Reports {
                             changed(known == null ? VersionVector.EMPTY : known.purged(), view.purged())))
                     .setIncludedUntil(view.includedUntil().packed())
                     .setPending(view.pending())
-                    .addAllHeard(Frames.positions(view.heard()))
+                    .addAllUnapplied(Frames.positions(view.unapplied()))
                     .addAllForks(Frames.tips(view.forks()))
-                    .addAllPassesTo(
-                            view.passesTo().stream().map(ReplicaId::toString).toList())
+                    .addAllForwardsTo(
+                            view.forwardsTo().stream().map(ReplicaId::toString).toList())
                     .build());
         }
 
@@ -133,7 +133,7 @@ final class Reports {
     static final class Reader {
         private final List<PeerView> views;
         private final Set<ReplicaId> retired = new TreeSet<>();
-        private boolean allMet;
+        private boolean allPeersContacted;
         private long number;
         private long receivedAt;
         private String health = "";
@@ -175,13 +175,13 @@ final class Reports {
          * Applies new retirements and the all-met flag to the views of all shards. Returns whether anything changed.
          */
         private boolean applyMembership(ReportFrame report) {
-            boolean more = report.getAllMet() && !allMet;
-            allMet |= report.getAllMet();
+            boolean more = report.getAllPeersContacted() && !allPeersContacted;
+            allPeersContacted |= report.getAllPeersContacted();
             for (MemberEntry entry : report.getMembersList()) {
                 more |= entry.getRetired() && retired.add(ReplicaId.parse(entry.getReplica()));
             }
             if (more) {
-                views.replaceAll(known -> known.withMembership(retired, allMet));
+                views.replaceAll(known -> known.withMembership(retired, allPeersContacted));
             }
             return more;
         }
@@ -198,11 +198,11 @@ final class Reports {
                     overwritten(known.purged(), Frames.vector(report.getPurgedList())),
                     new HybridTimestamp(report.getIncludedUntil()),
                     report.getPending(),
-                    Frames.vector(report.getHeardList()),
+                    Frames.vector(report.getUnappliedList()),
                     Frames.tips(report.getForksList()),
                     retired,
-                    allMet,
-                    report.getPassesToList().stream().map(ReplicaId::parse).collect(Collectors.toSet()));
+                    allPeersContacted,
+                    report.getForwardsToList().stream().map(ReplicaId::parse).collect(Collectors.toSet()));
         }
 
         /** Overwrites instead of merging, because the peer's latest position is authoritative even if it went back. */

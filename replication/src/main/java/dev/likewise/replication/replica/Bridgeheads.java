@@ -18,7 +18,10 @@ final class Bridgeheads {
     private final int shard;
     private final Rules rules;
 
-    /** The peers of each remote region, by id. Disconnected peers stay, so that the others keep their shards. */
+    /**
+     * The peers of each remote region, by id. Disconnected peers stay in the list, because removing one would change
+     * the bridgeheads of other peers' shards too.
+     */
     private final Map<String, List<PeerState>> regions = new TreeMap<>();
 
     Bridgeheads(int shard, Rules rules) {
@@ -45,7 +48,8 @@ final class Bridgeheads {
             for (PeerState node : nodes) {
                 boolean served = bridgehead != null
                         && bridgehead != node
-                        && rules.leavesToBridgehead(bridgehead.view().passesTo().contains(node.peer))
+                        && rules.leavesToBridgehead(
+                                bridgehead.view().forwardsTo().contains(node.peer))
                         && isWorking(node);
                 node.via = served ? bridgehead : null;
             }

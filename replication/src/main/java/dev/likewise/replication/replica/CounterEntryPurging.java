@@ -109,7 +109,7 @@ final class CounterEntryPurging {
         Subject kept = hashedSubject(subject);
         seen.counterEntries().ownedBy(self).forEach((id, own) -> {
             step.setEntry(kept, id, CounterEntry.merge(step.counterEntry(kept, id), own));
-            log.counterEntry(kept, id);
+            log.markEntryChanged(kept, id);
             hasPurgedEntries = true;
         });
         seen.counterEntries().forEach((replica, entry) -> step.setEntry(subject, replica, CounterEntry.ZERO));

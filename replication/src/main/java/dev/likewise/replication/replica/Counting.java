@@ -27,7 +27,7 @@ final class Counting {
     private final ReplicaId self;
     private final Rules rules;
     private final RetiredCounterEntries retired;
-    private final CounterEntryPurging purgedEntries;
+    private final CounterEntryPurging entryPurging;
     private final DeltaLog log;
 
     /** For each repaired counter entry, the sequence number of the local delta that contains the repair. */
@@ -40,18 +40,19 @@ final class Counting {
             ReplicaId self,
             Rules rules,
             RetiredCounterEntries retired,
-            CounterEntryPurging purgedEntries,
+            CounterEntryPurging entryPurging,
             DeltaLog log) {
         this.self = self;
         this.rules = rules;
         this.retired = retired;
-        this.purgedEntries = purgedEntries;
+        this.entryPurging = entryPurging;
         this.log = log;
         evictedUpTo = log.end().seq();
     }
 
     /**
-     * Replaces the register of a loaded key, and adjusts the local counter entries by {@link CountingRule#correction}.
+     * Replaces the register of a loaded key, and adjusts the local counter entries by {@link
+     * CountingRule#creditChange}.
      *
      * @return the total change of the local entries; 0 if only the kind has changed
      */
@@ -60,13 +61,13 @@ final class Counting {
         step.setRegister(key, replacement);
         int own = 0;
         for (ReplicaId entry : CountingRule.counterEntries(old, replacement.register(), self)) {
-            int by = rules.correction(old, replacement.register(), entry);
+            int by = rules.creditChange(old, replacement.register(), entry);
             if (by != 0) {
                 step.setEntry(
                         key.subject(),
                         entry,
-                        purgedEntries.ownEntry(step, key.subject(), entry).plus(by));
-                log.counterEntry(key.subject(), entry);
+                        entryPurging.ownEntry(step, key.subject(), entry).plus(by));
+                log.markEntryChanged(key.subject(), entry);
                 own += by;
             }
         }
@@ -78,7 +79,7 @@ final class Counting {
     void settle(StepState step, RegisterKey key) {
         LwwRegister settled = rules.settled(step.register(key).register(), self, step.state.clock());
         replace(step, key, StoredRegister.of(settled, log.openSeq()));
-        log.register(key, settled);
+        log.addRegister(key, settled);
         log.sealIfFull(step);
     }
 
@@ -126,7 +127,7 @@ final class Counting {
         }
         CounterEntry repaired;
         try {
-            repaired = purgedEntries.ownEntry(step, subject, entry.id()).plus(repair.missing());
+            repaired = entryPurging.ownEntry(step, subject, entry.id()).plus(repair.missing());
         } catch (ArithmeticException outOfRange) {
             // No counter entry can represent this discrepancy. The next audit reports it again.
             return;
@@ -137,7 +138,7 @@ final class Counting {
             evictedUpTo = log.openSeq();
         }
         repairs.put(entry, log.openSeq());
-        log.counterEntry(subject, entry.id());
+        log.markEntryChanged(subject, entry.id());
         log.sealIfFull(step);
     }
 }

@@ -56,11 +56,11 @@ final class DeltaLog {
     }
 
     /** Adds a register write. The caller adds its idempotency record, and then calls {@link #sealIfFull}. */
-    void register(RegisterKey key, LwwRegister register) {
+    void addRegister(RegisterKey key, LwwRegister register) {
         open.register(key, register);
     }
 
-    void idempotencyRecord(IdempotencyRecord idempotencyRecord) {
+    void addIdempotencyRecord(IdempotencyRecord idempotencyRecord) {
         open.idempotencyRecord(idempotencyRecord);
     }
 
@@ -68,7 +68,7 @@ final class DeltaLog {
      * Marks a local counter entry as changed, so that the open delta carries it. The caller then calls
      * {@link #sealIfFull}.
      */
-    void counterEntry(Subject subject, ReplicaId entry) {
+    void markEntryChanged(Subject subject, ReplicaId entry) {
         if (changedEntries.add(new CounterEntryKey(subject, entry))) {
             open.reserveEntry(subject, entry.kind());
         }

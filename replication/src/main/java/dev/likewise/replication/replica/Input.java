@@ -39,7 +39,7 @@ public sealed interface Input {
 
         void proceed(Proceed proceed);
 
-        void allMet(AllMet met);
+        void allPeersContacted(AllPeersContacted met);
 
         void repair(Repair repair);
 
@@ -302,11 +302,11 @@ public sealed interface Input {
         }
     }
 
-    /** This node has met all its configured peers, so the shard may purge tombstones. */
-    record AllMet() implements Input {
+    /** This node has contacted all its configured peers, so the shard may purge tombstones. */
+    record AllPeersContacted() implements Input {
         @Override
         public void accept(InputVisitor visitor) {
-            visitor.allMet(this);
+            visitor.allPeersContacted(this);
         }
     }
 

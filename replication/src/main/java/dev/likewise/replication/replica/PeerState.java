@@ -19,7 +19,7 @@ final class PeerState {
     private final ReplicaId self;
 
     /** The logs of other regions that this shard forwards to the peer, by origin. */
-    private final Map<ReplicaId, Outbox> forwarded = new TreeMap<>();
+    private final Map<ReplicaId, SendWindow> forwarded = new TreeMap<>();
 
     /** The bridgehead that forwards local deltas to this peer; {@code null} if the peer receives them directly. */
     PeerState via;
@@ -34,7 +34,7 @@ final class PeerState {
     private VersionVector acked = VersionVector.EMPTY;
     private Watermark pendingWatermark;
     private HybridTimestamp receivedUntil;
-    private Outbox own;
+    private SendWindow own;
     private long trimmedSentAt;
     private boolean trimmedSent;
 
@@ -42,7 +42,7 @@ final class PeerState {
         this.peer = peer;
         this.self = self;
         this.sibling = peer.isSiblingOf(self);
-        this.own = new Outbox(self, 0);
+        this.own = new SendWindow(self, 0);
     }
 
     /** Handles a new link. Deltas sent on an earlier link may be lost, so sending resumes at the reported position. */
@@ -50,18 +50,18 @@ final class PeerState {
         up = true;
         view = reported;
         acked = reported.applied();
-        emptyOutboxes();
+        resetWindows();
         trimmedSent = false;
     }
 
     void down() {
         up = false;
-        emptyOutboxes();
+        resetWindows();
         via = null;
     }
 
-    private void emptyOutboxes() {
-        own = new Outbox(self, ackedSeq());
+    private void resetWindows() {
+        own = new SendWindow(self, ackedSeq());
         forwarded.clear();
     }
 
@@ -92,7 +92,7 @@ final class PeerState {
     void ack(VersionVector applied, long ticks) {
         acked = VersionVector.merge(acked, applied);
         own.ack(ackedSeq(), ticks);
-        forwarded.forEach((origin, outbox) -> outbox.ack(acked.seq(origin), ticks));
+        forwarded.forEach((origin, window) -> window.ack(acked.seq(origin), ticks));
     }
 
     /**
@@ -127,14 +127,14 @@ final class PeerState {
         return receivedUntil;
     }
 
-    /** The outbox of the local log. */
-    Outbox own() {
+    /** The window of the local log. */
+    SendWindow own() {
         return own;
     }
 
-    /** The outbox of a log that this shard forwards. */
-    Outbox forwarded(ReplicaId origin) {
-        return forwarded.computeIfAbsent(origin, first -> new Outbox(origin, acked.seq(origin)));
+    /** The window of a log that this shard forwards. */
+    SendWindow forwarded(ReplicaId origin) {
+        return forwarded.computeIfAbsent(origin, first -> new SendWindow(origin, acked.seq(origin)));
     }
 
     /** Stops forwarding a log. */
@@ -144,7 +144,7 @@ final class PeerState {
 
     /** Whether the peer is a connected sibling that is applying the deltas that this shard sends. */
     boolean isServedSibling() {
-        return sibling && up && !own.isStuck() && forwarded.values().stream().noneMatch(Outbox::isStuck);
+        return sibling && up && !own.isStuck() && forwarded.values().stream().noneMatch(SendWindow::isStuck);
     }
 
     /** Whether to notify the peer that the deltas it needs are trimmed. True at most once per interval. */

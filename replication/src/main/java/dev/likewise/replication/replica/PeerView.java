@@ -14,22 +14,23 @@ import java.util.Set;
  * @param includedUntil all writes that the peer's clock stamped up to this time are in its log, up to its own position
  *     in {@code applied}
  * @param pending whether the peer is fetching or merging a snapshot
- * @param heard positions in other logs that the peer knows of but has not applied
+ * @param unapplied positions in other logs that the peer knows of but has not applied
  * @param forks the peer's tips of forked logs
  * @param retired the replicas that the peer knows to be retired
- * @param allMet whether the peer has met all its configured peers, in which case it has also reported their members
- * @param passesTo the siblings to which the peer forwards the deltas of other regions
+ * @param allPeersContacted whether the peer has contacted all its configured peers, in which case it has also reported
+ *     their members
+ * @param forwardsTo the siblings to which the peer forwards the deltas of other regions
  */
 public record PeerView(
         VersionVector applied,
         VersionVector purged,
         HybridTimestamp includedUntil,
         boolean pending,
-        VersionVector heard,
+        VersionVector unapplied,
         ForkTips forks,
         Set<ReplicaId> retired,
-        boolean allMet,
-        Set<ReplicaId> passesTo) {
+        boolean allPeersContacted,
+        Set<ReplicaId> forwardsTo) {
     /** The view before the first report. */
     public static final PeerView NOTHING = new PeerView(
             VersionVector.EMPTY,
@@ -42,7 +43,7 @@ public record PeerView(
             false,
             Set.of());
 
-    /** A peer that is not pending, knows no retired replica, and has met all its peers. */
+    /** A peer that is not pending, knows no retired replica, and has contacted all its peers. */
     public PeerView(VersionVector applied, VersionVector purged, HybridTimestamp includedUntil) {
         this(applied, purged, includedUntil, false, Set.of(), true);
     }
@@ -54,18 +55,36 @@ public record PeerView(
             HybridTimestamp includedUntil,
             boolean pending,
             Set<ReplicaId> retired,
-            boolean allMet) {
-        this(applied, purged, includedUntil, pending, VersionVector.EMPTY, ForkTips.NONE, retired, allMet, Set.of());
+            boolean allPeersContacted) {
+        this(
+                applied,
+                purged,
+                includedUntil,
+                pending,
+                VersionVector.EMPTY,
+                ForkTips.NONE,
+                retired,
+                allPeersContacted,
+                Set.of());
     }
 
     public PeerView {
         retired = Set.copyOf(retired);
-        passesTo = Set.copyOf(passesTo);
+        forwardsTo = Set.copyOf(forwardsTo);
     }
 
     /** Returns a copy with the peer's updated membership information. */
-    public PeerView withMembership(Set<ReplicaId> nowRetired, boolean nowAllMet) {
-        return new PeerView(applied, purged, includedUntil, pending, heard, forks, nowRetired, nowAllMet, passesTo);
+    public PeerView withMembership(Set<ReplicaId> nowRetired, boolean nowAllPeersContacted) {
+        return new PeerView(
+                applied,
+                purged,
+                includedUntil,
+                pending,
+                unapplied,
+                forks,
+                nowRetired,
+                nowAllPeersContacted,
+                forwardsTo);
     }
 
     /** Whether the peer is new and accepts only a snapshot. */

@@ -34,7 +34,7 @@ final class Peers {
     private final ReplicaSettings settings;
     private final ShardReader store;
     private final CountLaneSender lane;
-    private final Relay relay;
+    private final GapPuller puller;
     private final Rules rules;
     private final Bridgeheads bridgeheads;
     private final NavigableMap<ReplicaId, PeerState> peers = new TreeMap<>();
@@ -55,7 +55,7 @@ final class Peers {
         this.rules = rules;
         this.bridgeheads = new Bridgeheads(shard, rules);
         this.lane = new CountLaneSender(self, settings, store);
-        this.relay = new Relay(self, settings.relayGraceMillis());
+        this.puller = new GapPuller(self, settings.relayGraceMillis());
     }
 
     private PeerState of(ReplicaId peer) {
@@ -95,13 +95,13 @@ final class Peers {
 
     /** Returns, for each peer, the time up to which all its writes are applied here. */
     Map<ReplicaId, HybridTimestamp> receivedUntil() {
-        Map<ReplicaId, HybridTimestamp> heard = new HashMap<>();
+        Map<ReplicaId, HybridTimestamp> receivedUntil = new HashMap<>();
         for (PeerState peer : peers.values()) {
             if (peer.receivedUntil() != null) {
-                heard.put(peer.peer, peer.receivedUntil());
+                receivedUntil.put(peer.peer, peer.receivedUntil());
             }
         }
-        return heard;
+        return receivedUntil;
     }
 
     /** Returns what each peer has applied. */
@@ -117,7 +117,7 @@ final class Peers {
                             peer.ackedSeq(),
                             peer.view().applied(),
                             peer.isServedSibling(),
-                            peer.view().passesTo()));
+                            peer.view().forwardsTo()));
         }
         return progress;
     }
@@ -165,7 +165,7 @@ final class Peers {
     void received(StepState step, ReplicaId from, ReplicaId origin, boolean anyNew) {
         ackDue(from, origin);
         if (anyNew) {
-            relay.delivered(origin, from, step.now.ticks());
+            puller.delivered(origin, from, step.now.ticks());
             applied(step, origin);
             if (rules.forwardsToSiblings(!from.isSiblingOf(self) && !origin.isSiblingOf(self))) {
                 receivedCrossRegion.put(origin, step.applied.seq(origin));
@@ -227,7 +227,7 @@ final class Peers {
         acksDue.forEach((peer, origins) -> step.send(peer, ack(step, origins)));
         acksDue.clear();
         servedPulls.clear();
-        relay.check(step, peers.values());
+        puller.check(step, peers.values());
         for (PeerState peer : peers.values()) {
             updateProgress(step, peer.own(), end.seq());
         }
@@ -247,9 +247,9 @@ final class Peers {
         }
     }
 
-    private void updateProgress(StepState step, Outbox outbox, long end) {
-        outbox.resendIfStuck(settings.resendMillis(), step.now.ticks());
-        outbox.updateProgress(end, settings.relayGraceMillis(), step.now.ticks());
+    private void updateProgress(StepState step, SendWindow window, long end) {
+        window.resendIfStuck(settings.resendMillis(), step.now.ticks());
+        window.updateProgress(end, settings.relayGraceMillis(), step.now.ticks());
     }
 
     private void sendOwn(StepState step, PeerState peer, List<StoredDelta> fresh, LogPosition end) {
@@ -268,9 +268,9 @@ final class Peers {
             return;
         }
         List<StoredDelta> fresh = step.deltasOf(origin);
-        Outbox outbox = sibling.forwarded(origin);
-        updateProgress(step, outbox, last);
-        push(step, sibling, outbox, fresh, last);
+        SendWindow window = sibling.forwarded(origin);
+        updateProgress(step, window, last);
+        push(step, sibling, window, fresh, last);
     }
 
     private static Message ack(StepState step, Collection<ReplicaId> origins) {
@@ -286,35 +286,35 @@ final class Peers {
      * @param fresh the log's deltas of this step, which the store does not have yet
      * @param end the sequence number of the last delta that the peer should receive
      */
-    void push(StepState step, PeerState peer, Outbox outbox, List<StoredDelta> fresh, long end) {
+    void push(StepState step, PeerState peer, SendWindow window, List<StoredDelta> fresh, long end) {
         if (peer.view().awaitsFirstSnapshot()) {
             return;
         }
         for (int messages = 0;
-                peer.isUp() && outbox.sent() < end && outbox.availableBytes(settings.windowBytes()) > 0;
+                peer.isUp() && window.sent() < end && window.availableBytes(settings.windowBytes()) > 0;
                 messages++) {
             if (messages == PUSHES_PER_STEP) {
                 step.unfinished = true;
                 return;
             }
-            List<StoredDelta> batch = nextBatch(outbox, fresh);
+            List<StoredDelta> batch = nextBatch(window, fresh);
             if (batch.isEmpty()) {
                 // Only the origin reports this, because it may still have deltas that a bridgehead has trimmed.
-                if (outbox.origin.equals(self) && peer.maySendTrimmed(settings.resendMillis(), step.now.ticks())) {
-                    sendTrimmed(step, peer.peer, self, outbox.sent());
+                if (window.origin.equals(self) && peer.maySendTrimmed(settings.resendMillis(), step.now.ticks())) {
+                    sendTrimmed(step, peer.peer, self, window.sent());
                 }
                 return;
             }
-            batch.forEach(delta -> outbox.sent(delta, step.now.ticks()));
+            batch.forEach(delta -> window.sent(delta, step.now.ticks()));
             step.send(peer.peer, Message.Deltas.of(batch));
         }
     }
 
-    private List<StoredDelta> nextBatch(Outbox outbox, List<StoredDelta> fresh) {
-        long budget = Math.min(outbox.availableBytes(settings.windowBytes()), settings.pullBytes());
-        long after = outbox.sent();
+    private List<StoredDelta> nextBatch(SendWindow window, List<StoredDelta> fresh) {
+        long budget = Math.min(window.availableBytes(settings.windowBytes()), settings.pullBytes());
+        long after = window.sent();
         if (fresh.isEmpty() || after + 1 < fresh.get(0).seq()) {
-            return store.deltas(outbox.origin, after, (int) budget);
+            return store.deltas(window.origin, after, (int) budget);
         }
         List<StoredDelta> batch = new ArrayList<>();
         for (StoredDelta delta : fresh) {
@@ -332,7 +332,7 @@ final class Peers {
      * Pulls deltas from a third replica when their origin does not deliver them, so that replication routes around a
      * partial network partition. In steady state nothing is pulled and nothing is sent twice.
      */
-    static final class Relay {
+    static final class GapPuller {
         /** A pull in flight. There is no second pull for that origin until it completes or expires. */
         private record PendingPull(ReplicaId peer, long until) {}
 
@@ -341,7 +341,7 @@ final class Peers {
         private final Map<ReplicaId, Long> behindSince = new HashMap<>();
         private final Map<ReplicaId, PendingPull> pendingPulls = new HashMap<>();
 
-        Relay(ReplicaId self, long graceMillis) {
+        GapPuller(ReplicaId self, long graceMillis) {
             this.self = self;
             this.graceMillis = graceMillis;
         }

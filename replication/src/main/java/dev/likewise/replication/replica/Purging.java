@@ -162,7 +162,7 @@ final class Purging {
             boolean hasUnappliedDeltas = !step.applied.covers(view.get().applied());
             boolean knowsRetired = view.get().retired().containsAll(step.members.retired());
             if (!rules.isUsableInCut(hasUnappliedDeltas, knowsRetired)
-                    || !rules.knowsAll(view.get().allMet())
+                    || !rules.knowsAll(view.get().allPeersContacted())
                     || !view.get().forks().equals(step.state.forks())) {
                 return Optional.empty();
             }

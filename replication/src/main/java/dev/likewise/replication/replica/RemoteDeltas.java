@@ -103,7 +103,8 @@ final class RemoteDeltas {
     }
 
     /**
-     * Advances the hybrid clock to the origin's. Skipped if the wall clock is implausible, as the limit then is too.
+     * Advances the hybrid clock to the origin's. Skipped if the wall clock is implausible, because the drift limit is
+     * computed from it.
      */
     private void observeClock(StepState step, ReplicaId from, ReplicaId origin, DecodedDelta decoded) {
         long wallMicros = step.now.wallMicros();

@@ -64,7 +64,7 @@ public final class Replica implements Stepper {
 
     private ShardState state;
     private MemberTable members;
-    private boolean allMet;
+    private boolean allPeersContacted;
 
     /** Whether the shard has no data and waits for its first snapshot. */
     private boolean joining;
@@ -138,7 +138,8 @@ public final class Replica implements Stepper {
     @Override
     public ShardView view() {
         // Positions that are known but not applied here. They let an origin detect that it has lost deltas.
-        VersionVector heard = VersionVector.merge(lane.beyond(state.applied()), sink.beyond(state.applied(), members));
+        VersionVector unapplied =
+                VersionVector.merge(lane.beyond(state.applied()), sink.beyond(state.applied(), members));
         return new ShardView(
                 shard,
                 state.applied(),
@@ -149,7 +150,7 @@ public final class Replica implements Stepper {
                 Math.max(0, log.end().seq() - peers.farthestAckedSeq()),
                 isPending(),
                 purging.gauges(),
-                heard,
+                unapplied,
                 state.forks(),
                 peers.progress());
     }
@@ -246,7 +247,7 @@ public final class Replica implements Stepper {
     }
 
     private boolean mayPurge() {
-        return rules.mayPurge(isPending() || digests.isBusy() || retired.isPending(), allMet);
+        return rules.mayPurge(isPending() || digests.isBusy() || retired.isPending(), allPeersContacted);
     }
 
     private void merged(StepState step, SnapshotHeads.Head head) {
@@ -291,8 +292,8 @@ public final class Replica implements Stepper {
                         .orElse(false));
         boolean otherRegion =
                 peers.connected().stream().anyMatch(peer -> !peer.peer.region().equals(self.region()));
-        boolean allHaveMetAll = allMet
-                && peers.connected().stream().allMatch(peer -> peer.view().allMet());
+        boolean allHaveMetAll = allPeersContacted
+                && peers.connected().stream().allMatch(peer -> peer.view().allPeersContacted());
         if (!othersAreEmpty || (!otherRegion && !allHaveMetAll)) {
             emptySince = OptionalLong.empty();
             return false;
@@ -301,7 +302,7 @@ public final class Replica implements Stepper {
             emptySince = OptionalLong.of(now.ticks());
         }
         boolean onlySiblings = !otherRegion && !peers.connected().isEmpty();
-        return (allMet && !onlySiblings) || now.ticks() - emptySince.getAsLong() >= bootstrapGraceMillis;
+        return (allPeersContacted && !onlySiblings) || now.ticks() - emptySince.getAsLong() >= bootstrapGraceMillis;
     }
 
     private Optional<Commit> buildCommit(StepState step) {
@@ -398,8 +399,8 @@ public final class Replica implements Stepper {
         }
 
         @Override
-        public void members(Input.MembersUpdate heard) {
-            members = heard.table();
+        public void members(Input.MembersUpdate update) {
+            members = update.table();
             step.members = members;
             retired.members(members);
             rollbacks.members(members);
@@ -420,8 +421,8 @@ public final class Replica implements Stepper {
         }
 
         @Override
-        public void allMet(Input.AllMet met) {
-            allMet = true;
+        public void allPeersContacted(Input.AllPeersContacted met) {
+            allPeersContacted = true;
         }
 
         @Override
@@ -446,7 +447,7 @@ public final class Replica implements Stepper {
         /** Checks a report for evidence that a log is lost or forked, or that the peer has purged too early. */
         private void checkReport(ReplicaId peer, PeerView view) {
             rollbacks.peerApplied(step, peer, view.applied().of(self));
-            rollbacks.peerKnows(step, peer, view.heard().of(self));
+            rollbacks.peerKnows(step, peer, view.unapplied().of(self));
             if (!joining && forks.detect(step, peer, view) && !view.pending()) {
                 sink.request(step, peer);
             }

@@ -25,13 +25,13 @@ class Rules {
     // Counting
 
     /** Returns the change of the local counter entry when a register is replaced. */
-    int correction(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
-        return CountingRule.correction(old, replacement, replica);
+    int creditChange(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
+        return CountingRule.creditChange(old, replacement, replica);
     }
 
-    /** Like {@link #correction}, for the derived counter entry of a retired replica. */
+    /** Like {@link #creditChange}, for the derived counter entry of a retired replica. */
     int derivedCorrection(LwwRegister old, LwwRegister replacement, ReplicaId retired) {
-        return correction(old, replacement, retired);
+        return creditChange(old, replacement, retired);
     }
 
     /**
@@ -180,7 +180,7 @@ class Rules {
         return !hasUnappliedDeltas && knowsRetired;
     }
 
-    /** Whether a member knows all members, which it does once it has met all its peers. */
+    /** Whether a member knows all members, which it does once it has contacted all its peers. */
     boolean knowsAll(boolean memberHasMetAll) {
         return memberHasMetAll;
     }
@@ -189,10 +189,10 @@ class Rules {
      * Whether tombstones may be purged now.
      *
      * @param pending whether a snapshot, an anti-entropy session or a derivation of counter entries is in progress
-     * @param allMet whether this node has met all configured peers
+     * @param allPeersContacted whether this node has contacted all configured peers
      */
-    boolean mayPurge(boolean pending, boolean allMet) {
-        return !pending && allMet;
+    boolean mayPurge(boolean pending, boolean allPeersContacted) {
+        return !pending && allPeersContacted;
     }
 
     /** Returns the last local delta that the size and age limits may trim, which another member must have. */

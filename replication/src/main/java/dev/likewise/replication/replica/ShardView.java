@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * @param unsentDeltas the number of local deltas that no peer is known to have
  * @param pending whether the shard is waiting for a snapshot or merging one
  * @param tombstones the result of the last sweep of the purge queue
- * @param heard positions in other logs that the shard knows of but has not applied
+ * @param unapplied positions in other logs that the shard knows of but has not applied
  * @param forks the tips of forked logs
  * @param peers what each peer has applied, even while it is disconnected; a peer is missing until its first link
  */
@@ -36,7 +36,7 @@ public record ShardView(
         long unsentDeltas,
         boolean pending,
         TombstoneGauges tombstones,
-        VersionVector heard,
+        VersionVector unapplied,
         ForkTips forks,
         Map<ReplicaId, PeerProgress> peers) {
     /** A shard that is not pending and knows no tombstones, forks or unapplied positions. */
@@ -69,7 +69,7 @@ public record ShardView(
     }
 
     /** Returns the siblings to which this shard forwards the deltas of other regions. */
-    public SortedSet<ReplicaId> passesTo() {
+    public SortedSet<ReplicaId> forwardsTo() {
         SortedSet<ReplicaId> siblings = new TreeSet<>(peers.keySet());
         siblings.removeIf(peer -> !peers.get(peer).servedSibling());
         return siblings;
@@ -87,7 +87,7 @@ public record ShardView(
                 unsentDeltas,
                 pending,
                 tombstones,
-                heard,
+                unapplied,
                 forks,
                 Map.of());
     }
@@ -98,9 +98,10 @@ public record ShardView(
      * @param ackedSeq the sequence number of the last local delta that the peer has acknowledged or reported
      * @param reported the applied vector of its last report; an acknowledgement is newer, but covers only some origins
      * @param servedSibling whether the peer is a connected sibling that is applying the deltas that this shard sends
-     * @param passesTo the peer's own {@link ShardView#passesTo}, according to its last report
+     * @param forwardsTo the peer's own {@link ShardView#forwardsTo}, according to its last report
      */
-    public record PeerProgress(long ackedSeq, VersionVector reported, boolean servedSibling, Set<ReplicaId> passesTo) {}
+    public record PeerProgress(
+            long ackedSeq, VersionVector reported, boolean servedSibling, Set<ReplicaId> forwardsTo) {}
 
     /**
      * Tombstone statistics of one shard. The first two numbers are 0 until the first sweep has ended.

@@ -58,7 +58,7 @@ final class WriteApplier {
     /** Applies one write whose register is loaded, and stores its idempotency record. */
     WriteResult apply(StepState step, Input.LocalWrite tap) {
         LwwRegister old = step.register(tap.key()).register();
-        // A user must not be able to change a base count by choosing its element as a user id.
+        // A base count is stored under a reserved user id, which only backdated writes may change.
         boolean writes =
                 tap.writes() && (tap.backdated().isPresent() || !tap.key().isBase());
         WriteResult result = writes ? write(step, tap, old) : result(step, tap, WriteResultKind.SUPERSEDED, old, old);
@@ -74,7 +74,7 @@ final class WriteApplier {
     private void storeIdempotencyRecord(StepState step, IdempotencyRecord idempotencyRecord) {
         step.idempotencyRecords.add(idempotencyRecord);
         if (step.members.hasSiblingOf(self)) {
-            log.idempotencyRecord(idempotencyRecord);
+            log.addIdempotencyRecord(idempotencyRecord);
         }
     }
 
@@ -110,7 +110,7 @@ final class WriteApplier {
             return result(step, tap, WriteResultKind.CLOCK_REFUSED, old, old);
         }
         counting.replace(step, tap.key(), StoredRegister.of(register, log.openSeq()));
-        log.register(tap.key(), register);
+        log.addRegister(tap.key(), register);
         rememberFutureTap(tap, register, step.now);
         boolean same = old.weight() == register.weight() && old.kind() == register.kind();
         return result(step, tap, same ? WriteResultKind.UNCHANGED : WriteResultKind.CHANGED, old, register);
@@ -163,8 +163,8 @@ final class WriteApplier {
                 && tap.session().compareTo(old.stamp().time()) <= 0) {
             return isAfterFutureTap(tap, time) ? new Stamp(earliestTime(tap, old, floor, limit), self) : Stamp.NEVER;
         }
-        // A hybrid clock that is ahead of the wall clock barely advances, so the age is measured from at most the
-        // limit.
+        // A hybrid clock that is ahead of the wall clock does not track elapsed time, so it is capped at the drift
+        // limit before the age is subtracted.
         HybridTimestamp tapped = HybridTimestamp.min(now, limit).minusMicros(tap.ageMicros());
         // The session may contain a newer tap that has not arrived here yet; see ADR 0011.
         boolean afterSession = session.equals(HybridTimestamp.ZERO) || tapped.compareTo(session) > 0;

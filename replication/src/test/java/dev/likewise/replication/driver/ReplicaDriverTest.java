@@ -75,12 +75,12 @@ class ReplicaDriverTest {
         driver.enqueue(0, new Input.PeerReport(PEER, latest));
         driver.enqueue(0, new Input.PeerDown(GONE));
         driver.enqueue(0, new Input.PeerReport(GONE, latest));
-        driver.enqueue(0, new Input.AllMet());
+        driver.enqueue(0, new Input.AllPeersContacted());
         driver.abandon();
         driver.load(store, MemberTable.EMPTY, view -> {});
         step();
 
-        assertThat(seen).containsExactly(new Input.PeerUp(PEER, latest), new Input.AllMet());
+        assertThat(seen).containsExactly(new Input.PeerUp(PEER, latest), new Input.AllPeersContacted());
     }
 
     @Test

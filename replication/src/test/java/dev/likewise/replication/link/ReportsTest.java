@@ -78,14 +78,14 @@ class ReportsTest {
     @Test
     void allMetIsPermanentAndAppliesToEveryShard() {
         reader.apply(write(MemberTable.EMPTY, views()), 1);
-        assertThat(reader.views()).noneMatch(PeerView::allMet);
+        assertThat(reader.views()).noneMatch(PeerView::allPeersContacted);
         writer.seen(1);
         ReportFrame met = writer.next(TestNode.at(2), new ReportedState(MemberTable.EMPTY, views(), true, ""))
                 .build();
         assertThat(met.getShardsList()).isEmpty();
         assertThat(reader.apply(met, 2)).containsExactly(0, 1, 2);
         reader.apply(write(MemberTable.EMPTY, views(VersionVector.EMPTY.with(B, new LogPosition(1, 1)))), 3);
-        assertThat(reader.views()).allMatch(PeerView::allMet);
+        assertThat(reader.views()).allMatch(PeerView::allPeersContacted);
     }
 
     @Test

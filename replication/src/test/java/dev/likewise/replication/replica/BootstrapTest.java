@@ -43,14 +43,15 @@ class BootstrapTest {
 
     @Test
     void startsWhenAllPeersAreEmpty() {
-        bootstrapNode.step(Steps.at(1), members(B), new Input.PeerUp(B, empty()), new Input.AllMet(), new Input.Tick());
+        bootstrapNode.step(
+                Steps.at(1), members(B), new Input.PeerUp(B, empty()), new Input.AllPeersContacted(), new Input.Tick());
 
         assertThat(bootstrapNode.view().pending()).isFalse();
     }
 
     @Test
     void startsWhenItsOnlyPeerIsItself() {
-        bootstrapNode.step(Steps.at(1), members(), new Input.AllMet(), new Input.Tick());
+        bootstrapNode.step(Steps.at(1), members(), new Input.AllPeersContacted(), new Input.Tick());
 
         assertThat(bootstrapNode.view().pending()).isFalse();
     }
@@ -68,7 +69,11 @@ class BootstrapTest {
     @Test
     void waitsForAMemberKnownOnlyThroughPeers() {
         bootstrapNode.step(
-                Steps.at(1), members(B, C), new Input.PeerUp(B, empty()), new Input.AllMet(), new Input.Tick());
+                Steps.at(1),
+                members(B, C),
+                new Input.PeerUp(B, empty()),
+                new Input.AllPeersContacted(),
+                new Input.Tick());
         bootstrapNode.step(Steps.at(1_000_000), new Input.Tick());
 
         assertThat(bootstrapNode.view().pending()).isTrue();
@@ -82,7 +87,7 @@ class BootstrapTest {
                 members(B, C),
                 new Input.PeerUp(B, empty()),
                 new Input.PeerUp(C, settled),
-                new Input.AllMet());
+                new Input.AllPeersContacted());
 
         assertThat(met.sends()).anyMatch(send -> send.to().equals(C) && send.message() instanceof Message.SnapshotPull);
         assertThat(bootstrapNode.view().pending()).isTrue();
@@ -105,7 +110,7 @@ class BootstrapTest {
                 Steps.at(1),
                 members(SIBLING),
                 new Input.PeerUp(SIBLING, empty()),
-                new Input.AllMet(),
+                new Input.AllPeersContacted(),
                 new Input.Tick());
         bootstrapNode.step(Steps.at(1_000_000), new Input.Tick());
         assertThat(bootstrapNode.view().pending()).isTrue();
@@ -117,7 +122,7 @@ class BootstrapTest {
                 Steps.at(1),
                 members(SIBLING),
                 new Input.PeerUp(SIBLING, empty().withMembership(Set.of(), true)),
-                new Input.AllMet(),
+                new Input.AllPeersContacted(),
                 new Input.Tick());
         bootstrapNode.step(Steps.at(GRACE), new Input.Tick());
         assertThat(bootstrapNode.view().pending()).isTrue();

@@ -87,7 +87,7 @@ class BridgeheadsTest {
         like();
         assertThat(cluster.get(EU2).applied(AP)).isEqualTo(2);
         pass(2);
-        assertThat(cluster.get(EU2).view().passesTo()).isEmpty();
+        assertThat(cluster.get(EU2).view().forwardsTo()).isEmpty();
         cluster.thaw(EU1);
         converge();
         like();

@@ -24,13 +24,13 @@ class BrokenRulesTest {
         return Stream.of(
                 broken("a replica never corrects its counter entry", "double-tap-across-a-partition", new Rules() {
                     @Override
-                    int correction(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
-                        return Math.max(0, super.correction(old, replacement, replica));
+                    int creditChange(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
+                        return Math.max(0, super.creditChange(old, replacement, replica));
                     }
                 }),
                 broken("presence is used instead of credits", "unlike-before-its-like", new Rules() {
                     @Override
-                    int correction(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
+                    int creditChange(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
                         return (replacement.present() ? 1 : 0) - (old.present() ? 1 : 0);
                     }
                 }),

@@ -66,7 +66,7 @@ class PurgingTest {
     void waitingTombstonesAreCountedButNotReread() {
         int unlikes = 1_000;
         TestReplica alone = new TestReplica(A, sweepingOften(), new Rules());
-        alone.step(Steps.at(0), new Input.AllMet());
+        alone.step(Steps.at(0), new Input.AllPeersContacted());
         for (int i = 0; i < unlikes; i++) {
             alone.step(Steps.at(i), Steps.unlike("p", "u" + i));
         }
@@ -91,7 +91,7 @@ class PurgingTest {
     @Test
     void tickOnlySchedulesTheSweep() {
         TestReplica alone = new TestReplica(A, sweepingOften(), new Rules());
-        alone.step(Steps.at(0), new Input.AllMet(), Steps.unlike("p", "u"));
+        alone.step(Steps.at(0), new Input.AllPeersContacted(), Steps.unlike("p", "u"));
         assertThat(alone.step(Steps.at(1), new Input.Tick()).unfinished()).isTrue();
         assertThat(alone.queueReads).isZero();
         assertThat(alone.step(Steps.at(1), new Input.Proceed()).unfinished()).isFalse();
@@ -102,7 +102,7 @@ class PurgingTest {
     void tombstonesAreCountedOnceAndCorrectlyUnderConcurrentTaps() {
         TestReplica alone = new TestReplica(A, sweeping(5_000, 7), new Rules());
         SplittableRandom random = new SplittableRandom(1);
-        alone.step(Steps.at(0), new Input.AllMet());
+        alone.step(Steps.at(0), new Input.AllPeersContacted());
         for (int i = 0; i < 300; i += 2) {
             alone.step(Steps.at(0), Steps.unlike("p", "u" + i), Steps.unlike("p", "u" + (i + 1)));
         }
@@ -257,7 +257,7 @@ class PurgingTest {
         eagerGc.unlike(A, "p", "x");
         cluster.pass(10 * AGE_MILLIS);
         assertThat(eagerGc.tombstones(A)).isOne();
-        cluster.step(A, new Input.AllMet());
+        cluster.step(A, new Input.AllPeersContacted());
         cluster.pass(5_000);
         assertThat(eagerGc.tombstones(A)).isZero();
         assertThat(alone.view().tombstones().purged()).isOne();

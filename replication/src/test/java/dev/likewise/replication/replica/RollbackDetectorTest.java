@@ -165,6 +165,6 @@ class RollbackDetectorTest {
         step(new Input.PeerUp(B, PeerView.NOTHING));
         StepOutcome ahead = step(new Input.Received(B, new Message.CountLane(end, new TreeMap<>())));
 
-        assertThat(ahead.view().heard().of(B)).isEqualTo(end);
+        assertThat(ahead.view().unapplied().of(B)).isEqualTo(end);
     }
 }

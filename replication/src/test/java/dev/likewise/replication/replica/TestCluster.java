@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Some replicas and the network between them, in one thread and in an order that never varies: what is sent first arrives
- * first, each message in a step of its own. All that is sent passes through its frame's bytes.
+ * Some replicas and the network between them, in one thread and in an order that never varies: what is sent first
+ * arrives first, each message in a step of its own. All that is sent passes through its frame's bytes.
  */
 final class TestCluster {
     /** The start time of every scenario, 2027-01-15. */
@@ -130,7 +130,7 @@ final class TestCluster {
         links.add(new Pair(b, a));
         replicas.keySet().forEach(id -> members = members.with(id, ClusterMember.UNKNOWN));
         for (ReplicaId end : List.of(a, b)) {
-            step(end, new Input.MembersUpdate(members), new Input.AllMet());
+            step(end, new Input.MembersUpdate(members), new Input.AllPeersContacted());
         }
         PeerView ofA = get(a).peerView();
         PeerView ofB = get(b).peerView();

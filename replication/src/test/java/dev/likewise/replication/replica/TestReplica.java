@@ -155,7 +155,7 @@ final class TestReplica {
                 ForkTips.NONE,
                 store.members().retired(),
                 hasMetAll,
-                view.passesTo());
+                view.forwardsTo());
     }
 
     ShardReader reader() {

@@ -28,9 +28,9 @@ public enum BrokenRule {
      */
     NO_CORRECTION(new Rules() {
         @Override
-        int correction(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
+        int creditChange(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
             boolean own = replacement.stamp().replica().equals(replica.owner());
-            return own ? super.correction(old, replacement, replica) : 0;
+            return own ? super.creditChange(old, replacement, replica) : 0;
         }
     }),
     /** The origin pushes to every node of another region. */
@@ -77,19 +77,19 @@ public enum BrokenRule {
     }),
     OLDER_REGISTER_REPLACES(new Rules() {
         @Override
-        boolean replaces(LwwRegister heard, LwwRegister held) {
-            return held.isNever() || !heard.stamp().isAfter(held.stamp());
+        boolean replaces(LwwRegister remote, LwwRegister held) {
+            return held.isNever() || !remote.stamp().isAfter(held.stamp());
         }
     }),
     EVERY_REGISTER_REPLACES(new Rules() {
         @Override
-        boolean replaces(LwwRegister heard, LwwRegister held) {
+        boolean replaces(LwwRegister remote, LwwRegister held) {
             return true;
         }
     }),
     NO_REGISTER_REPLACES(new Rules() {
         @Override
-        boolean replaces(LwwRegister heard, LwwRegister held) {
+        boolean replaces(LwwRegister remote, LwwRegister held) {
             return held.isNever();
         }
     }),
@@ -107,8 +107,8 @@ public enum BrokenRule {
         }
 
         @Override
-        CounterEntry mergeEntry(CounterEntry held, CounterEntry heard) {
-            return heard;
+        CounterEntry mergeEntry(CounterEntry held, CounterEntry remote) {
+            return remote;
         }
     }),
     PURGE_WITH_CREDITS(new Rules() {
@@ -176,13 +176,13 @@ public enum BrokenRule {
     }),
     PURGE_WHILE_PENDING(new Rules() {
         @Override
-        boolean mayPurge(boolean pending, boolean allMet) {
-            return allMet;
+        boolean mayPurge(boolean pending, boolean allPeersContacted) {
+            return allPeersContacted;
         }
     }),
     PURGE_BEFORE_ALL_MET(new Rules() {
         @Override
-        boolean mayPurge(boolean pending, boolean allMet) {
+        boolean mayPurge(boolean pending, boolean allPeersContacted) {
             return !pending;
         }
     }),
@@ -265,31 +265,31 @@ public enum BrokenRule {
     /** A winning register of a peer corrects only the plain likes. */
     KIND_NOT_CORRECTED(new Rules() {
         @Override
-        int correction(LwwRegister old, LwwRegister replacement, ReplicaId entry) {
+        int creditChange(LwwRegister old, LwwRegister replacement, ReplicaId entry) {
             boolean own = replacement.stamp().replica().equals(entry.owner());
-            return own || entry.kind() == 0 ? super.correction(old, replacement, entry) : 0;
+            return own || entry.kind() == 0 ? super.creditChange(old, replacement, entry) : 0;
         }
     }),
     /** The new kind is incremented, but the old kind is not decremented. */
     OLD_KIND_NOT_DECREMENTED(new Rules() {
         @Override
-        int correction(LwwRegister old, LwwRegister replacement, ReplicaId entry) {
+        int creditChange(LwwRegister old, LwwRegister replacement, ReplicaId entry) {
             boolean left = replacement.present() && old.kind() == entry.kind() && replacement.kind() != entry.kind();
-            return left ? 0 : super.correction(old, replacement, entry);
+            return left ? 0 : super.creditChange(old, replacement, entry);
         }
     }),
     /** The later stamp wins regardless of the ranks. */
     RANK_IGNORED(new Rules() {
         @Override
-        boolean replaces(LwwRegister heard, LwwRegister held) {
-            return heard.stamp().isAfter(held.stamp());
+        boolean replaces(LwwRegister remote, LwwRegister held) {
+            return remote.stamp().isAfter(held.stamp());
         }
     }),
     /** Of two registers with the same stamp, each replica keeps the one that it received first. */
     TIE_NOT_BROKEN(new Rules() {
         @Override
-        boolean replaces(LwwRegister heard, LwwRegister held) {
-            return !heard.stamp().equals(held.stamp()) && super.replaces(heard, held);
+        boolean replaces(LwwRegister remote, LwwRegister held) {
+            return !remote.stamp().equals(held.stamp()) && super.replaces(remote, held);
         }
     }),
     SETTLED_WITHOUT_RANK(new Rules() {

@@ -124,7 +124,7 @@ final class Result {
     /** Returns the workload's targets for which all contenders took part. */
     List<Target.Outcome> outcomes() {
         return Target.of(workload).stream()
-                .flatMap(target -> target.judge(workload, this).stream())
+                .flatMap(target -> target.evaluate(workload, this).stream())
                 .toList();
     }
 

@@ -114,7 +114,7 @@ record Target(String figure, Function<Result, List<Double>> rounds, Bound bound,
     }
 
     /** Returns nothing if the result lacks the figure, for example because {@code --with} did not name the peer. */
-    Optional<Outcome> judge(Workload workload, Result result) {
+    Optional<Outcome> evaluate(Workload workload, Result result) {
         return Summary.of(rounds.apply(result))
                 .map(measured -> new Outcome(
                         workload.label(), figure, measured, bound, floor, goal, verdict(measured.median())));

@@ -66,9 +66,9 @@ final class ConvergenceInvariants {
             for (SimNode other : world.nodes) {
                 boolean linked = node != other && !world.network.partitions.isPartitioned(node.index, other.index);
                 for (int shard = 0; linked && shard < world.shards(); shard++) {
-                    HybridTimestamp heard =
+                    HybridTimestamp receivedUntil =
                             node.process().view(shard).receivedUntil().getOrDefault(other.id, HybridTimestamp.ZERO);
-                    if (heard.compareTo(until.get(other.index)) < 0) {
+                    if (receivedUntil.compareTo(until.get(other.index)) < 0) {
                         return false;
                     }
                 }

@@ -52,7 +52,7 @@ final class CountInvariants {
         int shard = outcome.view().shard();
         Map<ShardSubject, PnVector> counts = published.get(node.index);
         if (outcome.recount()) {
-            counts.keySet().removeIf(place -> place.shard() == shard);
+            counts.keySet().removeIf(counter -> counter.shard() == shard);
         }
         outcome.counts().forEach((subject, entries) -> {
             requireNotNegative(node, shard, subject, entries);
@@ -96,21 +96,21 @@ final class CountInvariants {
     }
 
     void checkConverged(SimNode node) {
-        published.get(node.index).forEach((place, entries) -> {
-            if (!entries.equals(node.store().shard(place.shard()).counterEntries(place.subject()))) {
+        published.get(node.index).forEach((counter, entries) -> {
+            if (!entries.equals(node.store().shard(counter.shard()).counterEntries(counter.subject()))) {
                 throw new InvariantViolation(
                         "after convergence the published count equals the stored count",
                         node,
-                        place.shard(),
-                        place.subject() + ": " + entries);
+                        counter.shard(),
+                        counter.subject() + ": " + entries);
             }
         });
-        ahead.get(node.index).forEach((place, entries) -> {
+        ahead.get(node.index).forEach((counter, entries) -> {
             throw new InvariantViolation(
                     "after convergence no value from the count lane remains",
                     node,
-                    place.shard(),
-                    place.subject() + ": " + entries);
+                    counter.shard(),
+                    counter.subject() + ": " + entries);
         });
     }
 }

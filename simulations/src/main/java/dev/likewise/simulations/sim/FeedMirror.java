@@ -142,7 +142,7 @@ final class FeedMirror {
             return page.more();
         }
         for (ClusterReader.RegisterChange write : page.writes()) {
-            String id = write.place().id(write.register().stamp().replica());
+            String id = write.position().id(write.register().stamp().replica());
             require(seen.add(id), "a change is delivered once, whichever nodes serve the feed", id);
             registers.merge(write.key(), write.register(), LwwRegister::merge);
         }

@@ -4,9 +4,9 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.ChangeBatch;
-import dev.likewise.replication.feed.ClusterReader.ExportPosition;
 import dev.likewise.replication.feed.ClusterReader.GoneException;
 import dev.likewise.replication.feed.ClusterReader.RegisterChange;
+import dev.likewise.replication.feed.ClusterReader.WritePosition;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.wire.DeltaReader.DecodedDelta.DecodedRegister;
 import java.nio.ByteBuffer;
@@ -85,7 +85,7 @@ final class FeedPageChecker {
                 "the feed delivers only durable deltas",
                 range);
         List<RegisterChange> delivered = page.writes().stream()
-                .filter(write -> write.place().shard() == shard
+                .filter(write -> write.position().shard() == shard
                         && write.register().stamp().replica().equals(origin))
                 .toList();
         List<RegisterChange> expected = new ArrayList<>();
@@ -93,7 +93,7 @@ final class FeedPageChecker {
             List<DecodedRegister> taps = log.entry(seq).decoded().registers();
             for (int row = 0; row < taps.size(); row++) {
                 RegisterChange write = new RegisterChange(
-                        new ExportPosition(shard, seq, row),
+                        new WritePosition(shard, seq, row),
                         taps.get(row).key(),
                         taps.get(row).register());
                 if (!mayBeOmitted(write) || delivered.contains(write)) {
@@ -113,7 +113,7 @@ final class FeedPageChecker {
 
     /** The feed may omit a present register that has since lost to a tombstone. */
     private boolean mayBeOmitted(RegisterChange write) {
-        ShardReader store = node.store().shard(write.place().shard());
+        ShardReader store = node.store().shard(write.position().shard());
         return write.register().present()
                 && !store.registers(List.of(write.key())).get(0).register().present();
     }

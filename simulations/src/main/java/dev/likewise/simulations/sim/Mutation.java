@@ -100,7 +100,7 @@ enum Mutation {
         Optional<RegisterMutator> change(Operation operation) {
             return operation.verb() != Operation.Verb.MODERATE
                     ? operation.change()
-                    : Optional.of((old, stamp) -> Comment.living(old)
+                    : Optional.of((old, stamp) -> Comment.undeleted(old)
                             .flatMap(held -> Comment.moderate(CommentStatus.ofKind(operation.kind()), held.version())
                                     .apply(old, stamp)));
         }
@@ -283,7 +283,7 @@ enum Mutation {
                             view.unsentDeltas(),
                             view.pending(),
                             view.tombstones(),
-                            view.heard(),
+                            view.unapplied(),
                             view.forks(),
                             view.peers()),
                     outcome.faults(),
@@ -308,7 +308,7 @@ enum Mutation {
         @Override
         List<Input> firstInputs(List<Input> inputs) {
             return inputs.stream()
-                    .filter(input -> !(input instanceof Input.PeerUp || input instanceof Input.AllMet))
+                    .filter(input -> !(input instanceof Input.PeerUp || input instanceof Input.AllPeersContacted))
                     .toList();
         }
     },

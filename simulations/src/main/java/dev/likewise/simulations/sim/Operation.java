@@ -104,7 +104,7 @@ record Operation(Verb verb, int kind, String text, HybridTimestamp createdAt) {
     }
 
     private static boolean awaitsApproval(LwwRegister comment) {
-        return Comment.living(comment)
+        return Comment.undeleted(comment)
                 .filter(held -> held.status() == CommentStatus.RESTRICTED && !held.locked())
                 .isPresent();
     }

@@ -342,23 +342,23 @@ final class SimNetwork {
             pump();
         }
 
-        private void travel(Packet parcel) {
-            world.time.after(parcel.readyAt() - world.time.now(), () -> {
+        private void travel(Packet packet) {
+            world.time.after(packet.readyAt() - world.time.now(), () -> {
                 if (!broken && !partitions.isPartitioned(source.node(), target.node())) {
-                    deliver(parcel);
+                    deliver(packet);
                 } else if (!broken) {
                     world.counters.increment(Counter.FRAMES_LOST);
                 }
             });
         }
 
-        private void deliver(Packet parcel) {
+        private void deliver(Packet packet) {
             if (!target.isOpen()) {
                 reset();
-            } else if (parcel.frame() != null) {
-                target.process.received(target.link, parcel.frame());
+            } else if (packet.frame() != null) {
+                target.process.received(target.link, packet.frame());
             } else {
-                target.closed(parcel.end());
+                target.closed(packet.end());
             }
         }
 

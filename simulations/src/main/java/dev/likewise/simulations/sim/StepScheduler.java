@@ -146,7 +146,7 @@ final class StepScheduler implements Effects {
         }
 
         private boolean isIdle() {
-            return waiting() == 0 && driver.isIdle() && !driver.isUnfinished();
+            return waiting() == 0 && driver.isIdle() && !driver.hasBackgroundWork();
         }
 
         /** Schedules the next step, unless one is already scheduled. */
@@ -160,7 +160,7 @@ final class StepScheduler implements Effects {
         /** Passes some of the queued inputs to the driver, and runs a step. */
         private void run() {
             scheduled = false;
-            driver.proceed();
+            driver.scheduleBackgroundWork();
             take();
             if (!process.storeHealthy()) {
                 driver.abandon().forEach(tap -> process.fail(tap, Attempt.State.REJECTED));

@@ -150,7 +150,7 @@ final class Workload {
                 .registers(List.of(key))
                 .get(0)
                 .register();
-        return Comment.living(held).map(Comment::text).orElse("");
+        return Comment.undeleted(held).map(Comment::text).orElse("");
     }
 
     /** Submits one tap of a user, with retries, and returns the first request. */

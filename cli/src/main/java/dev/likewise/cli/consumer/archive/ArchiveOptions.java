@@ -48,7 +48,7 @@ public final class ArchiveOptions {
      * Opens a directory or a bucket without accessing it. The caller must close the target.
      *
      * @param environment selects a proxy
-     * @throws Failure if the place or the options are unusable
+     * @throws Failure if the location or the options are unusable
      */
     public ArchiveStorage open(String location, Trust trust, Map<String, String> environment) {
         Matcher bucket = BUCKET.matcher(location);

@@ -65,7 +65,9 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
     /** A node sends its status four times in this period. If it is silent for longer, other nodes are preferred. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The longest time for which reads wait to be combined, so that a distant node or a slow disk does not add more. */
+    /**
+     * The longest time for which reads wait to be combined, so that a distant node or a slow disk does not add more.
+     */
     static final long COMBINE_MILLIS = 2;
 
     private static final int HANDSHAKE_BYTES_MAX = 8 << 10;
@@ -333,7 +335,9 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
         if (tls != null && !tls.handshakeFuture().isDone()) {
             return "the TLS handshake timed out after";
         }
-        return nodeState == null ? "the node accepted the connection, but did not respond within" : "nothing heard for";
+        return nodeState == null
+                ? "the node accepted the connection, but did not respond within"
+                : "nothing received for";
     }
 
     /** Closes the link and fails its calls. Only the first reason is recorded. */

@@ -406,7 +406,7 @@ public final class Split implements Splits, AutoCloseable {
             return List.of("this node is recovering the writes of its previous incarnation");
         }
         if (engine.writes().range().equals(halves.range())) {
-            engine.writes().awaitFence();
+            engine.writes().drainAndSealRange();
             mark(markers, Phase.FENCED);
         }
         return List.of();

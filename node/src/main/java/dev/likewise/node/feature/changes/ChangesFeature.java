@@ -27,8 +27,8 @@ import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterReader;
-import dev.likewise.replication.feed.ClusterReader.ExportPosition;
 import dev.likewise.replication.feed.ClusterReader.GoneException;
+import dev.likewise.replication.feed.ClusterReader.WritePosition;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
 import dev.likewise.replication.store.UnreadableRowException;
 import java.nio.BufferUnderflowException;
@@ -168,7 +168,7 @@ public final class ChangesFeature implements Feature {
      */
     private <T> T readNotBefore(String cursor, Supplier<T> reading) {
         ClusterPosition position = position(cursor)
-                .or(() -> place(FeedContent.COUNTS, cursor).map(ExportCursor::changes))
+                .or(() -> exportCursor(FeedContent.COUNTS, cursor).map(ExportCursor::changes))
                 .orElseThrow(() -> FeedQuery.invalidChangesCursor(AFTER));
         return read(reader -> {
             requireNotBehind(reader, position);
@@ -187,9 +187,9 @@ public final class ChangesFeature implements Feature {
         List<Change> changes = new ArrayList<>(page.writes().size());
         for (ClusterReader.RegisterChange write : page.writes()) {
             if (isVisible(of, write.key())) {
-                ExportPosition place = write.place();
-                String id = place.id(write.register().stamp().replica());
-                changes.add(change(id, place.shard(), write.key(), write.register(), authors));
+                WritePosition position = write.position();
+                String id = position.id(write.register().stamp().replica());
+                changes.add(change(id, position.shard(), write.key(), write.register(), authors));
             }
         }
         return new ChangesPage(
@@ -223,7 +223,7 @@ public final class ChangesFeature implements Feature {
     private void export(Request request, Responder responder) {
         FeedQuery query = FeedQuery.of(request);
         Optional<ExportCursor> after =
-                query.after().map(text -> place(query.of(), text).orElseThrow(FeedQuery::invalidExportCursor));
+                query.after().map(text -> exportCursor(query.of(), text).orElseThrow(FeedQuery::invalidExportCursor));
         Optional<ClusterPosition> notBefore = query.notBefore()
                 .map(text -> position(text).orElseThrow(() -> FeedQuery.invalidChangesCursor(FeedQuery.NOT_BEFORE)));
         services.credentials().requireScope(request, query.of().scope());
@@ -238,9 +238,9 @@ public final class ChangesFeature implements Feature {
         services.pool().runBulk(responder, () -> responder.respond(read(page, query.unsynced())));
     }
 
-    private Optional<ExportCursor> place(FeedContent of, String cursor) {
+    private Optional<ExportCursor> exportCursor(FeedContent of, String cursor) {
         return decodeCursor(exportFeedName(of), cursor, bytes -> ExportCursor.readFrom(bytes, shards))
-                .filter(place -> place.isWithin(of));
+                .filter(position -> position.isWithin(of));
     }
 
     private static void requireNotBehind(ClusterReader reader, ClusterPosition position) {

@@ -137,7 +137,7 @@ final class AuthorRoutes {
             String list = relation + " of " + subject.id();
             String after = cursors.of(request, list, Cursor::id).orElse("");
             services.respondFromDisk(responder, () -> {
-                List<String> users = reader.members(subject, after, limit + 1).stream()
+                List<String> users = reader.elementsAfter(subject, after, limit + 1).stream()
                         .map(PresentElement::element)
                         .toList();
                 Optional<String> next = users.size() > limit

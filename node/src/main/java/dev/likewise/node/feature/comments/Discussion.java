@@ -171,7 +171,7 @@ final class Discussion {
             Subject pinned = Subject.pins(post);
             pins = reader.counterEntries(pinned).isEmpty()
                     ? List.of()
-                    : reader.members(pinned, "", PINS_READ).stream()
+                    : reader.elementsAfter(pinned, "", PINS_READ).stream()
                             .map(PresentElement::element)
                             .toList();
         }
@@ -282,7 +282,7 @@ final class Discussion {
                 scanned += batchSize, batchSize = Math.min(ROWS_PER_READ_MAX, SCANNED_ROWS_MAX - scanned)) {
             List<PresentElement> read = newestFirst
                     ? reader.elementsBefore(subject, last, batchSize)
-                    : reader.members(subject, last, batchSize);
+                    : reader.elementsAfter(subject, last, batchSize);
             for (PresentElement stored : read) {
                 Optional<Row> row = Row.of(reader, subject, stored);
                 if (row.isPresent() && !skipped.test(stored.element()) && isListed(row.get())) {

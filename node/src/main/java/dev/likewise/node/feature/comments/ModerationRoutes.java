@@ -279,7 +279,7 @@ final class ModerationRoutes {
         writes.removeIf(write -> reader.register(write.key()).present() == write.present());
         if (status != CommentStatus.PENDING) {
             Subject copies = Subject.reportedTexts(row.id());
-            reader.members(copies, "", REPORTED_TEXTS_REMOVED)
+            reader.elementsAfter(copies, "", REPORTED_TEXTS_REMOVED)
                     .forEach(copy -> writes.add(RegisterUpdate.set(new RegisterKey(copies, copy.element()), false)));
         }
         return writes;

@@ -52,7 +52,7 @@ final class QueueRoutes {
         int limit = Cursor.limit(request, PAGE_SIZE_DEFAULT, PageRoutes.LIMIT_MAX);
         String after = cursors.of(request, "queue", Cursor::id).orElse("");
         services.respondFromDisk(responder, () -> {
-            List<PresentElement> queued = reader.members(Subject.QUEUE, after, Discussion.SCANNED_ROWS_MAX + 1);
+            List<PresentElement> queued = reader.elementsAfter(Subject.QUEUE, after, Discussion.SCANNED_ROWS_MAX + 1);
             int rows = Math.min(queued.size(), Discussion.SCANNED_ROWS_MAX);
             JsonBytes json = new JsonBytes(1_024).plain("{\"comments\":[");
             int scanned = 0;
@@ -103,14 +103,14 @@ final class QueueRoutes {
     }
 
     private JsonBytes write(JsonBytes json, Discussion discussion, Row row) {
-        List<String> reasons = reader.members(Subject.reports(row.id()), "", REASONS_READ).stream()
+        List<String> reasons = reader.elementsAfter(Subject.reports(row.id()), "", REASONS_READ).stream()
                 .flatMap(report -> CommentReport.in(report.register().body()).stream())
                 .map(CommentReport::reason)
                 .filter(reason -> !UnicodeText.isBlank(reason))
                 .distinct()
                 .toList();
         List<String> earlierTexts =
-                reader.members(Subject.reportedTexts(row.id()), "", ModerationRoutes.REPORTED_TEXTS_MAX).stream()
+                reader.elementsAfter(Subject.reportedTexts(row.id()), "", ModerationRoutes.REPORTED_TEXTS_MAX).stream()
                         .flatMap(copy -> ReportedText.in(copy.register().body()).stream())
                         .map(ReportedText::text)
                         .filter(text -> row.status() != CommentStatus.DELETED

@@ -123,7 +123,7 @@ final class DataRemover {
                 if (key.subject().relation() == Relation.REPLY) {
                     threads.add(key.subject());
                 }
-                Optional<Comment> undeleted = register(key).flatMap(Comment::living);
+                Optional<Comment> undeleted = register(key).flatMap(Comment::undeleted);
                 // Any user can submit the id of another user's comment, so only the body identifies the author.
                 if (undeleted.isEmpty() || undeleted.get().author().equals(user)) {
                     removeDependents(key, relation -> relation.erasure() == ErasureRule.WITH_TEXT);
@@ -149,7 +149,7 @@ final class DataRemover {
     private void removeMentions(Subject thread, Set<String> users) throws InterruptedException {
         forEachElement(thread, reply -> {
             String mention =
-                    Comment.living(reply.register()).map(Comment::mention).orElse("");
+                    Comment.undeleted(reply.register()).map(Comment::mention).orElse("");
             if (users.contains(mention)) {
                 change(new RegisterKey(thread, reply.element()), Comment.unmention(mention));
             }
@@ -216,7 +216,7 @@ final class DataRemover {
     private RegisterKey detach(Subject subject, PresentElement comment, boolean last) throws InterruptedException {
         RegisterKey key = new RegisterKey(subject, comment.element());
         removeDependents(key, relation -> true);
-        Optional<String> author = Comment.living(comment.register()).map(Comment::author);
+        Optional<String> author = Comment.undeleted(comment.register()).map(Comment::author);
         forEachRow(key.element(), Relation.WROTE, row -> {
             if (author.isEmpty() || author.get().equals(row.subject().id())) {
                 remove(row);
@@ -259,7 +259,7 @@ final class DataRemover {
         forEachElement(
                 Subject.writtenBy(id),
                 row -> comments[0] += keysOfComment(row.element()).stream()
-                        .flatMap(key -> register(key).flatMap(Comment::living).stream())
+                        .flatMap(key -> register(key).flatMap(Comment::undeleted).stream())
                         .filter(comment -> comment.author().equals(id))
                         .count());
         return comments[0];

@@ -274,8 +274,8 @@ public final class Eraser implements Erasures {
     }
 
     /** Allows for clock drift, because a like that preceded the request can have a later timestamp. */
-    private boolean isCaughtUp(PresentElement request, HybridTimestamp heard) {
-        return heard.micros() > request.register().stamp().time().micros() + driftMicros;
+    private boolean isCaughtUp(PresentElement request, HybridTimestamp receivedUntil) {
+        return receivedUntil.micros() > request.register().stamp().time().micros() + driftMicros;
     }
 
     private void remove(ErasureKind kind, List<PresentElement> openRequests, boolean finalPass)
@@ -319,12 +319,12 @@ public final class Eraser implements Erasures {
      */
     private HybridTimestamp now() {
         long wall = clock.wallMicros();
-        long heard = engine.views().stream()
+        long latest = engine.views().stream()
                 .flatMap(shard -> shard.receivedUntil().values().stream())
                 .mapToLong(HybridTimestamp::micros)
                 .max()
                 .orElse(wall);
-        return HybridTimestamp.ofMicros(Math.max(wall, Math.min(heard, wall + AHEAD_MAX_MICROS)));
+        return HybridTimestamp.ofMicros(Math.max(wall, Math.min(latest, wall + AHEAD_MAX_MICROS)));
     }
 
     /**

@@ -97,7 +97,7 @@ public record Erasure(ErasureKind kind, String id) {
         List<Erasure> named = namedBy(key);
         named.addAll(reportedTextAuthor(key, register.body()));
         if (key.subject().relation().holdsComments()) {
-            Comment.living(register).stream()
+            Comment.undeleted(register).stream()
                     .flatMap(comment -> Stream.of(comment.author(), comment.mention()))
                     .filter(user -> !user.isEmpty())
                     .distinct()

@@ -40,7 +40,7 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
         if (named.stream().anyMatch(name -> name.covers(reads, time)) || isUnderErasedPost(key, time)) {
             return Optional.empty();
         }
-        Optional<Comment> comment = isComment ? Comment.living(write.register()) : Optional.empty();
+        Optional<Comment> comment = isComment ? Comment.undeleted(write.register()) : Optional.empty();
         // An erased user's comment is recovered as deleted, because other users' replies are attached to it.
         Stamp next = new Stamp(write.stamp().time().next(), write.stamp().replica());
         return comment.flatMap(current -> withoutUsers(current, time))

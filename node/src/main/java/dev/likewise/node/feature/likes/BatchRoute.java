@@ -140,7 +140,7 @@ final class BatchRoute implements Route {
         Batch(Responder responder) {
             this.responder = responder;
             this.window = new WriteWindow<>(
-                    services.writes().port(),
+                    services.writes().delegate(),
                     responder.executor(),
                     WINDOW,
                     false,

@@ -90,7 +90,7 @@ final class CountRoutes {
     }
 
     private static void prefetch(LikeReader reader, List<String> posts, String user, List<PostExtra> with) {
-        reader.expect(posts, Relation.LIKE, Relation.HIDES_COUNT);
+        reader.prefetch(posts, Relation.LIKE, Relation.HIDES_COUNT);
         with.forEach(extra -> extra.prefetch(reader, posts, user));
     }
 

@@ -182,8 +182,8 @@ final class EngagementRoutes {
             implements PostExtra {
         @Override
         public void prefetch(LikeReader reader, List<String> posts, String user) {
-            reader.expect(posts, ofPost);
-            ofUser.forEach(relation -> reader.expectRegisters(posts, user, relation));
+            reader.prefetch(posts, ofPost);
+            ofUser.forEach(relation -> reader.prefetchRegisters(posts, user, relation));
         }
 
         @Override

@@ -127,7 +127,7 @@ final class InspectRoutes {
     void register(Request request, Responder responder) {
         RegisterKey key = RegisterKey.like(
                 request.pathId("post"), Query.checkedAccountOrVisitor("user", request.pathText("user")));
-        services.writes().requireOwn(key);
+        services.writes().requireInThisCell(key);
         services.credentials().requireScope(request, SCOPE);
         services.respondFromDisk(responder, () -> LikeResponses.ok(LikeResponses.NO_STORE, readRegister(key)));
     }

@@ -147,7 +147,7 @@ public final class LikeReader {
     }
 
     /** See {@link Reads#prefetch}. */
-    public void expect(List<String> posts, Relation... relations) {
+    public void prefetch(List<String> posts, Relation... relations) {
         reads.prefetch(posts, relations);
     }
 
@@ -156,7 +156,7 @@ public final class LikeReader {
      *
      * @param user {@code null} for an anonymous read, which has no registers
      */
-    void expectRegisters(List<String> posts, String user, Relation... relations) {
+    void prefetchRegisters(List<String> posts, String user, Relation... relations) {
         if (user != null) {
             reads.prefetchRegisters(posts, user, relations);
         }
@@ -191,7 +191,7 @@ public final class LikeReader {
     }
 
     /** See {@link Reads#elementsAfter}. */
-    public List<PresentElement> members(Subject subject, String after, int max) {
+    public List<PresentElement> elementsAfter(Subject subject, String after, int max) {
         return reads.elementsAfter(subject, after, max);
     }
 
@@ -215,17 +215,18 @@ public final class LikeReader {
     }
 
     /**
-     * Like {@link #members}, but excludes visitors. Their ids are contiguous, so they are skipped with a single seek.
+     * Like {@link #elementsAfter}, but excludes visitors. Their ids are contiguous, so they are skipped with a single
+     * seek.
      */
     List<PresentElement> likersExcludingVisitors(Subject post, String after, int max) {
-        List<PresentElement> page = members(post, after, max);
+        List<PresentElement> page = elementsAfter(post, after, max);
         List<PresentElement> named = page.stream()
                 .takeWhile(liker -> !VisitorTokens.isVisitor(liker.element()))
                 .toList();
         if (named.size() == page.size()) {
             return page;
         }
-        return Stream.concat(named.stream(), members(post, VisitorTokens.LAST_ID, max - named.size()).stream())
+        return Stream.concat(named.stream(), elementsAfter(post, VisitorTokens.LAST_ID, max - named.size()).stream())
                 .toList();
     }
 
@@ -281,7 +282,7 @@ public final class LikeReader {
 
     /** Returns every user whose author register for this post is present. */
     List<PresentElement> authorRegisters(String post) {
-        return members(new Subject(Relation.AUTHOR, post), "", AUTHORS_MAX);
+        return elementsAfter(new Subject(Relation.AUTHOR, post), "", AUTHORS_MAX);
     }
 
     /**

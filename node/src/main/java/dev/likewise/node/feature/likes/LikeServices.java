@@ -57,7 +57,7 @@ public final class LikeServices {
     /**
      * Creates the services of a node.
      *
-     * @param partialCounts whether the counter in a tap's result covers only one shard, or both halves of a split
+     * @param partialCounts whether the counter in a tap's result may differ from the total, which must then be read
      * @throws IOException if the token file of the filter hook cannot be used
      */
     public static OnNode onNode(

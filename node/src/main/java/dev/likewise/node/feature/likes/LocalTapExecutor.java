@@ -35,7 +35,7 @@ final class LocalTapExecutor implements TapExecutor {
     private final LikeReader reader;
     private final Reactions reactions;
 
-    /** @param partialCounts whether the counter in a tap's result covers only one shard, or both halves of a split */
+    /** @param partialCounts whether the counter in a tap's result may differ from the total, which must then be read */
     LocalTapExecutor(
             Services services,
             Siblings siblings,
@@ -54,8 +54,9 @@ final class LocalTapExecutor implements TapExecutor {
 
     @Override
     public void execute(TapRequest tap, TapCallback callback) {
-        // A tap of unknown age stays local, where the writer rejects it, because the home node would treat it as new.
-        if (siblings.isHomeOf(tap.user()) || !writes.port().isAgeKnown(tap.age())) {
+        // After a process pause, a tap may have waited for any length of time. The home node would timestamp it as new,
+        // so it goes to the local writer, which rejects it.
+        if (siblings.isHomeOf(tap.user()) || !writes.delegate().isAgeKnown(tap.age())) {
             executeLocally(tap, callback);
         } else {
             siblings.forward(new SiblingForwarding.OutgoingTap(this, tap, callback));
@@ -65,7 +66,7 @@ final class LocalTapExecutor implements TapExecutor {
     /** Like {@link #execute}, but never forwards the tap. */
     void executeLocally(TapRequest tap, TapCallback callback) {
         // The engine checks this too, but by then a replay or a strict unlike would have used another cell's data.
-        writes.requireOwn(tap.key());
+        writes.requireInThisCell(tap.key());
         if (tap.idempotencyKey().isPresent()) {
             keys.claim(tap, callback, claimed -> executeClaimed(tap, claimed));
         } else if (tap.strict()) {
@@ -159,7 +160,7 @@ final class LocalTapExecutor implements TapExecutor {
                 callback.complete(new TapResponse(tap.key(), outcome, durability, hidden, true, current, tally));
         PendingWrite barrier =
                 PendingWrite.of(tap).asBarrier().replyTo(callback, (result, durability) -> respond.accept(durability));
-        if (!confirmsReplays() || writes.port().submit(barrier) != Writes.SubmitResult.ACCEPTED) {
+        if (!confirmsReplays() || writes.delegate().submit(barrier) != Writes.SubmitResult.ACCEPTED) {
             respond.accept(Durability.NODE);
         }
     }

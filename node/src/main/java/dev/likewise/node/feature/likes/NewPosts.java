@@ -93,7 +93,7 @@ final class NewPosts {
 
     private void lookUp(Request request, List<String> posts, Requester requester, Runnable admitted) {
         CompletableFuture<List<String>> lookup = reader.offer(requester.chargedTo(), requester.executor(), from -> {
-                    from.expect(posts, EVIDENCE);
+                    from.prefetch(posts, EVIDENCE);
                     return unknownAmong(posts, from);
                 })
                 // If too many reads are waiting, the lookup is dropped, and then times out.

@@ -126,8 +126,8 @@ public final class Reactions {
                     SessionOverlay.of(like, session.tapOn(post)));
         }
         for (int kind = 0; kind < names.size(); kind++) {
-            reader.expect(List.of(post), Relation.reaction(kind));
-            reader.expectRegisters(List.of(post), user, Relation.reaction(kind));
+            reader.prefetch(List.of(post), Relation.reaction(kind));
+            reader.prefetchRegisters(List.of(post), user, Relation.reaction(kind));
         }
         List<Long> counts = new ArrayList<>();
         List<Integer> mine = new ArrayList<>();

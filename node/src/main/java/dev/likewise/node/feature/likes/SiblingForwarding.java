@@ -175,7 +175,7 @@ public final class SiblingForwarding implements Feature {
         IncomingCallback callback = new IncomingCallback(incoming, server.nextLoop());
         callback.guard(() -> {
             String user = Query.checkedInternalId("user", request.getUser());
-            services.writes().requireOwn(user);
+            services.writes().requireInThisCell(user);
             services.rates().countUser(user);
             if (request.hasTap()) {
                 taps.executeLocally(

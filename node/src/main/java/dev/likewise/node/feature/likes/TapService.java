@@ -33,7 +33,7 @@ public final class TapService {
      * @throws ServiceException if the tap is rejected immediately, in which case the callback is not called
      */
     public void submit(Request request, TapRequest tap, TapCallback callback) {
-        writes.requireOwn(tap.key());
+        writes.requireInThisCell(tap.key());
         if (admission.delaysLikes()) {
             filterLock.acquire(tap.key(), release -> {
                 // Release on the event loop, so that a long queue of rejections does not unwind recursively.

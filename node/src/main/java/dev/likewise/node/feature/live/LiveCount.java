@@ -90,12 +90,12 @@ final class LiveCount {
 
     /** Like {@link #read}, for several posts, whose values a gateway fetches together. */
     static List<LiveCount> readAll(LikeServices likes, LikeReader reader, List<String> posts, Set<String> with) {
-        reader.expect(posts, Relation.LIKE, Relation.HIDES_COUNT);
+        reader.prefetch(posts, Relation.LIKE, Relation.HIDES_COUNT);
         if (with.contains(COMMENTS)) {
-            reader.expect(posts, Relation.COMMENT);
+            reader.prefetch(posts, Relation.COMMENT);
         }
         if (with.contains(REACTIONS)) {
-            reader.expect(posts, Relation.COMMENT_SETTINGS);
+            reader.prefetch(posts, Relation.COMMENT_SETTINGS);
         }
         return posts.stream().map(post -> read(likes, reader, post, with)).toList();
     }

@@ -285,8 +285,8 @@ final class RecordType {
                 : Optional.of(new DumpLine(post.get(), user, date, DumpLine.NO_BASE, label(), kind, key, value));
     }
 
-    private static Optional<String> postOf(Optional<Subject> location, Function<String, Optional<Subject>> places) {
-        return location.flatMap(found -> found.relation() == Relation.REPLY ? places.apply(found.id()) : location)
+    private static Optional<String> postOf(Optional<Subject> location, Function<String, Optional<Subject>> locations) {
+        return location.flatMap(found -> found.relation() == Relation.REPLY ? locations.apply(found.id()) : location)
                 .filter(found -> found.relation() == Relation.COMMENT)
                 .map(Subject::id);
     }

@@ -62,7 +62,7 @@ public final class ViewersFeature implements Feature, PostExtra {
         ViewerSettings settings = services.settings().viewers();
 
         this.userLimit = services.rates().perMinute("views of this user", settings.userPerMinute());
-        this.stored = new StoredSketches(services.writes().port(), services.reads(), view, counters);
+        this.stored = new StoredSketches(services.writes().delegate(), services.reads(), view, counters);
         this.buffer = new ViewBuffer(
                 stored,
                 settings.intervalMillis(),

@@ -183,7 +183,7 @@ final class AdoptRoute implements Route {
         void start(List<String> listedPosts) {
             Subject adopters = new Subject(Relation.ADOPTED_BY, visitor);
             String adopterId = VisitorTokens.adopterHash(visitor, account);
-            Optional<String> first = reader.members(adopters, "", ADOPTERS_MAX).stream()
+            Optional<String> first = reader.elementsAfter(adopters, "", ADOPTERS_MAX).stream()
                     .min(Comparator.comparing(adopter -> adopter.register().stamp()))
                     .map(PresentElement::element);
             if (first.isEmpty() || first.get().equals(adopterId)) {

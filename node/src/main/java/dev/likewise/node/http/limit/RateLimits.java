@@ -67,7 +67,7 @@ public final class RateLimits {
     public Authenticator users(Authenticator authenticator) {
         return addresses.isEmpty() && users.isEmpty()
                 ? authenticator
-                : (request, asker, next) -> authenticator.identify(request, asker, () -> {
+                : (request, requester, next) -> authenticator.identify(request, requester, () -> {
                     countRequest(request);
                     next.run();
                 });

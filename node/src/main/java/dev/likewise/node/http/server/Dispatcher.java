@@ -162,13 +162,13 @@ public final class Dispatcher {
     Request open(HttpRequest head, Connection connection) {
         gate.beforeRouting(connection.client(), head.headers());
         Request.Target target = Request.Target.parse(head.uri());
-        Mount.MountPoint place = mount.find(target.path(), connection.client());
-        if (place == null) {
+        Mount.MountPoint mountPoint = mount.find(target.path(), connection.client());
+        if (mountPoint == null) {
             return route(head, target, connection, connection.server());
         }
-        Dispatcher other = place.server().dispatcher();
+        Dispatcher other = mountPoint.server().dispatcher();
         other.gate.beforeRouting(connection.client(), head.headers());
-        return other.route(head, target.at(place.path()), connection, place.server());
+        return other.route(head, target.at(mountPoint.path()), connection, mountPoint.server());
     }
 
     private Request route(HttpRequest head, Request.Target target, Connection connection, HttpServer server) {

@@ -199,7 +199,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             advancing = false;
         }
         // The 100 must immediately precede the response that it belongs to.
-        if (receiving != null && receiving.expectsContinue && receiving.admitted && receiving == open.peek()) {
+        if (receiving != null && receiving.expectsContinue && receiving.headChecked && receiving == open.peek()) {
             receiving.expectsContinue = false;
             send(OutgoingResponse.CONTINUE);
         }
@@ -221,7 +221,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         for (Exchange exchange : open) {
             if (!exchange.started) {
                 boolean due = exchange != receiving
-                        && exchange.admitted
+                        && exchange.headChecked
                         && (exchange.isSafe() || !othersRun)
                         && context.channel().isWritable();
                 if (due) {
@@ -361,7 +361,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         private long skippedBytes;
 
         /** Whether the caller is identified or the request is rejected, so that only the body is missing. */
-        private boolean admitted;
+        private boolean headChecked;
 
         private Response response;
         private boolean expectsContinue;
@@ -410,7 +410,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             if (dropped || started) {
                 return;
             }
-            admitted = true;
+            headChecked = true;
             try {
                 body.admit();
             } catch (ServiceException tooLarge) {
@@ -434,7 +434,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
                 return;
             }
             problem = why;
-            admitted = true;
+            headChecked = true;
             releaseBody();
         }
 

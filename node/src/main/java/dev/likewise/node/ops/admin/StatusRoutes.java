@@ -72,7 +72,7 @@ final class StatusRoutes {
         List<String> reasons = new ArrayList<>();
         services.view().notReady().ifPresent(reasons::add);
         services.writes()
-                .port()
+                .delegate()
                 .refusal()
                 .filter(reason -> !reasons.contains(reason))
                 .ifPresent(reasons::add);

@@ -127,7 +127,7 @@ final class LinkMetrics {
         double seconds = 0;
         for (ShardView shard : shards) {
             long missing =
-                    Math.max(0, shard.heard().seq(origin) - shard.applied().seq(origin));
+                    Math.max(0, shard.unapplied().seq(origin) - shard.applied().seq(origin));
             if (missing > 0) {
                 HybridTimestamp until = shard.receivedUntil().getOrDefault(origin, HybridTimestamp.ZERO);
                 seconds = Math.max(seconds, (wallMicros.getAsLong() - until.micros()) / MICROS);

@@ -52,14 +52,14 @@ public final class NodeMetrics extends ProcessMetrics {
 
         ReplicaMetrics replica = new ReplicaMetrics(sources.view(), sources.cell(), sources.engine());
         LinkMetrics links = new LinkMetrics(sources.view(), sources.wallMicros());
-        MaintenanceMetrics upkeep = new MaintenanceMetrics(sources);
+        MaintenanceMetrics maintenance = new MaintenanceMetrics(sources);
         collector = () -> {
             MetricWriter out = new MetricWriter();
             sources.features().accept(out);
             replica.write(out);
             links.write(out);
             links.writeRegion(out, sources);
-            upkeep.write(out);
+            maintenance.write(out);
             return new MetricSnapshots(out.snapshots());
         };
         registry.getPrometheusRegistry().register(collector);

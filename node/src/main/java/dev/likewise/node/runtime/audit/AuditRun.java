@@ -70,7 +70,7 @@ final class AuditRun {
     private static final String DAMAGED =
             "this node cannot decode this comment: audit another node, and re-bootstrap this one if that one is clean";
 
-    private record Place(int shard, Subject subject) {}
+    private record ShardSubject(int shard, Subject subject) {}
 
     private final AuditedNode node;
     private final Scope scope;
@@ -78,12 +78,12 @@ final class AuditRun {
     private final Pacer pacer;
     private final boolean repair;
     private final Set<AuditFinding> undecidedBefore;
-    private final Map<Place, Suspect> suspects = new LinkedHashMap<>();
+    private final Map<ShardSubject, Suspect> suspects = new LinkedHashMap<>();
     private final ElementRowAudit rows;
     private final Set<UnreadableRow> skippedRows = new HashSet<>();
 
     /** The sums of these subjects are missing a row, so they must be neither compared nor repaired. */
-    private final Set<Place> withSkippedRows = new HashSet<>();
+    private final Set<ShardSubject> withSkippedRows = new HashSet<>();
 
     /** @param undecidedBefore the findings that the previous audit could not decide, without their detail */
     AuditRun(AuditedNode node, Scope scope, Findings findings, Pacer pacer, Set<AuditFinding> undecidedBefore) {
@@ -185,7 +185,7 @@ final class AuditRun {
         findings.phase("elements");
         try {
             rows.scan(wanted, (subject, shard) -> {
-                Suspect suspect = suspects.get(new Place(shard, subject));
+                Suspect suspect = suspects.get(new ShardSubject(shard, subject));
                 if (suspect != null) {
                     suspect.registerLost();
                 }
@@ -197,7 +197,7 @@ final class AuditRun {
 
     private void skipped(int shard, UnreadableRow row) {
         if (skippedRows.add(row)) {
-            row.subject().ifPresent(subject -> withSkippedRows.add(new Place(shard, subject)));
+            row.subject().ifPresent(subject -> withSkippedRows.add(new ShardSubject(shard, subject)));
             unreadable(shard, row.subject().map(Labels::subject), row.reason());
         }
     }
@@ -220,7 +220,7 @@ final class AuditRun {
     private void suspect(Suspect suspect) {
         decideIfConverged(suspect);
         if (suspects.size() < SUSPECTS_MAX) {
-            suspects.put(new Place(suspect.shard, suspect.subject), suspect);
+            suspects.put(new ShardSubject(suspect.shard, suspect.subject), suspect);
         } else {
             report(suspect);
         }
@@ -451,7 +451,7 @@ final class AuditRun {
             subjects++;
             registers += sum.registers();
             Measurement measured = pinned.measure(sum, counterEntries);
-            if (!measured.isConsistent() && !withSkippedRows.contains(new Place(shard, subject))) {
+            if (!measured.isConsistent() && !withSkippedRows.contains(new ShardSubject(shard, subject))) {
                 Suspect suspect = new Suspect(shard, subject, measured);
                 if (registerLost) {
                     suspect.registerLost();

@@ -57,7 +57,7 @@ public final class Engine {
     private final ShardViews views;
     private final Digests digests;
     private final StoreRecovery recovery;
-    private final GroupCommit sync;
+    private final GroupCommit groupCommit;
     private final Supervisor supervisor;
     private final Worker pauseWorker;
     private final Worker writerWorker;
@@ -107,10 +107,10 @@ public final class Engine {
                 settings.storeRetryMillis(),
                 new RecoveryHooks(),
                 supervisor.worker("store-recovery"));
-        sync = new GroupCommit(views, counters, ownedRange, this::onStepDurable, listener);
+        groupCommit = new GroupCommit(views, counters, ownedRange, this::onStepDurable, listener);
         pauseWorker = supervisor.worker("pauses");
         Writer.Context context = new Writer.Context(
-                settings, self, clock, pauses, recovery, replicas, views, sync, counters, ownedRange);
+                settings, self, clock, pauses, recovery, replicas, views, groupCommit, counters, ownedRange);
         int writerCount = Math.min(settings.writers(), placement.shards());
         for (int i = 0; i < writerCount; i++) {
             int first = i;
@@ -123,15 +123,15 @@ public final class Engine {
             writers.add(writer);
         }
         writerWorker = supervisor.worker("writer", writerCount);
-        reads = new NodeReads(self, placement, recovery, views, sync::watch, counters);
+        reads = new NodeReads(self, placement, recovery, views, groupCommit::watch, counters);
         writes = new LocalWrites(placement, writers, availability, ownedRange, pauses, counters);
     }
 
     /**
      * Runs a function on a read snapshot of a shard. Blocks.
      *
-     * @param commitNumberReceiver receives the number of the last commit in the snapshot, before any later commit is written; must
-     *     not block
+     * @param commitNumberReceiver receives the number of the last commit in the snapshot, before any later commit is
+     *     written; must not block
      */
     public <T> T withSnapshot(int shard, LongConsumer commitNumberReceiver, Function<ShardReadSnapshot, T> reader) {
         return recovery.current().read(store -> {
@@ -184,7 +184,7 @@ public final class Engine {
 
     /** Completes writes that were delayed by {@link EngineListener#holdResponses}. Never blocks. */
     public void respond(List<StepOutcome.WriteReply> replies, Durability durability) {
-        sync.respond(replies, durability);
+        groupCommit.respond(replies, durability);
     }
 
     /**
@@ -326,7 +326,7 @@ public final class Engine {
             } catch (RuntimeException | Error e) {
                 recovery.current().fail(Generation.Cause.BROKEN, e);
             }
-            sync.watch().changedAll();
+            groupCommit.watch().changedAll();
             writers.forEach(Writer::wake);
         }
     }

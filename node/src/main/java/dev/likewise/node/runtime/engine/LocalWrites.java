@@ -105,7 +105,7 @@ public final class LocalWrites implements Writes {
      *
      * @throws NotWrittenException if the node is overloaded or its store has failed; the caller should retry
      */
-    public void awaitFence() throws InterruptedException {
+    public void drainAndSealRange() throws InterruptedException {
         UserRange range = ownedRange.current();
         // Let the queued writes commit before sealing, so that their clients do not have to retry.
         awaitWriters();
@@ -149,7 +149,8 @@ public final class LocalWrites implements Writes {
     }
 
     /**
-     * Reserves mailbox capacity, and counts the write before it can complete; see {@link EngineCounters#allWritesCompleted}.
+     * Reserves mailbox capacity, and counts the write before it can complete; see {@link
+     * EngineCounters#allWritesCompleted}.
      */
     private boolean reserve(int shard) {
         boolean reserved = writerOf(shard).reserveWrite();

@@ -60,8 +60,8 @@ final class ShardViews {
     }
 
     /**
-     * Sets the action that {@link #checkInitialSync} runs once the initial sync is complete, that is, once each shard of a
-     * new node has either merged its first snapshot or learned that no peer has one.
+     * Sets the action that {@link #checkInitialSync} runs once the initial sync is complete, that is, once each shard
+     * of a new node has either merged its first snapshot or learned that no peer has one.
      */
     void afterInitialSync(Runnable action) {
         onInitialSync = action;
@@ -97,12 +97,12 @@ final class ShardViews {
         Map<String, Map<ReplicaId, HybridTimestamp>> regions = new HashMap<>();
         for (ReplicaId replica : members.active()) {
             if (!replica.equals(self)) {
-                HybridTimestamp heard =
+                HybridTimestamp receivedUntil =
                         earliest(shards, shard -> shard.receivedUntil().getOrDefault(replica, HybridTimestamp.ZERO));
                 // Include nodes that appear to be down, because they may be partitioned and still accept writes.
-                asOf = HybridTimestamp.min(asOf, heard);
+                asOf = HybridTimestamp.min(asOf, receivedUntil);
                 regions.computeIfAbsent(replica.region(), first -> new TreeMap<>())
-                        .put(replica, heard);
+                        .put(replica, receivedUntil);
             }
         }
         Map<String, Long> lagMillis = new TreeMap<>();
@@ -145,8 +145,8 @@ final class ShardViews {
             }
             PeerProgress reported = shard.peers().get(witness);
             lost |= ownRegion
-                    ? !shard.passesTo().contains(node)
-                    : reported != null && !reported.passesTo().contains(node);
+                    ? !shard.forwardsTo().contains(node)
+                    : reported != null && !reported.forwardsTo().contains(node);
         }
         return lost;
     }

@@ -57,7 +57,7 @@ final class Writer implements Runnable {
 
             ShardViews views,
 
-            GroupCommit sync,
+            GroupCommit groupCommit,
             EngineCounters counters,
             OwnedRange ownedRange) {}
 
@@ -210,10 +210,10 @@ final class Writer implements Runnable {
             }
             if (longWorkThrottle.mayWork()) {
                 longWorkThrottle.recordWork(
-                        driver.isUnfinished() && context.ownedRange().isSplitting());
-                driver.proceed();
+                        driver.hasBackgroundWork() && context.ownedRange().isSplitting());
+                driver.scheduleBackgroundWork();
             }
-            hasBacklog = drainMailbox() || driver.isUnfinished();
+            hasBacklog = drainMailbox() || driver.hasBackgroundWork();
             if (current.failed()) {
                 abandon(current);
             } else if (!driver.isIdle()) {
@@ -235,7 +235,7 @@ final class Writer implements Runnable {
             return;
         }
         sync();
-        if (!stopping && (longWorkPause > 0 || !driver.isUnfinished())) {
+        if (!stopping && (longWorkPause > 0 || !driver.hasBackgroundWork())) {
             long untilTick = TimeUnit.MILLISECONDS.toNanos(ticks.millisUntilDue(now.ticks()));
             sleep(longWorkPause > 0 ? Math.min(longWorkPause, untilTick) : untilTick, deltaPause);
         }
@@ -252,13 +252,13 @@ final class Writer implements Runnable {
     private void sync() {
         if (unsyncedSteps > 0) {
             long startNanos = System.nanoTime();
-            context.sync().syncAndRelease();
+            context.groupCommit().syncAndRelease();
             lastSyncNanos = System.nanoTime() - startNanos;
             unsyncedSteps = 0;
         }
     }
 
-    /** Sleeps until there is work, or until the timeout expires. Deltas are no work while they are paused. */
+    /** Sleeps until there is work, or until the timeout expires. Throttled deltas do not wake the writer. */
     private void sleep(long nanos, long deltaPauseNanos) {
         if (deltaPauseNanos > 0) {
             wakeup.await(Math.min(nanos, deltaPauseNanos), mailbox::hasNoPriorityInput);
@@ -295,7 +295,7 @@ final class Writer implements Runnable {
             longWorkThrottle.recordWrites();
         }
         if (!ofUnknownAge.isEmpty()) {
-            context.sync().fail(ofUnknownAge, "the node was paused, so the age of this write is unknown");
+            context.groupCommit().fail(ofUnknownAge, "the node was paused, so the age of this write is unknown");
         }
         return writes >= settings.stepWrites() || mailbox.deltaBytes() > 0;
     }
@@ -304,7 +304,7 @@ final class Writer implements Runnable {
     private void enqueueWrite(ShardInput input, List<Input.LocalWrite> ofUnknownAge) {
         PendingWrite write = (PendingWrite) input.input();
         if (!write.fits(context.ownedRange().sealed())) {
-            context.sync().fail(List.of(write), "this user now belongs to another cell");
+            context.groupCommit().fail(List.of(write), "this user now belongs to another cell");
             return;
         }
         if (write.backdated().isEmpty()) {
@@ -327,7 +327,7 @@ final class Writer implements Runnable {
 
     private void step(Generation generation, Now now) {
         CommittedStep step = driver.step(now, (commits, outcomes) -> commit(generation, now, commits, outcomes));
-        context.sync().submit(generation, commitNumber, step);
+        context.groupCommit().submit(generation, commitNumber, step);
         unsyncedSteps++;
     }
 
@@ -377,7 +377,7 @@ final class Writer implements Runnable {
     private void abandon(Generation generation) {
         // Fails the earlier steps, which must have left the generation before the recovery may begin.
         sync();
-        context.sync().fail(driver.abandon(), generation.failure().reason());
+        context.groupCommit().fail(driver.abandon(), generation.failure().reason());
         abandonedGeneration = generation;
     }
 
@@ -385,7 +385,7 @@ final class Writer implements Runnable {
     private synchronized void failQueuedWrites() {
         List<Input.LocalWrite> writes = new ArrayList<>();
         mailbox.drainWrites(input -> writes.add((Input.LocalWrite) input.input()), Integer.MAX_VALUE);
-        context.sync().fail(writes, "the node is shutting down");
+        context.groupCommit().fail(writes, "the node is shutting down");
     }
 
     /**

@@ -101,11 +101,11 @@ public final class LinkLog {
         LogKey logKey = new LogKey(key(peer), what);
         long now = ticks.getAsLong();
         Long last = lastLogged.get(logKey);
-        boolean news = last == null || now - last >= REMIND_MILLIS;
-        if (news) {
+        boolean isDue = last == null || now - last >= REMIND_MILLIS;
+        if (isDue) {
             lastLogged.put(logKey, now);
         }
-        return news;
+        return isDue;
     }
 
     /** The key for a peer: its replica id, its dialled address, or else its host, because the source port changes. */

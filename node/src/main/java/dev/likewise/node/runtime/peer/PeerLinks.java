@@ -41,7 +41,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>{@link Gossip} and all connections run on one event loop. Memory is bounded in both directions. Frames that a peer
  * does not read are dropped ({@link PeerSettings#writeBytesMax}). Reading pauses while the writers are behind ({@link
- * PeerSettings#inboxBytesMax}). The windows of the shards bound the loop's task queue.
+ * PeerSettings#inboxBytesMax}). Each shard limits its unacknowledged bytes per peer, which bounds the loop's task
+ * queue.
  */
 public final class PeerLinks implements Retirements {
     private static final int STATUS_EVERY_TICKS = 4;
@@ -244,17 +245,17 @@ public final class PeerLinks implements Retirements {
 
     /** Reports and logs the verdict when it changes. */
     private void checkClock() {
-        ClockWatch.Assessment judgement = clockWatch.evaluate(status, clockVerdict);
-        if (judgement.verdict() == clockVerdict) {
+        ClockWatch.Assessment assessment = clockWatch.evaluate(status, clockVerdict);
+        if (assessment.verdict() == clockVerdict) {
             return;
         }
-        clockVerdict = judgement.verdict();
+        clockVerdict = assessment.verdict();
         boolean wrong = clockVerdict == ClockWatch.Verdict.WRONG;
-        inbox.clockVerdictChanged(wrong ? Optional.of(judgement.message()) : Optional.empty());
+        inbox.clockVerdictChanged(wrong ? Optional.of(assessment.message()) : Optional.empty());
         switch (clockVerdict) {
             case RIGHT -> log.info("clocks agree again");
-            case SUSPECT -> log.warn("{}", judgement.message());
-            case WRONG -> log.error("rejecting writes: {}", judgement.message());
+            case SUSPECT -> log.warn("{}", assessment.message());
+            case WRONG -> log.error("rejecting writes: {}", assessment.message());
         }
     }
 
@@ -329,7 +330,7 @@ public final class PeerLinks implements Retirements {
         onLoop(() -> gossip.redialNow(clock.get()));
     }
 
-    /** Counts the connections with an open socket. Blocks until the event loop has answered. */
+    /** Counts the connections with an open socket. Blocks until the event loop has responded. */
     int openConnections() {
         return sockets.loop()
                 .submit(table::openConnections)

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A segment is extended with zeros ahead of its records. Most syncs therefore change no file system metadata, which
  * makes them about twice as fast, and a full disk is detected before any part of a record is written. Segments are
- * never reused, so deleting one also deletes the IDs in it.
+ * never reused, because erased user ids could survive in a reused file.
  *
  * <p>All I/O avoids {@code FileChannel}, which an interrupt of any calling thread would close.
  */

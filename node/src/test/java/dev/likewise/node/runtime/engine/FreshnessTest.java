@@ -126,8 +126,8 @@ class FreshnessTest {
         assertThat(freshness.asOf()).isEqualTo(instant(ago(6_000)));
     }
 
-    private static PeerProgress progress(VersionVector reported, boolean servedSibling, ReplicaId... passesTo) {
-        return new PeerProgress(0, reported, servedSibling, Set.of(passesTo));
+    private static PeerProgress progress(VersionVector reported, boolean servedSibling, ReplicaId... forwardsTo) {
+        return new PeerProgress(0, reported, servedSibling, Set.of(forwardsTo));
     }
 
     private void publish(Map<ReplicaId, HybridTimestamp> received, ReplicaId peer, PeerProgress progress) {

@@ -6,13 +6,13 @@ import java.util.ArrayDeque;
 
 /**
  * Tracks the replication of one origin's log to one peer over one link: what the peer should receive, what has been
- * sent, and what it has acknowledged. The outbox holds no deltas, because the log itself is the queue. A send window
+ * sent, and what it has acknowledged. It holds no deltas, because the log itself is the queue. The window's size
  * bounds the memory used for a slow or dead peer.
  *
  * <p>Source: the progress of a follower in Ongaro, "Consensus: bridging theory and practice", 2014, section 10.2.1, and
  * etcd-io/raft's {@code tracker} package.
  */
-final class Outbox {
+final class SendWindow {
     private static final int BACKOFF_MAX = 4;
 
     private record InFlight(long seq, int bytes) {}
@@ -41,7 +41,7 @@ final class Outbox {
     /**
      * @param acked the sequence number of the last delta that the peer has
      */
-    Outbox(ReplicaId origin, long acked) {
+    SendWindow(ReplicaId origin, long acked) {
         this.origin = origin;
         this.acked = acked;
         this.sent = acked;

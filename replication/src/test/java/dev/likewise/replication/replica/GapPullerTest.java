@@ -10,14 +10,14 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class RelayTest {
+class GapPullerTest {
     private static final ReplicaId A = TestReplica.id("a");
     private static final ReplicaId B = TestReplica.id("b");
     private static final ReplicaId C = TestReplica.id("c");
     private static final ReplicaId D = TestReplica.id("d");
     private static final long GRACE_MILLIS = 2_000;
 
-    private final Peers.Relay relay = new Peers.Relay(A, GRACE_MILLIS);
+    private final Peers.GapPuller puller = new Peers.GapPuller(A, GRACE_MILLIS);
     private final NavigableMap<ReplicaId, PeerState> peers = new TreeMap<>();
     private final TestReplica replica = TestReplica.of("a");
     private VersionVector applied = VersionVector.EMPTY;
@@ -31,7 +31,7 @@ class RelayTest {
     private List<String> check(long millis) {
         StepState step = Steps.begin(replica, Steps.at(millis));
         step.applied = applied;
-        relay.check(step, peers.values());
+        puller.check(step, peers.values());
         return step.sends.stream()
                 .map(send -> send.to().region() + " " + ((Message.Pull) send.message()).afterSeq())
                 .toList();
@@ -60,7 +60,7 @@ class RelayTest {
         check(0);
         check(GRACE_MILLIS);
         applied = Steps.has(C, 1);
-        relay.delivered(C, B, GRACE_MILLIS + 10);
+        puller.delivered(C, B, GRACE_MILLIS + 10);
         assertThat(check(GRACE_MILLIS + 10)).containsExactly("b 1");
     }
 
@@ -68,7 +68,7 @@ class RelayTest {
     void originThatDeliversItselfIsNotPulled() {
         up(B, Steps.has(C, 3));
         check(0);
-        relay.delivered(C, C, 1_500);
+        puller.delivered(C, C, 1_500);
         assertThat(check(GRACE_MILLIS)).isEmpty();
         assertThat(check(1_500 + GRACE_MILLIS)).containsExactly("b 0");
     }

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,6 +52,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class CommentCommand extends ClientCommand {
     private static final String STANDARD_INPUT = "-";
+    private static final Pattern UUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     @Parameters(index = "0", paramLabel = "POST", description = "The post.")
     String post;
@@ -137,6 +139,10 @@ public final class CommentCommand extends ClientCommand {
         given.put("--pin", pin);
         given.put("--unpin", unpin);
         given.put("--report", report);
+        if (given.containsKey("--" + post) && text != null && UUID.matcher(text).matches()) {
+            throw Failure.usage(post + " is not a subcommand: use 'likewise comment POST --" + post + " " + text
+                    + "', or pass this text on standard input to add it to the post '" + post + "'");
+        }
         given.values().removeIf(Objects::isNull);
         if (given.size() > 1) {
             throw Failure.usage(String.join(" and ", given.keySet()) + " are mutually exclusive");

@@ -116,6 +116,17 @@ class CommentCommandsTest {
         assertThat(send("PUT", us.http() + path, "owner", json.getBytes(UTF_8))).isBetween(200, 204);
     }
 
+    @ParameterizedTest
+    @CsvSource({"reply", "edit", "delete", "like", "unlike", "pin", "unpin", "report"})
+    void actionTypedAsASubcommandIsRejectedButAPostMayHaveItsName(String action) {
+        CommandRun mistaken = run("ann", "comment", action, SOME_ID);
+        add(action + "-user", action, "Nice!");
+
+        assertThat(mistaken.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(mistaken.err()).contains("likewise comment POST --" + action + " " + SOME_ID);
+        assertThat(texts(action)).containsExactly("Nice!");
+    }
+
     @Test
     void replyEditLikePinAndDeleteReplicateToTheOtherRegion() {
         put("/v1/posts/story/settings", "{\"author\":\"owner\",\"hide_count\":false}");

@@ -152,7 +152,12 @@ public final class ErrorReport {
             return missing + suggestion(name, options);
         }
         if (line.getCommand() instanceof CommandGroup) {
-            return "no command '" + word + "'" + suggestion(word, line.getSubcommands().keySet().stream());
+            String hint = line.getSubcommands().values().stream()
+                    .filter(group -> group.getSubcommands().containsKey(word))
+                    .map(group -> ": did you mean '" + group.getCommandName() + " " + word + "'?")
+                    .findFirst()
+                    .orElseGet(() -> suggestion(word, line.getSubcommands().keySet().stream()));
+            return "no command '" + word + "'" + hint;
         }
         return "'" + word + "' is an unexpected argument";
     }

@@ -153,6 +153,7 @@ class HelpTest {
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(run.err()).isEqualTo("likewise: no command 'lik': did you mean 'like'? See 'likewise --help'\n");
+        assertThat(CommandRun.of("members").err()).contains("did you mean 'cluster members'?");
         assertThat(CommandRun.of("frobnicate").err())
                 .isEqualTo("likewise: no command 'frobnicate': see 'likewise --help'\n");
     }

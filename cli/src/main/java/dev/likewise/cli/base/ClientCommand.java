@@ -35,7 +35,8 @@ public abstract class ClientCommand extends BaseCommand {
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
-            description = "The time limit for commands that wait, and for each request (at most 10s).")
+            description =
+                    "The time limit for commands that wait. A single request ends after 10s, or sooner if this is shorter.")
     Duration timeout;
 
     private final List<Runnable> closers = new ArrayList<>();

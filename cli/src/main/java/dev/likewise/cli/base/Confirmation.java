@@ -31,7 +31,7 @@ public final class Confirmation {
                         .map(typed -> typed.strip().equals(response))
                         .orElse(false);
         if (!wanted) {
-            throw Failure.usage(otherwise + ": confirm with " + response + " on a terminal, or use --yes");
+            throw Failure.usage(otherwise + ": confirm by typing '" + response + "' on a terminal, or use --yes");
         }
     }
 }

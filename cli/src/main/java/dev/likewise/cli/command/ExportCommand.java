@@ -78,6 +78,7 @@ public final class ExportCommand extends ClientCommand {
 
     @Parameters(
             paramLabel = "FILE",
+            arity = "0..1",
             defaultValue = "-",
             description =
                     "CSV, or NDJSON if the name has .ndjson or .jsonl; gzipped if it ends in .gz. Default: standard"

@@ -72,10 +72,10 @@ public final class DevCommand extends BaseCommand {
 
     @Option(
             names = "--regions",
-            paramLabel = "R,R…",
+            paramLabel = "REGION",
             split = ",",
             defaultValue = "us,eu,ap",
-            description = "The regions (default: us,eu,ap).")
+            description = "The regions, separated by commas (default: us,eu,ap).")
     List<String> regions;
 
     @Option(

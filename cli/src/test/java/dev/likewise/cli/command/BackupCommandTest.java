@@ -148,7 +148,7 @@ class BackupCommandTest {
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(run.err())
-                .isEqualTo("likewise: nothing was backed up: confirm with yes on a terminal, or use --yes\n");
+                .isEqualTo("likewise: nothing was backed up: confirm by typing 'yes' on a terminal, or use --yes\n");
         assertThat(backups()).isEmpty();
     }
 

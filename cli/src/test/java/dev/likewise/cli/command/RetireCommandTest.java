@@ -67,10 +67,10 @@ class RetireCommandTest {
     void membersAreShownWithTheirLinks() {
         assertThat(run("cluster", "members").lines())
                 .containsExactly(
-                        "REPLICA     STATE    LINK                             GOSSIP",
-                        "eu/eu-1/0a  retired  none                             h1:9080",
+                        "REPLICA     STATE    LINK                                GOSSIP",
+                        "eu/eu-1/0a  retired  none                                h1:9080",
                         "eu/eu-1/0b  away     down: nothing received for 5000 ms  h1:9080",
-                        "us/us-1/0c  active   this node                        h2:9080");
+                        "us/us-1/0c  active   this node                           h2:9080");
     }
 
     @Test
@@ -115,7 +115,8 @@ class RetireCommandTest {
         CommandRun run = run("cluster", "retire", "eu/eu-1/0b");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).contains("nothing was retired: confirm with eu/eu-1/0b on a terminal, or use --yes");
+        assertThat(run.err())
+                .contains("nothing was retired: confirm by typing 'eu/eu-1/0b' on a terminal, or use --yes");
         assertThat(retirements()).isEmpty();
     }
 

@@ -69,7 +69,7 @@ class EraseCommandTest {
                 .containsExactly("would remove 2 likes of 1 user, in all regions");
         assertThat(CommandRun.of("erase", "--user", "ann", "--admin", us.admin())
                         .err())
-                .contains("nothing was removed: confirm with erase on a terminal, or use --yes");
+                .contains("nothing was removed: confirm by typing 'erase' on a terminal, or use --yes");
         assertThat(likes("p1", "ann")).isTrue();
 
         CommandRun erase =

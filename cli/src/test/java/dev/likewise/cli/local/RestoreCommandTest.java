@@ -63,7 +63,7 @@ class RestoreCommandTest {
         }
         CommandRun asked = CommandRun.of("restore", backup.toString(), "--data", data.toString());
         assertThat(asked.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(asked.err()).contains("nothing was restored: confirm with yes on a terminal, or use --yes");
+        assertThat(asked.err()).contains("nothing was restored: confirm by typing 'yes' on a terminal, or use --yes");
         CommandRun dry = CommandRun.of("restore", backup.toString(), "--data", data.toString(), "--dry-run");
         assertThat(dry.out())
                 .startsWith("would restore " + before + " as of ")
@@ -117,7 +117,7 @@ class RestoreCommandTest {
         String[] path = {"restore", backups + "/monday", "--data", dir + "/again"};
         assertThat(CommandRun.with(Map.of("LIKEWISE_BACKUP_DIR", "/elsewhere"), path)
                         .err())
-                .contains("nothing was restored: confirm with yes");
+                .contains("nothing was restored: confirm by typing 'yes'");
     }
 
     @Test

@@ -99,7 +99,7 @@ class SalvageCommandTest {
         CommandRun run = run("--remove", "homq35v4");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).contains("nothing was removed: confirm with homq35v4 on a terminal, or use --yes");
+        assertThat(run.err()).contains("nothing was removed: confirm by typing 'homq35v4' on a terminal, or use --yes");
         assertThat(data.resolve("quarantined/homq35v4/db/000007.sst")).exists();
     }
 

@@ -44,7 +44,8 @@ public enum Media {
     public void require(String contentType) {
         String sent = contentType == null ? "" : contentType.split(";", 2)[0].trim();
         if (!sent.equalsIgnoreCase(type)) {
-            String detail = "Content-Type: " + (sent.isEmpty() ? "missing" : "another") + " (expected: " + type + ")";
+            String detail =
+                    "Content-Type: " + (sent.isEmpty() ? "missing" : "unsupported") + " (expected: " + type + ")";
             throw ServiceException.field(ErrorCode.UNSUPPORTED_MEDIA_TYPE, "Content-Type", detail)
                     .withHeader("Accept", type);
         }

@@ -91,6 +91,12 @@ final class CellSubscriptions {
     /** See {@link dev.likewise.node.api.Reads#follow}. */
     synchronized void follow(Watched topic, String id, boolean subscribe) {
         Interest interest = new Interest(topic, id);
+        if (subscribe && topic == Watched.USER) {
+            // A late subscription still receives the current counts, but not the likes that it has missed.
+            cells.map().cells().stream()
+                    .filter(cell -> interest.concerns(cell.range()))
+                    .forEach(cell -> subscribeAtBestNode(cell, false));
+        }
         Subscribers topicSubscribers = subscribers.computeIfAbsent(interest, first -> new Subscribers());
         int count = topicSubscribers.count + (subscribe ? 1 : -1);
         topicSubscribers.count = count;
@@ -120,18 +126,21 @@ final class CellSubscriptions {
                 end(sources.remove(name));
             }
         }
-        for (Cell cell : all) {
-            Source old = sources.get(cell.name());
-            CellLink best = cells.nearest(cell);
-            if (best != null
-                    && !(old != null && old.isActive() && old.link.equals(best) && old.range.equals(cell.range()))) {
-                if (old != null) {
-                    end(old);
-                }
-                Source source = new Source(best, cell.range());
-                sources.put(cell.name(), source);
-                subscribeToAll(source);
+        all.forEach(cell -> subscribeAtBestNode(cell, true));
+    }
+
+    /** @param retry whether to renew subscriptions that have failed at that node, which only ticks do to limit the rate */
+    private void subscribeAtBestNode(Cell cell, boolean retry) {
+        Source old = sources.get(cell.name());
+        CellLink best = cells.nearest(cell);
+        boolean moves = old == null || !old.link.equals(best) || !old.range.equals(cell.range());
+        if (best != null && (moves || (retry && !old.isActive()))) {
+            if (old != null) {
+                end(old);
             }
+            Source source = new Source(best, cell.range());
+            sources.put(cell.name(), source);
+            subscribeToAll(source);
         }
     }
 

@@ -112,7 +112,7 @@ final class Features {
                 new GatewayTrending(cells, likes),
                 new GatewayChanges(cells, services),
                 new ProcessRoutes(services, scraper, config.effective()),
-                new GatewayAdminFeature(() -> client.status(services.budgets().usage()))));
+                new GatewayAdminFeature(() -> client.status(services.limitWarnings()))));
         localServers.ifPresent(all -> features.add(StaticFiles.forDevelopment(Console.CELLS, all)));
         return features;
     }

@@ -5,7 +5,6 @@ import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.api.ServerView;
 import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.WriteSubmitter;
-import dev.likewise.node.budget.Usage;
 import dev.likewise.node.cells.gateway.CellClient;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
@@ -113,10 +112,6 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
-    private List<Usage> budgetUsage() {
-        return http == null ? List.of() : http.services().budgets().usage();
-    }
-
     /** Returns the address of the public port. */
     public InetSocketAddress httpAddress() {
         return http.httpAddress();
@@ -144,7 +139,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     public GatewayStatus status() {
-        return client.status(budgetUsage());
+        return client.status(http == null ? List.of() : http.services().limitWarnings());
     }
 
     /** Returns the latest cell map that this gateway has received. */

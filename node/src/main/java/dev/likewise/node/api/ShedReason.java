@@ -6,7 +6,7 @@ public enum ShedReason {
     WRITES,
     /** Too many batches are running. */
     BATCHES,
-    /** All end users together have created too many posts. */
+    /** All visitors together have created too many posts. */
     NEW_POSTS,
     /** A budget is exhausted. */
     BUDGET,

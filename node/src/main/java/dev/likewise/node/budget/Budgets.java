@@ -4,44 +4,54 @@ import java.net.InetAddress;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The budgets of all resources for one group of clients. Thread-safe. */
 public final class Budgets {
     private final Map<Resource, Budget> budgets = new EnumMap<>(Resource.class);
-    private final CpuBudget cpu;
-    private final CpuBudget workerCpu;
+    private final Map<Executor, CpuBudget> loops = new ConcurrentHashMap<>();
+    private final Rejections unservedConnections = new Rejections(Resource.EVENT_LOOP_TIME);
+    private final boolean hasShares;
     private final Predicate<InetAddress> isTrustedProxy;
+    private final LongSupplier nanos;
 
     /**
      * @param limits the limit of each resource except CPU time
-     * @param sharePercent see {@link Budget#Budget}
+     * @param sharePercent see {@link Budget#Budget}; with 0, CPU time is not divided either
+     * @param nanos the CPU time of the calling thread
      */
     public Budgets(
-            Map<Resource, Long> limits,
-            int sharePercent,
-            CpuBudget cpu,
-            CpuBudget workerCpu,
-            Predicate<InetAddress> isTrustedProxy) {
+            Map<Resource, Long> limits, int sharePercent, Predicate<InetAddress> isTrustedProxy, LongSupplier nanos) {
         limits.forEach((resource, limit) -> budgets.put(resource, new Budget(resource, limit, sharePercent)));
-        this.cpu = cpu;
-        this.workerCpu = workerCpu;
+        this.hasShares = sharePercent > 0;
         this.isTrustedProxy = isTrustedProxy;
+        this.nanos = nanos;
     }
 
     public Budget of(Resource resource) {
         return budgets.get(resource);
     }
 
-    /** Returns the budget for the CPU time of the event loops. */
-    public CpuBudget cpu() {
-        return cpu;
+    /** Returns the budget for a client's work on an executor; empty if it has no share, or that is no event loop. */
+    public Optional<CpuBudget> cpu(Client client, Executor executor) {
+        if (!hasShares || client.isTrusted() || !(executor instanceof ScheduledExecutorService loop)) {
+            return Optional.empty();
+        }
+        // Netty runs a scheduled task after its next poll, and a plain one before it.
+        return Optional.of(loops.computeIfAbsent(
+                loop, first -> new CpuBudget(task -> loop.schedule(task, 0, TimeUnit.NANOSECONDS), nanos)));
     }
 
-    /** Returns the budget for the CPU time of the threads that read, decompress and check tokens. */
-    public CpuBudget workerCpu() {
-        return workerCpu;
+    /** Counts a new connection that was closed because its address had no CPU time for it. */
+    public void countUnservedConnection(Client client) {
+        unservedConnections.add(client, Rejection.RejectionCause.SHARE);
     }
 
     /** Returns the client that a connection from this address is charged to. A proxy's connections have no share. */
@@ -50,7 +60,7 @@ public final class Budgets {
     }
 
     public List<Usage> usage() {
-        return Stream.concat(budgets.values().stream().map(Budget::usage), Stream.of(cpu.usage(), workerCpu.usage()))
+        return Stream.concat(budgets.values().stream().map(Budget::usage), Stream.of(unservedConnections.usage(0, 0)))
                 .toList();
     }
 }

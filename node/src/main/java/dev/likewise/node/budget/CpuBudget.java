@@ -1,152 +1,165 @@
 package dev.likewise.node.budget;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
-import com.github.benmanes.caffeine.cache.LoadingCache;
-import io.github.bucket4j.Bucket;
-import java.lang.management.ManagementFactory;
-import java.time.Duration;
-import java.util.Optional;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the CPU time that each address uses on one group of threads. Request rate limits cannot do that, because
- * requests differ in cost, and because TLS handshakes, protocol frames and rejected requests cost time too. Measuring
- * the time covers all of these, including unforeseen costs. Thread-safe.
+ * Divides the time of one event loop equally among the addresses that want it. Rate limits cannot do that, because
+ * requests differ in cost, and because TLS handshakes, control frames and rejected requests cost time too.
  *
- * <p>Fixed shares would add up to more time than is available. Offenders, which are the addresses that have recently
- * run well ahead of their share, therefore split a fixed number of shares among themselves, while all other addresses
- * keep a full share.
+ * <p>Each address may use one millisecond per round, and its further input waits for a later round. Rounds follow each
+ * other without a pause, so an address that is alone gets the whole loop, and one that needs little never waits.
+ * Confined to the event loop.
+ *
+ * <p>Source: Shreedhar and Varghese, "Efficient Fair Queuing Using Deficit Round Robin", 1995. The priority of light
+ * clients is that of new flows in RFC 8290.
  */
 public final class CpuBudget {
-    /** Short, because other clients wait for the bursts of all attackers together. */
-    private static final long BURST_MICROS = TimeUnit.MILLISECONDS.toMicros(400);
+    private static final long QUANTUM_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** The first CPU time after startup is not charged, because it goes to class loading and interpreted code. */
-    private static final long WARM_UP_MICROS = TimeUnit.SECONDS.toMicros(2);
+    /** A longer round is interrupted, so that the loop can read the requests of light clients. */
+    private static final long SLICE_NANOS = 2 * QUANTUM_NANOS;
 
-    /**
-     * On a busy machine, work occupies an event loop for longer than its CPU time, and others wait for all of it. This
-     * cap prevents a pause of the whole process from being charged to whichever client was being served.
-     */
-    private static final int CONTENTION_FACTOR_MAX = 4;
+    /** Limits what a client pays for being the first to need some code, which then has to be loaded. */
+    private static final long CHARGE_NANOS_MAX = 50 * QUANTUM_NANOS;
 
-    /** An address that is this far ahead of its share is an offender, so that many attackers do not get whole bursts. */
-    private static final long TOLERANCE_MICROS = TimeUnit.MILLISECONDS.toMicros(120);
-
-    /** How long an address counts as an offender after it was last that far ahead. */
-    private static final Duration OFFENSE_MEMORY = Duration.ofSeconds(30);
-
-    private static final int ADDRESSES_MAX = 10_000;
-
-    /** Measures nothing. */
-    public static final CpuBudget UNLIMITED = new CpuBudget(Resource.WORKER_TIME, 0, 1);
-
-    private final long microsPerSecond;
-    private final int offenderShares;
-    private final boolean chargesContention;
-    private final LongSupplier threadCpuNanos;
-    private final LoadingCache<Client, Bucket> buckets;
-    private final Cache<Client, Boolean> offenders = Caffeine.newBuilder()
-            .maximumSize(ADDRESSES_MAX)
-            .expireAfterWrite(OFFENSE_MEMORY)
-            .executor(Runnable::run)
-            .build();
-    private final Rejections rejections;
-    private final AtomicLong warmUpLeft = new AtomicLong(WARM_UP_MICROS);
-    private final ThreadLocal<Boolean> measuring = ThreadLocal.withInitial(() -> false);
+    private final Executor afterNextPoll;
+    private final LongSupplier nanos;
+    private final Map<Client, Lane> lanes = new HashMap<>();
+    private final Queue<Lane> round = new ArrayDeque<>();
+    private boolean measuring;
 
     /**
-     * @param microsPerSecond the share, which is the sustained CPU time of one address; 0 for no limit
-     * @param offenderShares how many shares all offenders get together; at least 1
+     * @param afterNextPoll runs a task on the event loop, after that loop has read its sockets
+     * @param nanos the CPU time of the calling thread, which excludes garbage collection and other processes
      */
-    public CpuBudget(Resource resource, long microsPerSecond, int offenderShares) {
-        this(resource, microsPerSecond, offenderShares, ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime);
+    public CpuBudget(Executor afterNextPoll, LongSupplier nanos) {
+        this.afterNextPoll = afterNextPoll;
+        this.nanos = nanos;
     }
 
-    /** @param threadCpuNanos the CPU time of the calling thread */
-    public CpuBudget(Resource resource, long microsPerSecond, int offenderShares, LongSupplier threadCpuNanos) {
-        this.offenderShares = offenderShares;
-        this.microsPerSecond = microsPerSecond;
-        // A worker also waits for the disk, which is not contention.
-        this.chargesContention = resource == Resource.EVENT_LOOP_TIME;
-        this.threadCpuNanos = threadCpuNanos;
-        this.rejections = new Rejections(resource);
-        this.buckets = Caffeine.newBuilder()
-                .maximumSize(ADDRESSES_MAX)
-                .executor(Runnable::run)
-                .build(client -> Bucket.builder()
-                        .addLimit(limit ->
-                                limit.capacity(burstMicros()).refillGreedy(microsPerSecond, Duration.ofSeconds(1)))
-                        .build());
+    /** Whether a client's new input may be processed now. If not, it must be {@linkplain #enqueue queued}. */
+    public boolean hasTime(Client client) {
+        Lane lane = lanes.get(keyOf(client));
+        return lane == null || (lane.creditNanos > 0 && lane.isEmpty());
     }
 
-    /** Whether a client's time is limited at all. */
-    public boolean appliesTo(Client client) {
-        return microsPerSecond > 0 && !client.isTrusted();
-    }
-
-    /** Tests whether a client has time left. A rejection is counted. */
-    public Optional<Rejection> check(Client client) {
-        return nanosUntilAvailable(client) == 0
-                ? Optional.empty()
-                : rejections.add(client, Rejection.RejectionCause.SHARE);
-    }
-
-    /** Returns how long a client must wait until it has time left; 0 if it has some now. */
-    public long nanosUntilAvailable(Client client) {
-        Bucket bucket = appliesTo(client) ? buckets.getIfPresent(client) : null;
-        return bucket == null ? 0 : bucket.estimateAbilityToConsume(1).getNanosToWaitForRefill();
-    }
-
-    /**
-     * Runs work on this thread, and charges its CPU time to a client. Of nested calls, only the outermost charges.
-     *
-     * @return a rejection if the client has now exceeded its share, in which case the caller disconnects or delays it
-     */
-    public Optional<Rejection> run(Client client, Runnable work) {
-        if (!appliesTo(client) || measuring.get()) {
+    /** Runs work now, and charges its time to a client. Of nested calls, only the outermost charges. */
+    public void run(Client client, Runnable work) {
+        if (measuring) {
             work.run();
-            return Optional.empty();
+            return;
         }
-        long wallStart = System.nanoTime();
-        long start = threadCpuNanos.getAsLong();
-        measuring.set(true);
+        measuring = true;
+        long start = nanos.getAsLong();
         try {
             work.run();
         } finally {
-            measuring.set(false);
+            measuring = false;
+            laneOf(client).creditNanos -= Math.min(CHARGE_NANOS_MAX, nanos.getAsLong() - start);
         }
-        long micros = TimeUnit.NANOSECONDS.toMicros(threadCpuNanos.getAsLong() - start);
-        if (warmUpLeft.get() > 0) {
-            micros -= Math.max(0, warmUpLeft.getAndAdd(-micros));
-        }
-        if (chargesContention) {
-            long wallMicros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - wallStart);
-            micros = Math.max(micros, Math.min(wallMicros, CONTENTION_FACTOR_MAX * micros));
-        }
-        return charge(client, Math.max(1, micros));
     }
 
-    private Optional<Rejection> charge(Client client, long micros) {
-        long price = offenders.getIfPresent(client) == null
-                ? micros
-                : Math.max(micros, micros * offenders.estimatedSize() / offenderShares);
-        Bucket bucket = buckets.get(client);
-        boolean isInDebt = bucket.consumeIgnoringRateLimits(price) > 0;
-        if (bucket.getAvailableTokens() < burstMicros() - TOLERANCE_MICROS) {
-            offenders.put(client, true);
+    /**
+     * Runs a task in the client's turn.
+     *
+     * @param opensConnection whether the task processes the first bytes of a connection
+     */
+    public void enqueue(Client client, Runnable task, boolean opensConnection) {
+        Lane lane = laneOf(client);
+        (opensConnection ? lane.opening : lane.established).add(task);
+    }
+
+    /** Removes the opening task of a connection that has closed while it was waiting. */
+    public void cancel(Client client, Runnable task) {
+        Lane lane = lanes.get(keyOf(client));
+        if (lane != null) {
+            lane.isOverloaded |= lane.opening.remove(task);
         }
-        return isInDebt ? rejections.add(client, Rejection.RejectionCause.SHARE) : Optional.empty();
     }
 
-    private long burstMicros() {
-        return Math.max(BURST_MICROS, microsPerSecond);
+    /** An IPv6 /48 counts as one address, because its owner could send each request from a new /64. */
+    private static Client keyOf(Client client) {
+        return client.addressBytes() == Integer.BYTES ? client : client.network();
     }
 
-    Usage usage() {
-        return rejections.usage(0, 0);
+    private Lane laneOf(Client client) {
+        Lane lane = lanes.get(keyOf(client));
+        if (lane == null) {
+            if (lanes.isEmpty()) {
+                afterNextPoll.execute(this::continueRound);
+            }
+            lane = new Lane(keyOf(client));
+            lanes.put(lane.client, lane);
+            round.add(lane);
+        }
+        return lane;
+    }
+
+    private void continueRound() {
+        long start = nanos.getAsLong();
+        try {
+            for (int left = round.size(); left > 0 && nanos.getAsLong() - start < SLICE_NANOS; left--) {
+                round.remove().takeTurn();
+            }
+        } finally {
+            if (!lanes.isEmpty()) {
+                afterNextPoll.execute(this::continueRound);
+            }
+        }
+    }
+
+    /** An address that has used time in this round, or that has input waiting. */
+    private final class Lane {
+        private final Client client;
+        private final Deque<Runnable> established = new ArrayDeque<>(0);
+        private final Deque<Runnable> opening = new ArrayDeque<>(0);
+        private int tasksUntilOpening;
+
+        /** Whether a waiting connection has closed since the last one was opened. */
+        private boolean isOverloaded;
+
+        private long creditNanos = QUANTUM_NANOS;
+
+        Lane(Client client) {
+            this.client = client;
+        }
+
+        boolean isEmpty() {
+            return established.isEmpty() && opening.isEmpty();
+        }
+
+        void takeTurn() {
+            creditNanos = Math.min(QUANTUM_NANOS, creditNanos + QUANTUM_NANOS);
+            if (creditNanos == QUANTUM_NANOS && isEmpty()) {
+                lanes.remove(client);
+                return;
+            }
+            round.add(this);
+            while (creditNanos > 0 && !isEmpty()) {
+                run(client, next());
+            }
+        }
+
+        /**
+         * Opens one connection per pass over the established ones, so that the handshakes that have begun also finish.
+         * Under overload the newest comes first, because the oldest would time out in the middle of its handshake.
+         */
+        private Runnable next() {
+            if (opening.isEmpty() || (tasksUntilOpening > 0 && !established.isEmpty())) {
+                tasksUntilOpening = Math.max(0, tasksUntilOpening - 1);
+                return established.remove();
+            }
+            tasksUntilOpening = established.size();
+            Runnable task = isOverloaded ? opening.removeLast() : opening.removeFirst();
+            isOverloaded = false;
+            return task;
+        }
     }
 }

@@ -26,10 +26,8 @@ public enum Resource {
     QUEUED_TOKEN_CHECKS("queued token checks", "the number of processors"),
     /** Calls of the filter hook that wait for their verdict. */
     FILTER_CALLS("open calls of the filter hook", "the speed of filter-url"),
-    /** The CPU time of the event loops, which {@link CpuBudget} limits by rate. */
-    EVENT_LOOP_TIME("CPU time", "rate-address"),
-    /** The CPU time of reads, decompression and token checks. An address that exceeds its rate is delayed. */
-    WORKER_TIME("CPU time for reads and token checks", "rate-address");
+    /** The CPU time of the event loops, which {@link CpuBudget} divides among the addresses. */
+    EVENT_LOOP_TIME("CPU time", "event-loops");
 
     private final String description;
     private final String setting;
@@ -37,6 +35,14 @@ public enum Resource {
     Resource(String description, String setting) {
         this.description = description;
         this.setting = setting;
+    }
+
+    /**
+     * Returns the usage above which shares apply. Every connection and subscription can be evicted, so these need no
+     * reserve for newcomers. Other resources may be held by running requests, so half of them is kept in reserve.
+     */
+    long scarceAbove(long limit) {
+        return this == CONNECTIONS || this == SUBSCRIPTIONS ? limit : limit / 2;
     }
 
     /** The value of the label {@code resource} in metrics. */

@@ -5,8 +5,8 @@ import java.util.Optional;
 /**
  * The state of one budget, for metrics and health checks.
  *
- * @param used in the resource's unit; 0 for a resource that is limited by rate
- * @param limit in the same unit; 0 for a resource that is limited by rate
+ * @param used in the resource's unit; 0 for CPU time
+ * @param limit in the same unit; 0 for CPU time
  * @param rejectedByLimit rejections since the start because the budget was exhausted
  * @param rejectedByShare rejections since the start because an address held its share
  * @param recent the latest rejection, if it was within the last minute

@@ -64,8 +64,9 @@ public record Limits(
                 name = "address-share",
                 value = "25",
                 range = "0 to 100",
-                help = "The percentage of a budget's unused capacity that one IPv4 address or IPv6 /64 may"
-                        + " hold; 0 for no limit. Defaults to 0 if rate-address is 0.")
+                help = "The percentage of a scarce budget's unused capacity that one IPv4 address or IPv6 /64 may"
+                        + " hold; 0 turns off all shares, including those of connections and CPU time. Defaults to 0 if"
+                        + " rate-address is 0.")
         int addressSharePercent) {
 
     /** The default values with {@code auth none}, and therefore without per-address shares. */

@@ -32,7 +32,7 @@ public record NewPostSettings(
                 name = "rate-new-posts-total",
                 value = "6000",
                 range = "0 to 1000000",
-                help = "Unknown posts per minute that all end users together may write to through this"
+                help = "Unknown posts per minute that all visitors together may write to through this"
                         + " process; 0 for no limit. Defaults to 0 if rate-address is 0.")
         int totalPerMinute) {
 

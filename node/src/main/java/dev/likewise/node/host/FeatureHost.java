@@ -79,7 +79,7 @@ public final class FeatureHost implements AutoCloseable {
     }
 
     private FeatureHost(ApiSettings settings, Backend backend) throws IOException {
-        Budgets budgets = PortBudgets.ofPublicPort(settings);
+        Budgets budgets = PortBudgets.create(settings);
         Supervisor supervisor = backend.observability().supervisor();
         HttpCounters counters = backend.observability().counters();
         auth = Auth.start(settings.auth(), backend.clock(), counters, budgets, supervisor);
@@ -94,11 +94,7 @@ public final class FeatureHost implements AutoCloseable {
                 new Cors(settings.ports().corsOrigins().stream()
                         .map(CorsOrigin::text)
                         .toList()),
-                new ReadPool(
-                        settings.serving().readThreads(),
-                        budgets.of(Resource.QUEUED_READS),
-                        budgets.workerCpu(),
-                        supervisor),
+                new ReadPool(settings.serving().readThreads(), budgets.of(Resource.QUEUED_READS), supervisor),
                 budgets,
                 counters,
                 backend.clock(),
@@ -141,7 +137,7 @@ public final class FeatureHost implements AutoCloseable {
                 "admin",
                 settings.ports().admin(),
                 settings.tls().admin(),
-                PortBudgets.ofAdminPort(settings),
+                PortBudgets.create(settings),
                 new Dispatcher(
                         new Router(routes(Feature::adminRoutes).toList()),
                         auth.adminGate()
@@ -161,7 +157,7 @@ public final class FeatureHost implements AutoCloseable {
                 new Dispatcher(
                         new Router(Stream.concat(routes(Feature::routes), routes(Feature::gatewayRoutes))
                                 .toList()),
-                        rates.gate().and(browserGate(settings, services.cors())),
+                        rates.gate(auth.credentials()::isKnownBackEnd).and(browserGate(settings, services.cors())),
                         rates.users(auth.credentials()),
                         services.cors(),
                         settings.limits(),

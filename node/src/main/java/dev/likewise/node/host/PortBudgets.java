@@ -1,12 +1,11 @@
 package dev.likewise.node.host;
 
 import dev.likewise.node.budget.Budgets;
-import dev.likewise.node.budget.CpuBudget;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.config.Limits;
-import dev.likewise.node.config.RateSettings.Rate;
+import java.lang.management.ManagementFactory;
 import java.util.Map;
 
 /** Derives the resource budgets of each port from the settings (ADR 0040). */
@@ -16,39 +15,14 @@ public final class PortBudgets {
 
     private static final long FILTER_CALLS_MAX = 256;
 
-    /** The event loop time that an address gets for each request that it may send: about five times the actual cost. */
-    private static final long CPU_MICROS_PER_REQUEST = 250;
-
-    /** A request that needs a worker thread costs more than one that the event loop serves from memory. */
-    private static final int WORKER_CPU_FACTOR = 2;
-
-    /** A lower {@code rate-address} does not reduce the CPU budget, because that also covers TLS handshakes. */
-    private static final int CPU_REQUESTS_MIN = 200;
-
-    /** At the default rate, addresses that exceed their shares together get a quarter of the event loops' time. */
-    private static final int OFFENDER_SHARES_PER_LOOP = 5;
-
     private PortBudgets() {}
 
-    /** Returns new budgets for the clients of the public port and the Redis port. */
-    public static Budgets ofPublicPort(ApiSettings settings) {
-        Rate address = settings.rates().address();
-        return budgets(
-                settings,
-                address.isOn() ? Math.max(CPU_REQUESTS_MIN, address.perSecond()) * CPU_MICROS_PER_REQUEST : 0);
-    }
-
     /**
-     * Returns new budgets for the admin port, which are separate so that it stays available during an attack. CPU time
-     * is not limited, because gateways connect to this port.
+     * Returns new budgets. The Redis port shares those of the public port, whereas the admin port has its own, so that it
+     * stays available during an attack.
      */
-    static Budgets ofAdminPort(ApiSettings settings) {
-        return budgets(settings, 0);
-    }
-
-    private static Budgets budgets(ApiSettings settings, long cpuMicrosPerSecond) {
+    public static Budgets create(ApiSettings settings) {
         Limits limits = settings.limits();
-        int offenderShares = settings.serving().eventLoops() * OFFENDER_SHARES_PER_LOOP;
         int tokenChecks = settings.auth().jwt().map(JwtSettings::queueMax).orElse(VISITOR_CHECKS_MAX);
         return new Budgets(
                 Map.ofEntries(
@@ -66,8 +40,7 @@ public final class PortBudgets {
                         Map.entry(Resource.WAITING_READ_BYTES, limits.requestsBytesMax()),
                         Map.entry(Resource.QUEUED_TOKEN_CHECKS, (long) tokenChecks)),
                 limits.addressSharePercent(),
-                new CpuBudget(Resource.EVENT_LOOP_TIME, cpuMicrosPerSecond, offenderShares),
-                new CpuBudget(Resource.WORKER_TIME, WORKER_CPU_FACTOR * cpuMicrosPerSecond, offenderShares),
-                peer -> settings.rates().trustedProxies().stream().anyMatch(block -> block.contains(peer)));
+                peer -> settings.rates().trustedProxies().stream().anyMatch(block -> block.contains(peer)),
+                ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime);
     }
 }

@@ -6,6 +6,7 @@ import dev.likewise.node.api.ServerView;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.WriteSubmitter;
 import dev.likewise.node.budget.Budgets;
+import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.limit.RateLimits;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * What a {@link FeatureHost} provides to all of its features. All components are thread-safe.
@@ -46,6 +48,13 @@ public record Services(
         Clock clock,
         LongSupplier nanos,
         Supervisor supervisor) {
+    /** Returns a warning for the operator about each limit that has recently rejected clients. */
+    public List<String> limitWarnings() {
+        Stream<Rejection> recent = budgets.usage().stream().flatMap(usage -> usage.recent().stream());
+        return Stream.concat(recent.map(Rejection::warning), rates.hint().stream())
+                .toList();
+    }
+
     /** Computes a response on a read thread, and sends it. */
     public void respondFromDisk(Responder responder, Supplier<Response> response) {
         pool.run(responder, () -> responder.respond(response.get()));

@@ -6,6 +6,7 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.budget.Usage;
+import dev.likewise.node.http.server.MeteredSocket;
 import java.util.Optional;
 
 /**
@@ -19,32 +20,24 @@ final class ConnectionBudget {
     final Memory replies;
 
     final Budget.Lease subscriptions;
+    final MeteredSocket socket;
 
     private final Budgets budgets;
-    private final Budget.Lease connection;
-    private volatile Client client;
 
-    /** @param connection the lease of the connection itself */
-    ConnectionBudget(Budgets budgets, Budget.Lease connection) {
+    ConnectionBudget(Budgets budgets, MeteredSocket socket) {
         this.budgets = budgets;
-        this.connection = connection;
-        client = connection.client();
-        commands = new Memory(budgets.of(Resource.BODY_BYTES).lease(client));
-        replies = new Memory(budgets.of(Resource.RESPONSE_BYTES).lease(client));
+        this.socket = socket;
+        commands = new Memory(budgets.of(Resource.BODY_BYTES).lease(socket.client(), socket));
+        replies = new Memory(budgets.of(Resource.RESPONSE_BYTES).lease(socket.client(), socket));
         // Only authenticated clients can subscribe.
         subscriptions = budgets.of(Resource.SUBSCRIPTIONS).lease(Client.TRUSTED);
     }
 
-    Client client() {
-        return client;
-    }
-
     /** Lifts the per-address share, because a single back end may legitimately open most of the connections. */
     void authenticated() {
-        client = Client.TRUSTED;
-        connection.transferTo(client);
-        commands.lease.transferTo(client);
-        replies.lease.transferTo(client);
+        socket.chargeTo(Client.TRUSTED);
+        commands.lease.transferTo(Client.TRUSTED);
+        replies.lease.transferTo(Client.TRUSTED);
     }
 
     /** Returns how many more bytes all clients together may use for commands and request bodies. */

@@ -112,7 +112,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
 
     @Override
     public Client chargedTo() {
-        return budget.client();
+        return budget.socket.client();
     }
 
     @Override
@@ -162,10 +162,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
         }
         replies.flush();
         chargeMemory();
-        // With epoll, resuming a socket whose input has ended would throw.
-        if (!channel.isInputShutdown()) {
-            channel.config().setAutoRead(wantsInput());
-        }
+        budget.socket.setReading(wantsInput());
     }
 
     /** Schedules one call of {@link #advance} after the event loop's current task. */

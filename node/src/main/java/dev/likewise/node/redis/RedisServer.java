@@ -1,7 +1,6 @@
 package dev.likewise.node.redis;
 
 import dev.likewise.node.api.Reads.CountWatch;
-import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.HostPort.ListenException;
@@ -10,8 +9,8 @@ import dev.likewise.node.feature.live.LiveCounters;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Acceptor;
-import dev.likewise.node.http.server.CpuMeter;
 import dev.likewise.node.http.server.HttpServer;
+import dev.likewise.node.http.server.MeteredSocket;
 import dev.likewise.node.telemetry.MetricWriter;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -108,8 +107,8 @@ public final class RedisServer implements Feature {
         }
 
         @Override
-        public void accepted(SocketChannel channel, Budget.Lease lease) {
-            accept(channel, new ConnectionBudget(http.budgets(), lease));
+        public void accepted(SocketChannel channel, MeteredSocket socket) {
+            accept(channel, new ConnectionBudget(http.budgets(), socket));
         }
 
         @Override
@@ -126,8 +125,7 @@ public final class RedisServer implements Feature {
     private void accept(SocketChannel channel, ConnectionBudget budget) {
 
         enableKeepAlive(channel);
-        channel.pipeline().addLast(new CpuMeter(http.budgets().cpu(), budget::client));
-        http.tls().ifPresent(tls -> channel.pipeline().addLast(tls.context().newHandler(channel.alloc())));
+        http.tls().ifPresent(tls -> channel.pipeline().addLast(tls.newHandler(channel.alloc())));
         channel.pipeline().addLast(new RedisConnection(this, channel, budget, lastId.incrementAndGet()));
         connections.add(channel);
         counters.connections().increment();

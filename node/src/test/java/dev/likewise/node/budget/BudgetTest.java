@@ -6,9 +6,6 @@ import dev.likewise.node.budget.Budget.Lease;
 import dev.likewise.node.budget.Rejection.RejectionCause;
 import dev.likewise.node.config.AddressBlock;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -31,16 +28,16 @@ class BudgetTest {
     }
 
     @Test
-    void oneAddressGetsAFifthAndOthersAreStillServed() {
+    void oneAddressGetsHalfAndItsNeighborIsStillServed() {
         takeAll(ANN);
 
-        assertThat(budget.used()).isEqualTo(2_000);
+        assertThat(budget.used()).isEqualTo(5_000);
         assertThat(budget.lease(ANN).grow(1)).contains(new Rejection(Resource.BODY_BYTES, RejectionCause.SHARE));
         assertThat(budget.lease(BOB).grow(1_000)).isEmpty();
         assertThat(budget.usage())
                 .isEqualTo(new Usage(
                         Resource.BODY_BYTES,
-                        3_000,
+                        6_000,
                         10_000,
                         0,
                         2,
@@ -48,11 +45,12 @@ class BudgetTest {
     }
 
     @Test
-    void twentyGreedyAddressesLeaveRoomForASmallNewcomer() {
-        IntStream.rangeClosed(1, 20).forEach(host -> takeAll(client("198.51.100." + host)));
+    void greedyNetworkLeavesAFifthForOthers() {
+        IntStream.range(0, 256).forEach(host -> takeAll(client("198.51.100." + host)));
 
-        assertThat(budget.lease(ANN).grow(20)).isEmpty();
-        assertThat(budget.lease(BOB).grow(500)).map(Rejection::cause).contains(RejectionCause.LIMIT);
+        assertThat(budget.used()).isBetween(8_000L, 8_016L);
+        assertThat(budget.lease(ANN).grow(1_000)).map(Rejection::cause).contains(RejectionCause.LIMIT);
+        assertThat(budget.lease(ANN).grow(400)).isEmpty();
     }
 
     @Test
@@ -78,12 +76,12 @@ class BudgetTest {
     @Test
     void rejectedTransferLeavesTheChargeWithItsOwner() {
         Lease lease = budget.lease(Client.TRUSTED);
-        lease.grow(1_500);
+        lease.grow(4_500);
         Lease other = budget.lease(ANN);
-        other.grow(1_500);
+        other.grow(1_000);
 
         assertThat(lease.transferTo(ANN)).isPresent();
-        assertThat(budget.used()).isEqualTo(3_000);
+        assertThat(budget.used()).isEqualTo(5_500);
         other.release();
         assertThat(lease.transferTo(ANN)).isEmpty();
         assertThat(budget.check(ANN, 1_000)).isPresent();
@@ -93,50 +91,6 @@ class BudgetTest {
     void budgetCanBeOverdrawnOnlyOnce() {
         assertThat(budget.lease(Client.TRUSTED).growIfNotExhausted(50_000)).isEmpty();
         assertThat(budget.lease(Client.TRUSTED).growIfNotExhausted(1)).isPresent();
-    }
-
-    @Test
-    void addressThatUsesUpItsCpuTimeIsRejectedAlone() {
-        AtomicLong cpuNanos = new AtomicLong();
-        CpuBudget cpu = new CpuBudget(Resource.EVENT_LOOP_TIME, 1, 1, cpuNanos::get);
-        Runnable work = () -> cpuNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(1_500));
-
-        assertThat(cpu.run(ANN, work)).as("the warm-up is free").isEmpty();
-        assertThat(cpu.run(ANN, work)).isPresent();
-        assertThat(cpu.check(ANN)).isPresent();
-        assertThat(cpu.run(BOB, () -> cpuNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(300))))
-                .isEmpty();
-        assertThat(cpu.run(Client.TRUSTED, () -> cpuNanos.addAndGet(TimeUnit.HOURS.toNanos(1))))
-                .isEmpty();
-    }
-
-    @Test
-    void offendersSplitTheirSharesWhileOthersKeepAWholeOne() {
-        AtomicLong cpuNanos = new AtomicLong();
-        // The share is a millisecond per second, so that a debt of one millisecond takes a second to repay.
-        CpuBudget cpu = new CpuBudget(Resource.WORKER_TIME, 1_000, 2, cpuNanos::get);
-        LongFunction<Runnable> work = millis -> () -> cpuNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
-        cpu.run(ANN, work.apply(3_000));
-        for (int i = 0; i < 9; i++) {
-            assertThat(cpu.run(client("198.51.100." + i), work.apply(500))).isPresent();
-        }
-        long before = cpu.nanosUntilAvailable(ANN);
-
-        cpu.run(ANN, work.apply(100));
-
-        assertThat(TimeUnit.NANOSECONDS.toSeconds(cpu.nanosUntilAvailable(ANN) - before))
-                .as("ten offenders split two shares, so 100 ms of work cost 500 s")
-                .isBetween(470L, 500L);
-        assertThat(cpu.run(BOB, work.apply(300))).isEmpty();
-    }
-
-    @Test
-    void nestedWorkIsChargedOnce() {
-        AtomicLong cpuNanos = new AtomicLong();
-        CpuBudget cpu = new CpuBudget(Resource.EVENT_LOOP_TIME, 1, 1, cpuNanos::get);
-
-        assertThat(cpu.run(ANN, () -> cpu.run(ANN, () -> cpuNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(1_500)))))
-                .isEmpty();
     }
 
     @Test

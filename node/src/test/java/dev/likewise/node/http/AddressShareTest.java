@@ -3,6 +3,8 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.Limits;
@@ -139,17 +141,17 @@ class AddressShareTest {
     }
 
     @Test
-    void idleConnectionsLeaveRoomForOthersButAProxyHasNoShare() throws IOException {
+    void idleConnectionsGiveWayToNewcomersButAStreamAndABackEndStay() throws IOException {
+        RawClient stream = RawClient.over(from(GREEDY)).request("GET", "/v1/likes/stream?posts=p");
+        assertThat(stream.headResponse().status()).isEqualTo(200);
+        RawClient backEnd = RawClient.over(from(GREEDY));
+        backEnd.request("GET", "/v1/ping", bearer("likes:batch")).response();
         for (int i = 0; i < 50; i++) {
             from(GREEDY);
         }
-        await().until(() -> running.http
-                        .services()
-                        .budgets()
-                        .of(Resource.CONNECTIONS)
-                        .usage()
-                        .rejectedByShare()
-                >= 39);
+        awaitRejection(Resource.CONNECTIONS);
+        // This is the last connection that fits, so all others have been set up before it responds.
+        RawClient.over(sockets.get(49)).request("GET", "/v1/ping").response();
 
         assertThat(honest().request("GET", "/v1/ping").response().status()).isEqualTo(204);
         for (int i = 0; i < 30; i++) {
@@ -159,6 +161,42 @@ class AddressShareTest {
                             .status())
                     .isEqualTo(204);
         }
+        assertThat(backEnd.request("GET", "/v1/ping").response().status()).isEqualTo(204);
+        assertThat(running.used(Resource.SUBSCRIPTIONS)).isOne();
+    }
+
+    @Test
+    void unreadResponsesOfManyNetworksGiveWayToANewcomer() throws IOException {
+        for (int network = 1; network <= 36; network++) {
+            Http2Client greedy =
+                    Http2Client.over(from("127.0." + network + ".1")).withWindow(0);
+            for (int i = 0; i < 60; i++) {
+                greedy.request("GET", "/v1/likes?posts=" + POSTS);
+            }
+            await().until(() -> running.used(Resource.QUEUED_READS) == 0);
+        }
+        awaitRejection(Resource.RESPONSE_BYTES);
+
+        assertThat(honest().request("GET", "/v1/likes?posts=" + POSTS)
+                        .response()
+                        .status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void lookupBeyondTheShareIsNotAServerError() throws IOException {
+        Budget.Lease unread = running.http
+                .services()
+                .budgets()
+                .of(Resource.RESPONSE_BYTES)
+                .lease(Client.of(InetAddress.getByName(GREEDY)));
+        unread.grow(BUDGET_BYTES / 2);
+        byte[] lookup = ("{\"posts\":[\"" + POSTS.replace(",", "\",\"") + "\"]}").getBytes(StandardCharsets.US_ASCII);
+
+        int status = post(RawClient.over(from(GREEDY)), LOOKUP, lookup, JSON).status();
+
+        unread.release();
+        assertThat(status).isEqualTo(429);
     }
 
     @Test
@@ -181,7 +219,7 @@ class AddressShareTest {
         }
         awaitRejection(Resource.RESPONSE_BYTES);
 
-        assertThat(running.used(Resource.RESPONSE_BYTES)).isLessThan(BUDGET_BYTES / 3);
+        assertThat(running.used(Resource.RESPONSE_BYTES)).isLessThan(BUDGET_BYTES * 2 / 3);
         assertThat(honest().request("GET", "/v1/likes?posts=" + POSTS)
                         .response()
                         .status())
@@ -190,7 +228,7 @@ class AddressShareTest {
 
     @Test
     void incompleteHeadsAreCharged() throws IOException {
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < 8; i++) {
             RawClient.over(from(GREEDY)).send("GET / HTTP/1.1\r\n" + "a:\r\n".repeat(3_000));
         }
         awaitRejection(Resource.REQUEST_BYTES);
@@ -202,12 +240,21 @@ class AddressShareTest {
     void subscriptionsBehindAProxyAreChargedToEachClient() throws IOException {
         String stream = "/v1/likes/stream?posts=" + POSTS;
         String greedy = "X-Forwarded-For: 203.0.113.1";
-        assertThat(RawClient.over(from(PROXY))
-                        .request("GET", stream, greedy)
-                        .headResponse()
-                        .status())
-                .isEqualTo(200);
-        await().until(() -> running.used(Resource.SUBSCRIPTIONS) == 200);
+        long streams = running.http
+                        .services()
+                        .budgets()
+                        .of(Resource.SUBSCRIPTIONS)
+                        .usage()
+                        .limit()
+                / 200;
+        for (int i = 0; i < streams; i++) {
+            assertThat(RawClient.over(from(PROXY))
+                            .request("GET", stream, greedy)
+                            .headResponse()
+                            .status())
+                    .isEqualTo(200);
+        }
+        await().until(() -> running.used(Resource.SUBSCRIPTIONS) == 200 * streams);
 
         RawClient.ReceivedResponse second =
                 RawClient.over(from(PROXY)).request("GET", stream, greedy).response();

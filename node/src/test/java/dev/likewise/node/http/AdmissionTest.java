@@ -359,14 +359,27 @@ class AdmissionTest {
     }
 
     @Test
-    void networkAndAllClientsTogetherHaveLimitsToo() {
-        try (RunningNode node = start(true, false, new NewPostSettings(Optional.empty(), 1, 1, 5))) {
+    void networkAndAllVisitorsTogetherHaveLimitsToo() {
+        try (RunningNode node = start(true, false, new NewPostSettings(Optional.empty(), 1, 1, 1))) {
             assertThat(IntStream.range(0, 5).mapToObj(i -> like(node, "p" + i, "10.0.0." + i)))
                     .containsExactly(201, 201, 201, 201, 429);
             assertThat(node.counters.sheds().get(ShedReason.NEW_POSTS)).isZero();
 
-            assertThat(like(node, "q", "10.0.1.1")).isEqualTo(201);
-            assertThat(like(node, "r", "10.0.2.1")).isEqualTo(429);
+            String visitor = "Bearer "
+                    + TestJson.at(
+                            node.call("POST", node.uri("/v1/visitors"), "").body(), "token");
+            assertThat(IntStream.of(1, 2)
+                            .mapToObj(i -> node.call(
+                                    "POST",
+                                    node.uri("/v1/posts/q" + i + "/likes"),
+                                    "",
+                                    "Authorization",
+                                    visitor,
+                                    "X-Forwarded-For",
+                                    "10.0." + i + ".1")))
+                    .map(HttpResponse::statusCode)
+                    .containsExactly(201, 429);
+            assertThat(like(node, "r", "10.0.3.1")).as("an account").isEqualTo(201);
             assertThat(node.counters.sheds().get(ShedReason.NEW_POSTS)).isEqualTo(1);
         }
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.likewise.node.budget.Budget;
-import dev.likewise.node.budget.CpuBudget;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.Limits;
@@ -106,7 +105,7 @@ class AutobahnTest {
                 Authenticator.OPERATOR,
                 Cors.NONE,
                 Limits.DEFAULT,
-                new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), CpuBudget.UNLIMITED, new Supervisor()),
+                new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), new Supervisor()),
                 Mount.NONE,
                 RequestObserver.NONE);
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -115,7 +114,7 @@ class AutobahnTest {
                         loops,
                         free,
                         dispatcher,
-                        PortBudgets.ofPublicPort(ApiSettings.DEFAULT),
+                        PortBudgets.create(ApiSettings.DEFAULT),
                         HeaderBlock.EMPTY,
                         Timeouts.DEFAULT,
                         Clock.systemUTC(),

@@ -98,6 +98,20 @@ class RateLimitTest {
     }
 
     @Test
+    void backEndIsExemptButAnEndUserWithAScopeIsNot() {
+        start(TestSettings.auth(Optional.of(TestNodes.JWT), LikersVisibility.USERS, Optional.empty()), TWO, TWO);
+        String[] backEnd = {"Authorization", "Bearer " + TestTokens.longLived("shop", "posts:write")};
+        String[] user = {"Authorization", "Bearer " + TestTokens.longLived("u1", "likers:read follows:bob")};
+        assertThat(running.get(COUNT, backEnd).statusCode()).isEqualTo(200);
+        assertThat(running.get(COUNT, user).statusCode()).isEqualTo(200);
+
+        for (int i = 0; i < 5; i++) {
+            assertThat(running.get(COUNT, backEnd).statusCode()).isEqualTo(200);
+            assertRateLimited(running.get(COUNT, user));
+        }
+    }
+
+    @Test
     void addressIsLimitedAcrossUsers() {
         start(AuthSettings.NONE, Rate.OFF, TWO);
         running.like("p1", "u1");

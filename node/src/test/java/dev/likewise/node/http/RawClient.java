@@ -51,7 +51,7 @@ public final class RawClient implements AutoCloseable {
     }
 
     /** Uses an existing socket. */
-    static RawClient over(Socket socket) {
+    public static RawClient over(Socket socket) {
         return new RawClient(socket);
     }
 
@@ -71,7 +71,7 @@ public final class RawClient implements AutoCloseable {
         return send(latin1.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    RawClient send(byte[] bytes) {
+    public RawClient send(byte[] bytes) {
         try {
             socket.getOutputStream().write(bytes);
             socket.getOutputStream().flush();
@@ -106,7 +106,7 @@ public final class RawClient implements AutoCloseable {
     }
 
     /** Reads the next response, which must belong to a HEAD request. */
-    ReceivedResponse headResponse() {
+    public ReceivedResponse headResponse() {
         return response(false);
     }
 

@@ -506,12 +506,15 @@ class RedisPortTest {
         String auth = "AUTH " + TestTokens.longLived("app", "likes:batch");
         Limits limits = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 4, 128, 1 << 20, 1 << 20, 1 << 20, 25);
         start(TestNodes.withTokens(RateSettings.OFF, limits)).send(auth).expect("+OK");
-        RedisSocket unauthenticated = connect().send("PING").expect("-NOAUTH Authentication required.");
+        List<RedisSocket> unauthenticated = List.of(connect(), connect(), connect());
+        for (RedisSocket client : unauthenticated) {
+            client.send("PING").expect("-NOAUTH Authentication required.");
+        }
         assertThat(connect().rest()).startsWith("-ERR max number of clients reached: this address has used its share");
 
-        unauthenticated.send(auth).expect("+OK");
-        connect().send(auth).expect("+OK");
-        connect().send(auth).expect("+OK");
+        for (RedisSocket client : unauthenticated) {
+            client.send(auth).expect("+OK");
+        }
         assertThat(connect().rest())
                 .startsWith("-ERR max number of clients reached")
                 .contains("connections-max");

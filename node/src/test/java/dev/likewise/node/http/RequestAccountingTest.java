@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Budgets;
-import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.CpuBudget;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.Limits;
@@ -23,6 +22,7 @@ import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Router;
+import dev.likewise.node.http.server.WebSocket;
 import dev.likewise.node.work.Supervisor;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -35,9 +35,11 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -47,19 +49,43 @@ import org.junit.jupiter.api.Test;
 /** A request is charged for its CPU time however it starts, and keeps no memory for which it is not charged. */
 class RequestAccountingTest {
     private final AtomicLong cpuNanos = new AtomicLong();
-    private final CpuBudget cpu = new CpuBudget(Resource.EVENT_LOOP_TIME, 1, 1, cpuNanos::get);
+    private final CompletableFuture<Boolean> hadTimeAfterRoute = new CompletableFuture<>();
     private final CompletableFuture<Request> received = new CompletableFuture<>();
     private final Supervisor supervisor = new Supervisor();
-    private final ReadPool pool =
-            new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), CpuBudget.UNLIMITED, supervisor);
+    private final ReadPool pool = new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), supervisor);
     private final EventLoops loops = new EventLoops(1, supervisor);
+    private final List<String> messages = new CopyOnWriteArrayList<>();
     private HttpServer server;
     private RawClient client;
+
+    private final class ExpensiveMessages implements WebSocket.Handler {
+        @Override
+        public void message(byte[] text) {
+            cpuNanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
+            messages.add(new String(text, StandardCharsets.US_ASCII));
+        }
+
+        @Override
+        public void opened(WebSocket socket) {}
+
+        @Override
+        public void writable() {}
+
+        @Override
+        public void draining() {}
+
+        @Override
+        public void ended() {}
+    }
 
     @BeforeEach
     void start() throws IOException {
         Route expensive = (request, responder) -> {
             cpuNanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
+            CpuBudget cpu = server.budgets()
+                    .cpu(responder.chargedTo(), responder.executor())
+                    .orElseThrow();
+            responder.executor().execute(() -> hadTimeAfterRoute.complete(cpu.hasTime(responder.chargedTo())));
             responder.respond(Response.empty(HttpResponseStatus.NO_CONTENT, HeaderBlock.EMPTY));
         };
         Route asynchronous = (request, responder) -> {
@@ -70,6 +96,10 @@ class RequestAccountingTest {
         };
         Router router = new Router(List.of(
                 RouteSpec.get("/expensive", expensive),
+                RouteSpec.get(
+                        "/socket",
+                        (request, responder) -> responder.respond(
+                                WebSocket.accept(request, Optional.empty(), new ExpensiveMessages(), 1_000))),
                 post("/expensive", expensive),
                 post("/asynchronous", asynchronous)));
         Dispatcher dispatcher = new Dispatcher(
@@ -83,10 +113,9 @@ class RequestAccountingTest {
                 Dispatcher.RequestObserver.NONE);
         Budgets budgets = new Budgets(
                 Stream.of(Resource.values()).collect(Collectors.toMap(resource -> resource, resource -> 1L << 20)),
-                0,
-                cpu,
-                CpuBudget.UNLIMITED,
-                peer -> false);
+                25,
+                peer -> false,
+                cpuNanos::get);
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         server = new HttpServer(
                 loops,
@@ -128,8 +157,7 @@ class RequestAccountingTest {
     }
 
     private void awaitCpuCharge() {
-        await().until(() ->
-                cpu.check(Client.of(InetAddress.getLoopbackAddress())).isPresent());
+        assertThat(hadTimeAfterRoute.join()).isFalse();
     }
 
     @Test
@@ -144,6 +172,33 @@ class RequestAccountingTest {
         client.send("POST /asynchronous HTTP/1.1\r\nHost: h\r\n\r\nGET /expensive HTTP/1.1\r\nHost: h\r\n\r\n");
 
         awaitCpuCharge();
+    }
+
+    @Test
+    void throttledClientGetsEveryResponseEvenAfterAHalfClose() {
+        client.send("GET /expensive HTTP/1.1\r\nHost: h\r\n\r\n".repeat(500)).endOutput();
+
+        for (int i = 0; i < 500; i++) {
+            assertThat(client.response().status()).isEqualTo(204);
+        }
+        assertThat(client.rest()).isEmpty();
+        await().until(() -> server.budgets().usage().stream().allMatch(usage -> usage.used() == 0));
+    }
+
+    @Test
+    void throttledSocketDeliversEveryMessageInOrderBeforeItsEnd() {
+        assertThat(client.request("GET", "/socket", RawSocket.HANDSHAKE)
+                        .headResponse()
+                        .status())
+                .isEqualTo(101);
+        List<String> sent =
+                IntStream.range(0, 2_000).mapToObj(i -> "message " + i).toList();
+        ByteArrayOutputStream frames = new ByteArrayOutputStream();
+        sent.forEach(text -> frames.writeBytes(RawSocket.frame(0x81, text.getBytes(StandardCharsets.US_ASCII))));
+
+        client.send(frames.toByteArray()).endOutput().rest();
+
+        assertThat(messages).isEqualTo(sent);
     }
 
     @Test

@@ -15,7 +15,7 @@ import java.time.Instant;
 import javax.net.ssl.SSLContext;
 
 /** A self-signed certificate for 127.0.0.1 and localhost. */
-final class TestCertificate {
+public final class TestCertificate {
     private static final long POLL_INTERVAL_MILLIS = 20;
 
     private final String certificate;
@@ -32,7 +32,7 @@ final class TestCertificate {
         serving.init(bundle.toKeyManagerFactory().getKeyManagers(), null, null);
     }
 
-    static TestCertificate make(Algorithm algorithm) {
+    public static TestCertificate make(Algorithm algorithm) {
         try {
             return new TestCertificate(new CertificateBuilder()
                     .algorithm(algorithm)
@@ -50,7 +50,7 @@ final class TestCertificate {
     }
 
     /** Returns the paths of the certificate and the key in a directory, with a short poll interval. */
-    static TlsFiles files(Path directory) {
+    public static TlsFiles files(Path directory) {
         return new TlsFiles(
                 new PemFile("tls-cert-file", directory.resolve("cert.pem")),
                 new PemFile("tls-key-file", directory.resolve("key.pem")),
@@ -58,7 +58,7 @@ final class TestCertificate {
     }
 
     /** Writes the certificate and the key to these files. */
-    TestCertificate write(TlsFiles files) {
+    public TestCertificate write(TlsFiles files) {
         writeCertificate(files);
         return writeKey(files);
     }
@@ -90,7 +90,7 @@ final class TestCertificate {
     }
 
     /** Returns a context for clients that trust only this certificate. */
-    SSLContext trusting() {
+    public SSLContext trusting() {
         return trusting;
     }
 }

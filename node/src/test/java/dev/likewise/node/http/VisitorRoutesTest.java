@@ -106,6 +106,20 @@ class VisitorRoutesTest {
             assertThat(admitted(node, 30, i -> "2001:db8:1:" + (i + 2) + "00::1"))
                     .isEqualTo(3 * BURST);
             assertThat(admitted(node, 1, i -> "2001:db8:2::1")).isOne();
+        }
+    }
+
+    @Test
+    void limitedAddressBehindAProxyIsNamedForTenMinutes() {
+        try (RunningNode node = limited(BURST, "127.0.0.1")) {
+            admitted(node, BURST + 9, i -> "192.0.2.1");
+            assertThat(node.http.services().rates().hint()).isEmpty();
+
+            admitted(node, 1, i -> "192.0.2.1");
+            assertThat(node.http.services().rates().hint().orElseThrow())
+                    .contains("192.0.2.1", "trusted-proxies", "rate-visitors");
+
+            node.nanos.addAndGet(TimeUnit.MINUTES.toNanos(10));
             assertThat(node.http.services().rates().hint()).isEmpty();
         }
     }

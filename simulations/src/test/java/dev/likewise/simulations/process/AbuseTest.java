@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -29,6 +30,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -135,6 +139,9 @@ class AbuseTest {
         addLargeComments(url);
         behaveHonestly(url, "before", 60);
         assertThat(failures).as("without an attack").isEmpty();
+        occupyEverythingFromOneNetwork(url, adminUrl);
+        fillMemory(url, adminUrl);
+
         AtomicInteger completeRounds = new AtomicInteger();
         List<Future<?>> running = startAttacks(URI.create(url), completeRounds);
 
@@ -157,10 +164,16 @@ class AbuseTest {
                 completeRounds.get(), failures.size(), TimeUnit.NANOSECONDS.toMillis(slowestNanos.get()));
         failures.forEach(System.out::println);
         metrics.lines()
-                .filter(line -> line.startsWith("likewise_budget") || line.startsWith("jvm_memory_used"))
+                .filter(line -> line.startsWith("likewise_budget")
+                        || line.startsWith("jvm_memory_used")
+                        || line.startsWith("jvm_gc_pause"))
                 .forEach(System.out::println);
 
         assertThat(failures).hasSizeLessThanOrEqualTo(HONEST_REQUESTS / 100);
+        assertThat(metrics.lines())
+                .as("rejections of attackers must not look like failures of the server")
+                .noneMatch(line ->
+                        line.matches("likewise_http_request_duration_seconds_count.*route=\"/v1/.*status=\"5.*"));
         // Otherwise the attacks would have been too weak to prove anything.
         for (String resource :
                 List.of("connections", "request_bytes", "body_bytes", "response_bytes", "subscriptions")) {
@@ -173,6 +186,65 @@ class AbuseTest {
                         line.startsWith("likewise_budget_used") && !line.matches(".*\"(connections|view_bytes)\".*"))
                 .isNotEmpty()
                 .allMatch(line -> line.endsWith(" 0.0") || line.endsWith(" 0")));
+    }
+
+    /** The addresses keep what they get for the rest of the test, so every later client has to displace them. */
+    private void occupyEverythingFromOneNetwork(String url, String adminUrl) throws Exception {
+        String stream = "/v1/likes/stream?posts="
+                + IntStream.range(0, 200).mapToObj(i -> "held-" + i).collect(Collectors.joining(","));
+        for (int host = 1; host <= 36; host++) {
+            Attacker attacker = newAttacker("127.67.0." + host, URI.create(url));
+            attacker.send(5, Attacker.ascii("GET " + stream + " HTTP/1.1\r\nHost: localhost\r\n\r\n"));
+        }
+        await().until(() -> budgetMetric(adminUrl, "used{", "subscriptions") > 32_768 - 200);
+        attackers.forEach(attacker -> attacker.send(230));
+        await().until(() -> {
+            // Takes whatever the displacement among the attackers has left free.
+            attackers.get(0).send(5);
+            return budgetMetric(adminUrl, "used{", "connections") == 8_192;
+        });
+
+        behaveHonestly(url, "newcomer", 60);
+        assertThat(failures).as("while one network holds all connections").isEmpty();
+        try (Stream<String> events = newClient()
+                .send(HttpRequest.newBuilder(URI.create(url + stream)).build(), HttpResponse.BodyHandlers.ofLines())
+                .body()) {
+            assertThat(events.anyMatch(line -> line.contains("held-199")))
+                    .as("a newcomer receives counts")
+                    .isTrue();
+        }
+    }
+
+    /** An attacker that has the event loop to itself takes memory much faster than one of twenty. */
+    private void fillMemory(String url, String adminUrl) throws IOException {
+        for (var attack : List.of(
+                Map.entry(Attack.UNREAD_COMMENT_PAGES, "response_bytes"),
+                Map.entry(Attack.UNFINISHED_BODIES, "body_bytes"),
+                Map.entry(Attack.UNFINISHED_HEADS, "request_bytes"))) {
+            attack.getKey().run(newAttacker("127.68." + attack.getKey().ordinal() + ".1", URI.create(url)));
+            await(attack.getValue())
+                    .until(() -> budgetMetric(adminUrl, "rejections_total{cause=\"share\",", attack.getValue()) > 0);
+        }
+    }
+
+    private double budgetMetric(String adminUrl, String start, String resource) throws Exception {
+        String prefix = "likewise_budget_" + start + "resource=\"" + resource + "\"} ";
+        return send("GET", adminUrl + "/metrics", "", "")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .mapToDouble(line -> Double.parseDouble(line.substring(prefix.length())))
+                .sum();
+    }
+
+    private Attacker newAttacker(String address, URI url) throws IOException {
+        Attacker attacker = new Attacker(
+                address,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), url.getPort()),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), redisPort),
+                token(address));
+        attackers.add(attacker);
+        return attacker;
     }
 
     private void addLargeComments(String url) throws Exception {
@@ -189,13 +261,7 @@ class AbuseTest {
         List<Future<?>> running = new ArrayList<>();
         for (Attack attack : Attack.values()) {
             for (int i = 0; i < ADDRESSES_PER_ATTACK; i++) {
-                String address = "127.66." + attackers.size() + ".1";
-                Attacker attacker = new Attacker(
-                        address,
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), url.getPort()),
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), redisPort),
-                        token(address));
-                attackers.add(attacker);
+                Attacker attacker = newAttacker("127.66." + running.size() + ".1", url);
                 // The attacks overlap, because each keeps its connections for a whole round.
                 long offsetMillis = ROUND_MILLIS * running.size() / Attack.values().length / ADDRESSES_PER_ATTACK;
                 running.add(threads.submit(() -> {

@@ -93,11 +93,11 @@ enum Attack {
             case IDLE_CONNECTIONS -> attacker.send(2_000);
             case EVENT_STREAMS -> {
                 String stream = "/v1/likes/stream?posts=" + join(200, ",", i -> "watched-" + i);
-                attacker.send(1, prefaceWithZeroWindow(), streams(128, "GET", stream, null));
+                attacker.send(2, prefaceWithZeroWindow(), streams(128, "GET", stream, null));
             }
             case UNFINISHED_BODIES ->
                 attacker.send(
-                        64,
+                        128,
                         ascii(head(
                                 "POST /v1/likes:lookup", "Content-Type: application/json", "Content-Length: 131072")),
                         new byte[131_000]);

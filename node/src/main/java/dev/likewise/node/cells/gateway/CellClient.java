@@ -4,7 +4,6 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.api.PauseWatch;
 import dev.likewise.node.api.ServerView;
-import dev.likewise.node.budget.Usage;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.telemetry.MetricWriter;
@@ -86,8 +85,8 @@ public final class CellClient implements AutoCloseable {
         return writes;
     }
 
-    public GatewayStatus status(List<Usage> budgets) {
-        return view.status(budgets);
+    public GatewayStatus status(List<String> warnings) {
+        return view.status(warnings);
     }
 
     /** Returns the number of posts to which this gateway is subscribed. */

@@ -11,8 +11,6 @@ import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.api.ServerView;
-import dev.likewise.node.budget.Rejection;
-import dev.likewise.node.budget.Usage;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.Settings.ReplicationSettings;
 import dev.likewise.node.work.Supervisor;
@@ -121,7 +119,7 @@ final class GatewayView implements ServerView {
     }
 
     /** Returns a summary of the gateway's state. */
-    GatewayStatus status(List<Usage> budgets) {
+    GatewayStatus status(List<String> warnings) {
         CellMap map = cells.map();
         Map<String, Set<String>> urls = new LinkedHashMap<>();
         map.cells().forEach(cell -> urls.put(cell.name(), new TreeSet<>(cell.urls())));
@@ -143,10 +141,6 @@ final class GatewayView implements ServerView {
         List<String> failures = supervisor.statuses().stream()
                 .filter(worker -> worker.state() != Supervisor.WorkerState.HEALTHY)
                 .map(Supervisor.WorkerStatus::describe)
-                .toList();
-        List<String> warnings = budgets.stream()
-                .flatMap(usage -> usage.recent().stream())
-                .map(Rejection::warning)
                 .toList();
         return new GatewayStatus(
                 name(),

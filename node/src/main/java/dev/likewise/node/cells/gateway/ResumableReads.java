@@ -5,8 +5,8 @@ import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Budgets;
 import dev.likewise.node.budget.Client;
-import dev.likewise.node.budget.CpuBudget;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.ReadPool;
@@ -29,13 +29,13 @@ public final class ResumableReads implements ReadRunner {
     private final RemoteReads reads;
     private final ReadPool pool;
     private final Budget waiting;
-    private final CpuBudget loopCpu;
+    private final Budgets budgets;
 
     public ResumableReads(CellClient client, Services services) {
         this.reads = client.reads();
         this.pool = services.pool();
         this.waiting = services.budgets().of(Resource.WAITING_READ_BYTES);
-        this.loopCpu = services.budgets().cpu();
+        this.budgets = services.budgets();
     }
 
     @Override
@@ -105,8 +105,9 @@ public final class ResumableReads implements ReadRunner {
         private void resume(CompletableFuture<?> fetched) {
             values.resume(fetched);
             if (fetches <= FETCHES_ON_LOOP_MAX) {
-                // A client that exceeds its share is disconnected when it sends its next request.
-                loopCpu.run(requester.chargedTo(), this::attempt);
+                Client client = requester.chargedTo();
+                budgets.cpu(client, requester.executor())
+                        .ifPresentOrElse(cpu -> cpu.run(client, this::attempt), this::attempt);
             } else {
                 pool.run(requester, this::attempt);
             }

@@ -8,7 +8,6 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.budget.Client;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.feature.likes.FilterHook;
 import dev.likewise.node.feature.likes.FilterHook.FilterVerdict;
@@ -31,18 +30,18 @@ import java.util.function.Supplier;
 final class CommentAdmission {
     private final LikeReader reader;
     private final FilterHook filter;
-    private final RateLimits rates;
     private final ObjIntConsumer<String> userLimit;
-    private final ObjIntConsumer<Client> addressLimit;
+    private final ObjIntConsumer<Request> addressLimit;
     private final EnumCounters<CommentEvent> events;
 
     CommentAdmission(LikeServices likes, EnumCounters<CommentEvent> events) {
         CommentSettings settings = likes.services().settings().comments();
         this.reader = likes.reader();
         this.filter = likes.admission().filter();
-        this.rates = likes.services().rates();
+        RateLimits rates = likes.services().rates();
         this.userLimit = rates.perMinute("comments of this user", settings.userPerMinute());
-        this.addressLimit = rates.perMinute("comments of this address", settings.addressPerMinute());
+        this.addressLimit = rates.byAddress(
+                "rate-comments-address", rates.perMinute("comments of this address", settings.addressPerMinute()));
         this.events = events;
     }
 
@@ -54,7 +53,7 @@ final class CommentAdmission {
     void chargeRateLimits(Request request, String user) {
         // Check the user first, so that one rejected user cannot exhaust the limit of a shared address.
         userLimit.accept(user, 1);
-        addressLimit.accept(Client.of(rates.clientOf(request)), 1);
+        addressLimit.accept(request, 1);
     }
 
     /**

@@ -61,8 +61,7 @@ public final class LikesFeature implements Feature {
                 services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/likes", onHomeNode.apply(counts::count))),
                 services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/likers", onHomeNode.apply(lists::likers))),
                 services.afterInitialSync(RouteSpec.get("/v1/likes", onHomeNode.apply(counts::page))),
-                services.afterInitialSync(RouteSpec.changeWithBody(
-                        HttpMethod.POST, "/v1/likes:lookup", onHomeNode.apply(counts::lookup))),
+                services.afterInitialSync(RouteSpec.query("/v1/likes:lookup", onHomeNode.apply(counts::lookup))),
                 RouteSpec.changeWithLines(HttpMethod.POST, "/v1/likes:batch", batches),
                 services.afterInitialSync(RouteSpec.get("/v1/me/liked", onHomeNode.apply(counts::liked))),
                 services.afterInitialSync(RouteSpec.get("/v1/me/likes", onHomeNode.apply(lists::myLikes))),

@@ -8,7 +8,6 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.budget.Client;
 import dev.likewise.node.config.NewPostSettings;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Request;
@@ -42,7 +41,6 @@ final class NewPosts {
 
     private final boolean enabled;
     private final Optional<Pattern> pattern;
-    private final RateLimits rates;
     private final NewPostLimit limit;
     private final LikeReader reader;
     private final EnumCounters<NewPostOutcome> counters;
@@ -66,7 +64,6 @@ final class NewPosts {
             LongSupplier nanos) {
         this.enabled = settings.isOn();
         this.pattern = settings.compiledPattern();
-        this.rates = rates;
         this.limit = new NewPostLimit(settings, rates);
         this.reader = reader;
         this.counters = counters;
@@ -166,7 +163,7 @@ final class NewPosts {
 
     private void charge(Request request, List<String> posts) {
         try {
-            limit.acquire(Client.of(rates.clientOf(request)), posts.size());
+            limit.acquire(request, posts.size());
         } catch (ServiceException limited) {
             count(posts, NewPostOutcome.RATE_LIMITED);
             throw limited;

@@ -67,6 +67,11 @@ final class EventStream implements StreamedBody, LiveClient.Protocol {
     }
 
     @Override
+    public void evicted() {
+        out.end();
+    }
+
+    @Override
     public void ended() {
         hub.counters().addStreams(-1);
         client.end();

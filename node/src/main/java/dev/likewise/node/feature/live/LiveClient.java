@@ -46,6 +46,9 @@ final class LiveClient {
 
         /** Sends a heartbeat. */
         void heartbeat();
+
+        /** Ends the stream or socket, because its subscriptions have been given to another client. */
+        void evicted();
     }
 
     /** The subscription to one post, and what was last sent for it. */
@@ -88,7 +91,7 @@ final class LiveClient {
         this.reader = hub.likes().reader();
         this.loop = out.loop();
         this.request = request;
-        this.lease = hub.subscriptions().lease(request.chargedTo());
+        this.lease = hub.subscriptions().lease(request.chargedTo(), () -> loop.execute(protocol::evicted));
         this.out = out;
         this.protocol = protocol;
         this.cohort = hub.enter(loop, this);

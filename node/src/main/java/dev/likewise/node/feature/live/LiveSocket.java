@@ -127,8 +127,8 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     }
 
     private void hello() {
-        if (request.caller().has(GATEWAY_SCOPE)) {
-            request.chargeTo(Client.TRUSTED);
+        if (request.caller().isBackEnd()) {
+            socket.trust();
         }
         if (user() != null) {
             hub.enter(user(), this);
@@ -358,6 +358,11 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         if (!closeIfTokenInvalid()) {
             socket.ping();
         }
+    }
+
+    @Override
+    public void evicted() {
+        socket.close(WebSocketCloseStatus.TRY_AGAIN_LATER, "this address exceeds its share of subscriptions");
     }
 
     /** Closes the socket if its token has expired or has been revoked, and returns whether it did. */

@@ -7,6 +7,7 @@ import dev.likewise.node.config.RateSettings;
 import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.VisitorTokens;
+import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -16,9 +17,11 @@ import dev.likewise.node.json.JsonText;
 import dev.likewise.node.telemetry.EnumCounters;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ObjIntConsumer;
 
 /** {@code POST /v1/visitors}: issues an identity to a browser, or renews its token. Writes nothing to the store. */
 final class VisitorRoute implements Route {
@@ -27,7 +30,7 @@ final class VisitorRoute implements Route {
 
     private final Services services;
     private final EnumCounters<VisitorEvent> events;
-    private final Optional<NewVisitorLimit> limit;
+    private final ObjIntConsumer<Request> limit;
 
     private record TokenResponse(String token, Instant expiresAt) {}
 
@@ -35,9 +38,11 @@ final class VisitorRoute implements Route {
         this.services = services;
         this.events = events;
         RateSettings settings = services.settings().rates();
-        this.limit = settings.visitorsPerHour() > 0
-                ? Optional.of(new NewVisitorLimit(settings, services.rates()))
-                : Optional.empty();
+        RateLimits rates = services.rates();
+        this.limit = rates.byAddress(
+                "rate-visitors",
+                rates.perAddressAndNetwork(
+                        "new visitors", settings.visitorsPerHour(), Duration.ofHours(1), settings.visitorsBurst()));
     }
 
     @Override
@@ -94,7 +99,7 @@ final class VisitorRoute implements Route {
                     .withDetail(CHALLENGE, tokens.challenge(now))
                     .withDetail("bits", tokens.workBits());
         }
-        limit.ifPresent(buckets -> buckets.acquire(request));
+        limit.accept(request, 1);
         return solvedVisitor.orElseGet(VisitorTokens::newVisitor);
     }
 }

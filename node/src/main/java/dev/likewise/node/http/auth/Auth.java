@@ -61,8 +61,7 @@ public final class Auth implements AutoCloseable {
                 supervisor,
                 "auth",
                 settings.jwt().map(JwtSettings::threads).orElse(VISITOR_THREADS),
-                budgets.of(Resource.QUEUED_TOKEN_CHECKS),
-                budgets.workerCpu()));
+                budgets.of(Resource.QUEUED_TOKEN_CHECKS)));
         Optional<BearerCredentials> bearer =
                 cache.map(tokens -> new BearerCredentials(tokens, pool.orElseThrow(), counters));
         credentials = settings.needsTokens() ? bearer.orElseThrow() : new ClaimedCredentials(bearer);

@@ -14,6 +14,7 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.node.security.WatchedFiles;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +92,15 @@ public final class BearerCredentials implements Credentials {
         } else {
             checkAsync(token, pending, new Waiting(requester, next));
         }
+    }
+
+    @Override
+    public boolean isKnownBackEnd(HttpHeaders headers) {
+        String value = headers.get(HttpHeaderNames.AUTHORIZATION, "");
+        Verdict verdict = value.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+                ? cachedVerdict(cache.current(), TokenDigest.of(value.substring(SCHEME.length())))
+                : null;
+        return verdict != null && verdict.caller() != null && verdict.caller().isBackEnd();
     }
 
     private void checkAsync(String token, PendingCheck pending, Waiting first) {

@@ -6,6 +6,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.Dispatcher.Authenticator;
 import dev.likewise.node.http.server.Request;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -18,6 +19,11 @@ public interface Credentials extends Authenticator {
      * @throws ServiceException if the token is rejected immediately, or this node does not use tokens
      */
     void identify(String token, Requester requester, Consumer<Caller> next);
+
+    /** Whether the headers have a back end's token that has been verified before. Never verifies a signature. */
+    default boolean isKnownBackEnd(HttpHeaders headers) {
+        return false;
+    }
 
     /** Returns the visitor token service with the current keys; empty without {@code auth visitor}. */
     Optional<VisitorTokens> visitors();

@@ -5,7 +5,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.ShedReason;
-import dev.likewise.node.config.RateSettings.Rate;
 import io.github.bucket4j.Bandwidth;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.ConsumptionProbe;
@@ -21,23 +20,22 @@ import java.util.function.LongSupplier;
  *
  * @param <K> a user or a network
  */
-public final class Buckets<K> {
-    private final String keyDescription;
+final class Buckets<K> {
+    private final String message;
     private final Bandwidth bandwidth;
     private final TimeMeter meter;
     private final Cache<K, Bucket> cache;
 
     /**
-     * @param description "user" or "address", for the error message
+     * Creates buckets that hold {@code burst} tokens and are refilled with {@code tokens} per period.
+     *
+     * @param what completes "too many" in the error message
+     * @param period a second, a minute or an hour
      * @param nanos a monotonic clock
      */
-    Buckets(String description, Rate rate, int bucketsMax, LongSupplier nanos) {
-        this(description, rate.perSecond(), Duration.ofSeconds(1), rate.burst(), bucketsMax, nanos);
-    }
-
-    /** Creates buckets that hold {@code burst} tokens and are refilled with {@code tokens} per period. */
-    Buckets(String keyDescription, int tokens, Duration period, int burst, int bucketsMax, LongSupplier nanos) {
-        this.keyDescription = keyDescription;
+    Buckets(String what, int tokens, Duration period, int burst, int bucketsMax, LongSupplier nanos) {
+        String unit = period.toHours() > 0 ? "an hour" : period.toMinutes() > 0 ? "a minute" : "a second";
+        this.message = "too many " + what + " (expected: " + tokens + " " + unit + ", up to " + burst + " at once)";
         this.bandwidth =
                 Bandwidth.builder().capacity(burst).refillGreedy(tokens, period).build();
         this.meter = new TimeMeter() {
@@ -60,38 +58,20 @@ public final class Buckets<K> {
     }
 
     /**
-     * Consumes one token.
+     * Consumes tokens. A request for more than the capacity needs a full bucket.
      *
-     * @throws ServiceException 429 if the bucket is empty
+     * @throws ServiceException 429 if the bucket has too few
      */
-    void consume(K key) {
-        int seconds = tryConsume(key);
-        if (seconds > 0) {
-            throw new ServiceException(
-                            ErrorCode.TOO_MANY_REQUESTS,
-                            "too many requests from this " + keyDescription + " (expected: "
-                                    + bandwidth.getRefillTokens() + " a second, up to " + bandwidth.getCapacity()
-                                    + " at once)")
-                    .retryAfter(seconds)
-                    .shed(ShedReason.RATE);
-        }
-    }
-
-    /** Consumes one token and returns 0. If there is none, returns the seconds until the next one, at least 1. */
-    public int tryConsume(K key) {
-        return tryConsume(key, 1);
-    }
-
-    /** Like {@link #tryConsume(Object)}, for several tokens. A request for more than the capacity needs a full bucket. */
-    public int tryConsume(K key, int tokens) {
+    void consume(K key, int tokens) {
         ConsumptionProbe probe = cache.get(key, missing -> newBucket())
                 .tryConsumeAndReturnRemaining(Math.min(tokens, bandwidth.getCapacity()));
-        if (probe.isConsumed()) {
-            return 0;
+        if (!probe.isConsumed()) {
+            // Round up, so that a client that waits this long finds the tokens.
+            long nanos = probe.getNanosToWaitForRefill() + TimeUnit.SECONDS.toNanos(1) - 1;
+            throw new ServiceException(ErrorCode.TOO_MANY_REQUESTS, message)
+                    .retryAfter((int) Math.max(1, TimeUnit.NANOSECONDS.toSeconds(nanos)))
+                    .shed(ShedReason.RATE);
         }
-        // Round up, so that a client that waits this long finds a token.
-        long nanos = probe.getNanosToWaitForRefill() + TimeUnit.SECONDS.toNanos(1) - 1;
-        return (int) Math.max(1, TimeUnit.NANOSECONDS.toSeconds(nanos));
     }
 
     private Bucket newBucket() {

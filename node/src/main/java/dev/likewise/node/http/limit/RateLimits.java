@@ -1,10 +1,6 @@
 package dev.likewise.node.http.limit;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.config.RateSettings;
 import dev.likewise.node.http.server.Dispatcher.Authenticator;
@@ -14,43 +10,52 @@ import dev.likewise.node.http.server.Request;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 
-/** The per-address and per-user rate limits of the public port. Thread-safe. */
+/**
+ * The per-address and per-user rate limits of the public port. A limit that this class creates for a feature accepts a
+ * key and a number of tokens, and throws a {@link ServiceException} with the status 429. Thread-safe.
+ */
 public final class RateLimits {
-    private final Optional<AddressGate> addresses;
-    private final Optional<Buckets<String>> users;
-    private final ClientAddress clients;
+    /** A /24 or /48 gets the rate of this many addresses. */
+    private static final int ADDRESSES_PER_NETWORK = 4;
+
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
     private final RateSettings settings;
     private final LongSupplier nanos;
-    private volatile Optional<String> featureHint = Optional.empty();
+    private final ClientAddress clients;
+    private final SharedAddressWarning warning;
+    private final ObjIntConsumer<Client> addresses;
+    private final ObjIntConsumer<String> users;
 
     /** @param nanos a monotonic clock */
     public RateLimits(RateSettings settings, LongSupplier nanos) {
         this.settings = settings;
         this.nanos = nanos;
         clients = new ClientAddress(settings.trustedProxies());
-        addresses = settings.address().isOn() ? Optional.of(new AddressGate(settings, nanos)) : Optional.empty();
-        users = settings.user().isOn()
-                ? Optional.of(new Buckets<>("user", settings.user(), settings.bucketsMax(), nanos))
-                : Optional.empty();
+        warning = new SharedAddressWarning(nanos);
+        addresses = perKey("requests from this address", settings.addressPerSecond(), SECOND, settings.addressBurst());
+        users = perKey("requests from this user", settings.userPerSecond(), SECOND, settings.userBurst());
     }
 
-    /** Returns the address of a request's client, looking through trusted proxies. */
-    public InetAddress clientOf(Request request) {
-        return clients.of(request.client(), request.headers());
-    }
-
-    /** Returns a gate that applies the per-address limit, and charges a proxied request to the original client. */
-    public Gate gate() {
+    /**
+     * Returns a gate that applies the per-address limit before a body is read or a token is verified, and that charges a
+     * proxied request to the original client.
+     *
+     * @param isKnownBackEnd whether the headers have a back end's token that has already been verified
+     */
+    public Gate gate(Predicate<HttpHeaders> isKnownBackEnd) {
         return new Gate() {
             @Override
-            public void beforeRouting(InetAddress client, HttpHeaders headers) {
-                addresses.ifPresent(limit -> limit.consume(client, headers));
+            public void beforeRouting(InetAddress peer, HttpHeaders headers) {
+                if (settings.addressPerSecond() > 0 && !isKnownBackEnd.test(headers)) {
+                    countAddress(peer, headers);
+                }
             }
 
             @Override
@@ -65,19 +70,23 @@ public final class RateLimits {
 
     /** Wraps an authenticator so that it also applies the per-user limit. */
     public Authenticator users(Authenticator authenticator) {
-        return addresses.isEmpty() && users.isEmpty()
+        return !settings.address().isOn() && !settings.user().isOn()
                 ? authenticator
                 : (request, requester, next) -> authenticator.identify(request, requester, () -> {
-                    countRequest(request);
+                    countCaller(request);
                     next.run();
                 });
     }
 
-    private void countRequest(Request request) {
-        String user = request.caller().user();
-        if (user != null) {
-            addresses.ifPresent(gate -> gate.recordUser(request, user));
-            countUser(user);
+    /**
+     * Counts a socket message as one more call of the request that opened the socket.
+     *
+     * @throws ServiceException 429 if a limit is exceeded
+     */
+    public void countSocketMessage(Request opened) {
+        if (!opened.caller().isBackEnd()) {
+            countAddress(opened.client(), opened.headers());
+            countCaller(opened);
         }
     }
 
@@ -87,123 +96,88 @@ public final class RateLimits {
      * @throws ServiceException 429 if the user's limit is exceeded
      */
     public void countUser(String user) {
-        users.ifPresent(buckets -> buckets.consume(user));
+        users.accept(user, 1);
     }
 
-    /** Returns a one-sentence hint on which limit the operator should change; empty if there is none. */
+    private void countCaller(Request request) {
+        String user = request.caller().user();
+        if (user != null && !request.caller().isBackEnd()) {
+            warning.observe(request.chargedTo(), user);
+            countUser(user);
+        }
+    }
+
+    private void countAddress(InetAddress peer, HttpHeaders headers) {
+        Client address = Client.of(clients.of(peer, headers));
+        try {
+            addresses.accept(address, 1);
+        } catch (ServiceException e) {
+            warning.rejected(address, "rate-address", headers.get(HeaderNames.FORWARDED_FOR));
+            throw e;
+        }
+    }
+
+    /** Returns the address of a request's client, looking through trusted proxies. */
+    public InetAddress clientOf(Request request) {
+        return clients.of(request.client(), request.headers());
+    }
+
+    /** Returns a one-sentence hint on which setting to change, if many users share the limit of one address. */
     public Optional<String> hint() {
-        return addresses.flatMap(AddressGate::hint).or(() -> featureHint);
-    }
-
-    /** Sets the {@link #hint} for a limit that a feature applies. */
-    public void setHint(String hint) {
-        featureHint = Optional.of(hint);
-    }
-
-    /** Creates token buckets for a feature's own limit. Each holds {@code burst} tokens and refills continuously. */
-    public <K> Buckets<K> buckets(String keyDescription, int tokens, Duration period, int burst) {
-        return new Buckets<>(keyDescription, tokens, period, burst, settings.bucketsMax(), nanos);
+        return warning.text();
     }
 
     /**
-     * Creates a per-key limit, which accepts a key and a number of calls and throws if the limit is exceeded.
+     * Creates a limit with one token bucket per key.
      *
      * @param what completes "too many" in the error message
-     * @param calls per minute; 0 for no limit
+     * @param tokens per period; 0 for no limit
+     * @param period a second, a minute or an hour
      */
-    public <K> ObjIntConsumer<K> perMinute(String what, int calls) {
-        if (calls == 0) {
-            return (key, count) -> {};
-        }
-        Buckets<K> buckets = buckets(what, calls, Duration.ofMinutes(1), calls);
-        return (key, count) -> {
-            int seconds = buckets.tryConsume(key, count);
-            if (seconds > 0) {
-                throw new ServiceException(
-                                ErrorCode.TOO_MANY_REQUESTS, "too many " + what + "; the next one in " + seconds + " s")
-                        .retryAfter(seconds)
-                        .shed(ShedReason.RATE);
-            }
+    public <K> ObjIntConsumer<K> perKey(String what, int tokens, Duration period, int burst) {
+        return tokens == 0
+                ? (key, count) -> {}
+                : new Buckets<K>(what, tokens, period, burst, settings.bucketsMax(), nanos)::consume;
+    }
+
+    /** Like {@link #perKey}, with a burst of one minute's tokens. */
+    public <K> ObjIntConsumer<K> perMinute(String what, int tokens) {
+        return perKey(what, tokens, Duration.ofMinutes(1), tokens);
+    }
+
+    /** Like {@link #perKey}, for an address and also, at a multiple of the rate, for its network. */
+    public ObjIntConsumer<Client> perAddressAndNetwork(String what, int tokens, Duration period, int burst) {
+        ObjIntConsumer<Client> address = perKey(what + " from this address", tokens, period, burst);
+        ObjIntConsumer<Client> network = perKey(
+                what + " from this network", ADDRESSES_PER_NETWORK * tokens, period, ADDRESSES_PER_NETWORK * burst);
+        // The address comes first, so that its rejected requests cannot exhaust the tokens of its network.
+        return (client, count) -> {
+            address.accept(client, count);
+            network.accept(client.network(), count);
         };
     }
 
     /**
-     * Counts a socket message as one more call of the request that opened the socket.
+     * Applies a limit to the client address of each request that is not from a back end.
      *
-     * @throws ServiceException 429 if a limit is exceeded
+     * @param setting raises the limit; named in the {@link #hint}
      */
-    public void countSocketMessage(Request opened) {
-        addresses.ifPresent(limit -> limit.consume(opened.client(), opened.headers()));
-        countRequest(opened);
-    }
-
-    /**
-     * Applies the per-address limit before the body is read or a token is checked. If many users share a throttled
-     * address, it is probably a proxy, which {@link #hint} reports.
-     */
-    private static final class AddressGate {
-        private static final int TRACKED_ADDRESSES_MAX = 100;
-        private static final Duration TRACKING_TTL = Duration.ofMinutes(1);
-        /** An address with this many users is probably not a household. */
-        private static final int PROXY_CALLERS_MIN = 10;
-
-        private final ClientAddress addresses;
-        private final Buckets<Client> buckets;
-        /** For each recently throttled address, the hashes of its users and of its {@code X-Forwarded-For} values. */
-        private final Cache<Client, Set<Integer>> callersByAddress;
-
-        private volatile String hint = "";
-
-        AddressGate(RateSettings settings, LongSupplier nanos) {
-            addresses = new ClientAddress(settings.trustedProxies());
-            buckets = new Buckets<>("address", settings.address(), settings.bucketsMax(), nanos);
-            callersByAddress = Caffeine.newBuilder()
-                    .maximumSize(TRACKED_ADDRESSES_MAX)
-                    .expireAfterWrite(TRACKING_TTL)
-                    .ticker(nanos::getAsLong)
-                    .executor(Runnable::run)
-                    .build();
-        }
-
-        void consume(InetAddress client, HttpHeaders headers) {
-            InetAddress address = addresses.of(client, headers);
-            Client network = Client.of(address);
+    public ObjIntConsumer<Request> byAddress(String setting, ObjIntConsumer<Client> limit) {
+        return (request, count) -> {
+            if (request.caller().isBackEnd()) {
+                return;
+            }
+            Client address = Client.of(clientOf(request));
             try {
-                buckets.consume(network);
+                limit.accept(address, count);
             } catch (ServiceException e) {
-                if (hint.isEmpty()) {
-                    recordCaller(
-                            address,
-                            callersByAddress.get(network, first -> ConcurrentHashMap.newKeySet()),
-                            address.equals(client) ? headers.get(HeaderNames.FORWARDED_FOR) : null);
-                }
+                // Features limit an anonymous request only if it asks for an identity, so each stands for a person.
+                warning.rejected(
+                        address,
+                        setting,
+                        Objects.requireNonNullElse(request.caller().user(), request));
                 throw e;
             }
-        }
-
-        /** Records the user of an admitted request. */
-        void recordUser(Request request, String user) {
-            if (hint.isEmpty() && callersByAddress.estimatedSize() > 0) {
-                InetAddress address = addresses.of(request.client(), request.headers());
-                recordCaller(address, callersByAddress.getIfPresent(Client.of(address)), user);
-            }
-        }
-
-        /**
-         * @param callers the callers from this address; {@code null} if the address was not throttled
-         */
-        private void recordCaller(InetAddress address, Set<Integer> callers, String who) {
-            if (callers != null && who != null && callers.add(who.hashCode()) && callers.size() >= PROXY_CALLERS_MIN) {
-                hint = "many users connect from " + address.getHostAddress()
-                        + ", and some get 429 from the per-address rate limit: if that is your proxy, set trusted-proxies"
-                        + " to its address, and have it send X-Forwarded-For; if they share a network, raise rate-address";
-                callersByAddress.invalidateAll();
-            }
-        }
-
-        /** Returns a hint for the operator if a throttled address is probably a proxy. */
-        Optional<String> hint() {
-            return Optional.of(hint).filter(text -> !text.isEmpty());
-        }
+        };
     }
 }

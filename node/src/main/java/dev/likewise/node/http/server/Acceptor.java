@@ -1,10 +1,7 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.budget.Budget;
-import dev.likewise.node.budget.Budgets;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
-import dev.likewise.node.budget.Resource;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -27,7 +24,7 @@ import java.util.Optional;
  */
 public final class Acceptor extends ChannelInboundHandlerAdapter {
     private static final int BACKLOG = 4_096;
-    private static final AttributeKey<Budget.Lease> LEASE = AttributeKey.valueOf(Acceptor.class, "lease");
+    private static final AttributeKey<MeteredSocket> SOCKET = AttributeKey.valueOf(Acceptor.class, "socket");
 
     /** What a port does with its connections. No method may block. */
     public interface Protocol {
@@ -37,19 +34,19 @@ public final class Acceptor extends ChannelInboundHandlerAdapter {
         /**
          * Builds the pipeline. Called on the channel's event loop.
          *
-         * @param lease of the connection itself; released when the channel closes
+         * @param socket already the first handler
          */
-        void accepted(SocketChannel channel, Budget.Lease lease);
+        void accepted(SocketChannel channel, MeteredSocket socket);
 
         /** May write a short explanation before the channel is closed. Called on the acceptor's thread. */
         default void rejected(SocketChannel channel, Rejection rejection) {}
     }
 
-    private final Budgets budgets;
+    private final HttpServer server;
     private final Protocol protocol;
 
-    Acceptor(Budgets budgets, Protocol protocol) {
-        this.budgets = budgets;
+    Acceptor(HttpServer server, Protocol protocol) {
+        this.server = server;
         this.protocol = protocol;
     }
 
@@ -67,7 +64,9 @@ public final class Acceptor extends ChannelInboundHandlerAdapter {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        protocol.accepted(channel, channel.attr(LEASE).get());
+                        MeteredSocket socket = channel.attr(SOCKET).get();
+                        channel.pipeline().addLast(socket);
+                        protocol.accepted(channel, socket);
                     }
                 })
                 .bind(address)
@@ -78,8 +77,8 @@ public final class Acceptor extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object accepted) {
         SocketChannel channel = (SocketChannel) accepted;
         Client client = protocol.clientOf(channel.remoteAddress().getAddress());
-        Budget.Lease lease = budgets.of(Resource.CONNECTIONS).lease(client);
-        Optional<Rejection> rejection = budgets.cpu().check(client).or(() -> lease.grow(1));
+        MeteredSocket socket = new MeteredSocket(server, channel, client);
+        Optional<Rejection> rejection = socket.admit();
         if (rejection.isPresent()) {
             ctx.channel().eventLoop().register(channel).addListener(registered -> {
                 protocol.rejected(channel, rejection.get());
@@ -87,8 +86,7 @@ public final class Acceptor extends ChannelInboundHandlerAdapter {
             });
             return;
         }
-        channel.closeFuture().addListener(closed -> lease.release());
-        channel.attr(LEASE).set(lease);
+        channel.attr(SOCKET).set(socket);
         ctx.fireChannelRead(channel);
     }
 }

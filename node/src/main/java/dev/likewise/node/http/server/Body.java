@@ -3,6 +3,7 @@ package dev.likewise.node.http.server;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Evictable;
 import dev.likewise.node.config.Limits;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -37,10 +38,10 @@ final class Body {
      * @param announced the {@code Content-Length}, or 0
      * @throws ServiceException 413 if that is too large for any caller
      */
-    Body(Request request, long announced, Limits limits, Budget budget) {
+    Body(Request request, long announced, Limits limits, Budget budget, Evictable owner) {
         this.request = request;
         this.budget = budget;
-        this.lease = budget.lease(request.chargedTo());
+        this.lease = budget.lease(request.chargedTo(), owner);
         this.contentLength = announced;
         this.kind = request.spec().body();
         this.bytesMax = kind == RouteSpec.BodyMode.LINES ? limits.batchBytesMax() : limits.bodyBytesMax();
@@ -54,7 +55,7 @@ final class Body {
      * @throws ServiceException 413 if the body is too large, and 429 or 503 if the budget has no room for it
      */
     void admit() {
-        if (!request.isFromBackEnd() && bytesMax > END_USER_BYTES_MAX) {
+        if (!request.maySendBulk() && bytesMax > END_USER_BYTES_MAX) {
             bytesMax = END_USER_BYTES_MAX;
             remedy = request.spec()
                     .route()

@@ -1,5 +1,6 @@
 package dev.likewise.node.http.server;
 
+import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -16,6 +17,16 @@ import java.util.function.BooleanSupplier;
 public record Caller(String user, Set<String> scopes, boolean trusted, long untilMillis, BooleanSupplier revoked) {
     /** The permissions never expire. */
     public static final long NO_EXPIRY = Long.MAX_VALUE;
+
+    /** The scopes that act on other users' data, and that an application therefore grants to no end user. */
+    private static final Set<String> BACK_END_SCOPES = Set.of(
+            "likes:batch",
+            "views:write",
+            "posts:write",
+            "moderate",
+            "events:read",
+            "events:everything",
+            "live:gateway");
 
     /** No user and no scopes. */
     public static final Caller ANONYMOUS = new Caller(null, Set.of(), false);
@@ -55,6 +66,11 @@ public record Caller(String user, Set<String> scopes, boolean trusted, long unti
             return Optional.of("the token has expired");
         }
         return revoked.getAsBoolean() ? Optional.of("the token has been revoked") : Optional.empty();
+    }
+
+    /** Whether the caller's token shows it to be a back end, to which the request rates of end users do not apply. */
+    public boolean isBackEnd() {
+        return !scopes.isEmpty() && !Collections.disjoint(BACK_END_SCOPES, scopes);
     }
 
     /** Whether the caller has a scope. */

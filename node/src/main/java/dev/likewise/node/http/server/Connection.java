@@ -2,12 +2,12 @@ package dev.likewise.node.http.server;
 
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Evictable.Activity;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.Limits.Timeouts;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.node.work.Supervisor;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -66,12 +67,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Runs while written bytes are waiting for the client. The protocol restarts it when the client reads some. */
     final Timer sending = new Timer();
 
+    /** The requests that have started and have no response yet. */
+    final AtomicInteger runningRequests = new AtomicInteger();
+
     private final Timer unwritable = new Timer();
     private final Timer lingering = new Timer();
     private final HttpServer server;
     private final SocketChannel channel;
     private final InetAddress client;
-    private final Client chargedTo;
+    private final MeteredSocket socket;
     private final Buffers input;
     private final Buffers output;
     private final Sweeper sweeper;
@@ -79,11 +83,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean inputEnded;
     private boolean abandoned;
 
-    Connection(HttpServer server, SocketChannel channel, Client chargedTo, Sweeper sweeper) {
+    Connection(HttpServer server, SocketChannel channel, MeteredSocket socket, Sweeper sweeper) {
         this.server = server;
         this.channel = channel;
         this.client = channel.remoteAddress().getAddress();
-        this.chargedTo = chargedTo;
+        this.socket = socket;
+        socket.trackActivity(
+                () -> runningRequests.get() > 0 ? Activity.WORKING : idle.running ? Activity.IDLE : Activity.OPEN);
         this.input = new Buffers(Resource.REQUEST_BYTES);
         this.output = new Buffers(Resource.RESPONSE_BYTES);
         this.sweeper = sweeper;
@@ -99,11 +105,19 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** The client that pays for this connection, and by default for its requests. */
     Client chargedTo() {
-        return chargedTo;
+        return socket.client();
     }
 
-    /** Charges the buffers to the client of a WebSocket or a stream, for which a proxy has dedicated this connection. */
+    MeteredSocket socket() {
+        return socket;
+    }
+
+    /** Charges the connection to a back end that has authenticated, or to the one client for whom a proxy keeps it. */
     void dedicateTo(Client other) {
+        if (other.equals(socket.client())) {
+            return;
+        }
+        socket.chargeTo(other);
         if (input.lease
                 .transferTo(other)
                 .or(() -> output.lease.transferTo(other))
@@ -117,16 +131,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         input.resize(bytes);
     }
 
-    /** Runs work that this connection has caused. Closes the connection if its CPU time is used up. */
-    void runMetered(Runnable work) {
-        if (server.budgets().cpu().run(chargedTo, work).isPresent()) {
-            context.close();
-        }
-    }
-
-    /** As {@link #runMetered}, but later, on the event loop. Thread-safe. */
+    /** As {@link MeteredSocket#run}, but later, on the event loop. Thread-safe. */
     void executeMetered(Runnable work) {
-        channel.eventLoop().execute(() -> runMetered(work));
+        channel.eventLoop().execute(() -> socket.run(work));
     }
 
     /** Returns whether the connection will close once its pending requests have responses. */
@@ -140,14 +147,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Returns whether the client waited for a response and then closed its side. */
     boolean isAbandoned() {
-        return abandoned;
+        // A throttled socket reports the end of its input only after all input that it holds.
+        return inputEnded ? abandoned : channel.isInputShutdown() && hasWaited();
     }
 
-    /**
-     * Returns a {@link System#nanoTime} that precedes the arrival of all bytes being read now. The loop reads every
-     * socket at least once between two sweeps, however long it was paused, so it has accepted and read everything that
-     * arrived before the oldest recorded sweep.
-     */
+    /** See {@link HttpServer#readAfter}. The wait of a throttled socket counts as a delay in the network. */
     long readAfter() {
         return sweeper.oldestSweep();
     }
@@ -250,15 +254,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Gives the client the linger time to close its side. */
     void linger() {
         lingering.start();
-        setReading(channel, true);
-    }
-
-    /** Pauses or resumes reading. With epoll, resuming a socket whose input has ended would throw. */
-    static void setReading(Channel channel, boolean reading) {
-        if (channel.config().isAutoRead() != reading
-                && !(channel instanceof SocketChannel socket && socket.isInputShutdown())) {
-            channel.config().setAutoRead(reading);
-        }
+        socket.setReading(true);
     }
 
     private void checkDeadlines() {
@@ -287,7 +283,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         private long charged;
 
         Buffers(Resource resource) {
-            lease = server.budgets().of(resource).lease(chargedTo);
+            lease = server.budgets().of(resource).lease(socket.client(), socket);
         }
 
         void resize(long bytes) {
@@ -303,7 +299,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Measures one kind of wait, with the resolution of the sweep interval. */
     final class Timer {
-        private boolean running;
+        private volatile boolean running;
         private long sinceNanos;
 
         /** Does nothing if the timer runs already. */

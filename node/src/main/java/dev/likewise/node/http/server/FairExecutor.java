@@ -2,7 +2,6 @@ package dev.likewise.node.http.server;
 
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
-import dev.likewise.node.budget.CpuBudget;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.work.Supervisor;
 import java.util.ArrayDeque;
@@ -10,22 +9,19 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
  * A thread pool for work that would block an event loop. Clients are served round-robin, so a task waits for at most
  * one task of each other client, however many they have queued. An address that is subject to a share also occupies at
- * most a quarter of the threads, so that its slow tasks do not delay everyone else, and its tasks are delayed while it
- * exceeds its CPU share. A budget bounds the queue. Thread-safe.
+ * most a quarter of the threads, so that its slow tasks do not delay everyone else.
+ * A budget bounds the queue. Thread-safe.
  */
 public final class FairExecutor implements AutoCloseable {
     private static final long STOP_SECONDS = 10;
 
     private final Budget queued;
-    private final CpuBudget cpu;
     private final ExecutorService threads;
 
     private final int threadsPerAddress;
@@ -38,8 +34,7 @@ public final class FairExecutor implements AutoCloseable {
      * @param size the number of threads, at least 1
      * @param queued counts the tasks that wait for a thread
      */
-    public FairExecutor(Supervisor supervisor, String name, int size, Budget queued, CpuBudget cpu) {
-        this.cpu = cpu;
+    public FairExecutor(Supervisor supervisor, String name, int size, Budget queued) {
         this.queued = queued;
         this.threadsPerAddress = Math.max(1, size / 4);
         this.threads = supervisor.pool(name, size);
@@ -79,10 +74,7 @@ public final class FairExecutor implements AutoCloseable {
                 lanes.remove(client);
             } else if (!tasks.isEmpty() && !waitsForTurn && mayRun && !threads.isShutdown()) {
                 waitsForTurn = true;
-                long pause = cpu.nanosUntilAvailable(client);
-                Executor turn =
-                        pause == 0 ? threads : CompletableFuture.delayedExecutor(pause, TimeUnit.NANOSECONDS, threads);
-                turn.execute(this::runNext);
+                threads.execute(this::runNext);
             }
         }
 
@@ -96,7 +88,7 @@ public final class FairExecutor implements AutoCloseable {
                 advance();
             }
             try {
-                cpu.run(client, task);
+                task.run();
             } finally {
                 synchronized (FairExecutor.this) {
                     running--;

@@ -1,7 +1,6 @@
 package dev.likewise.node.http.server;
 
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Budgets;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.config.Limits;
@@ -122,12 +121,13 @@ public final class HttpServer implements AutoCloseable {
 
     /** Opens a port on this server's event loops, for any protocol. Blocks until the result is known. */
     public ChannelFuture listen(InetSocketAddress address, Acceptor.Protocol protocol) {
-        return new Acceptor(budgets, protocol).bind(address, loops.acceptor, loops.group);
+        return new Acceptor(this, protocol).bind(address, loops.acceptor, loops.group);
     }
 
     /**
      * Returns a {@link System#nanoTime} that precedes the arrival of all bytes a loop is reading now. Call it on that
-     * loop.
+     * loop. The loop reads every socket at least once between two sweeps, however long it was paused, so it has accepted
+     * and read everything that arrived before the oldest recorded sweep.
      */
     public long readAfter(EventExecutor loop) {
         return sweepers.get(loop).oldestSweep();
@@ -140,16 +140,13 @@ public final class HttpServer implements AutoCloseable {
         }
 
         @Override
-        public void accepted(SocketChannel channel, Budget.Lease lease) {
-            accept(channel, lease.client());
+        public void accepted(SocketChannel channel, MeteredSocket socket) {
+            accept(channel, socket);
         }
     }
 
-    private void accept(SocketChannel channel, Client client) {
-        if (budgets.cpu().appliesTo(client)) {
-            channel.pipeline().addLast(new CpuMeter(budgets.cpu(), () -> client));
-        }
-        Connection connection = new Connection(this, channel, client, sweepers.get(channel.eventLoop()));
+    private void accept(SocketChannel channel, MeteredSocket socket) {
+        Connection connection = new Connection(this, channel, socket, sweepers.get(channel.eventLoop()));
         if (tls.isPresent()) {
             channel.pipeline().addLast(new TlsDetector(connection), connection, new AlpnDetector(connection));
         } else {
@@ -304,7 +301,7 @@ public final class HttpServer implements AutoCloseable {
 
         @Override
         protected SslHandler newSslHandler(ChannelHandlerContext ctx, SslContext context) {
-            SslHandler handler = context.newHandler(ctx.alloc());
+            SslHandler handler = tls.orElseThrow().newHandler(ctx.alloc());
             handler.setHandshakeTimeoutMillis(timeouts.requestMillis());
             handler.setCloseNotifyFlushTimeoutMillis(timeouts.lingerMillis());
             return handler;

@@ -5,58 +5,35 @@ import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
-import dev.likewise.node.budget.CpuBudget;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.work.Supervisor;
-import java.util.concurrent.TimeUnit;
 
 /** The threads that block on disk reads, so that event loops do not have to. Reads that overflow the queue are shed. */
 public final class ReadPool implements AutoCloseable {
     private static final int RETRY_SECONDS = 1;
-
-    /** An address that is delayed for its CPU time could otherwise have minutes of work queued. */
-    private static final int WAIT_SECONDS_MAX = 5;
 
     private static final int BULK_THREADS = 2;
     private static final int BULK_QUEUE_MAX = 8;
 
     private final FairExecutor threads;
     private final FairExecutor bulk;
-    private final CpuBudget cpu;
 
     /**
      * @param size how many threads, at least 1
      * @param queued counts the reads that wait for one
      */
-    public ReadPool(int size, Budget queued, CpuBudget cpu, Supervisor supervisor) {
-        this.cpu = cpu;
-        threads = new FairExecutor(supervisor, "read", size, queued, cpu);
-        bulk = new FairExecutor(
-                supervisor,
-                "bulk",
-                BULK_THREADS,
-                new Budget(Resource.QUEUED_READS, BULK_QUEUE_MAX, 0),
-                CpuBudget.UNLIMITED);
+    public ReadPool(int size, Budget queued, Supervisor supervisor) {
+        threads = new FairExecutor(supervisor, "read", size, queued);
+        bulk = new FairExecutor(supervisor, "bulk", BULK_THREADS, new Budget(Resource.QUEUED_READS, BULK_QUEUE_MAX, 0));
     }
 
     /**
-     * Queues a read that responds to a client. An exception or an excessive wait results in a problem response.
+     * Queues a read that responds to a client. An exception results in a problem response.
      *
      * @throws ServiceException 429 or 503 if the queue is full
      */
     public void run(Requester requester, Runnable task) {
-        Client client = requester.chargedTo();
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
-        ServiceException.throwIfPresent(threads.offer(client, () -> {
-            if (cpu.appliesTo(client) && System.nanoTime() - deadline > 0) {
-                requester.refuse(new ServiceException(
-                                ErrorCode.OVERLOADED,
-                                "this address's reads have waited for " + WAIT_SECONDS_MAX + " s; send fewer of them")
-                        .retryAfter(RETRY_SECONDS));
-            } else {
-                requester.guard(task);
-            }
-        }));
+        ServiceException.throwIfPresent(threads.offer(requester.chargedTo(), () -> requester.guard(task)));
     }
 
     /**

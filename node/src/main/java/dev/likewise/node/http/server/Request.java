@@ -228,8 +228,13 @@ public final class Request {
         }
     }
 
-    /** Whether the caller is an operator, or a back end with the route's {@link Route#bulkScope}. */
+    /** Whether the caller is an operator or a back end, and therefore not limited to a share of the budgets. */
     boolean isFromBackEnd() {
+        return caller.trusted() || caller.isBackEnd();
+    }
+
+    /** Whether the caller is an operator, or a back end with the route's {@link Route#bulkScope}. */
+    boolean maySendBulk() {
         return caller.trusted() || spec.route().bulkScope().filter(caller::has).isPresent();
     }
 

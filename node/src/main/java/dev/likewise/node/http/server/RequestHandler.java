@@ -5,6 +5,7 @@ import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Budget.Lease;
 import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Evictable;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.OutgoingResponse.Framing;
@@ -130,7 +131,8 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
                 exchange.request,
                 HttpUtil.getContentLength(head, 0L),
                 exchange.owner().limits(),
-                server.budgets().of(Resource.BODY_BYTES));
+                server.budgets().of(Resource.BODY_BYTES),
+                exchange);
         exchange.owner().dispatcher().identify(exchange.request, exchange.new Authentication(), exchange::identified);
     }
 
@@ -149,6 +151,14 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
 
     private boolean isHttp2() {
         return context.channel() instanceof Http2StreamChannel;
+    }
+
+    private void setReading(boolean wanted) {
+        if (isHttp2()) {
+            context.channel().config().setAutoRead(wanted);
+        } else {
+            connection.socket().setReading(wanted);
+        }
     }
 
     private void readBody(HttpContent content) {
@@ -206,8 +216,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         if (acceptsRequests || !open.isEmpty()) {
             // The oldest request must be able to complete, even where only one may be open.
             boolean hasRoom = open.size() < server.limits().pipelinedMax() || receiving == open.peek();
-            Connection.setReading(
-                    context.channel(), hasRoom && context.channel().isWritable());
+            setReading(hasRoom && context.channel().isWritable());
         }
     }
 
@@ -302,7 +311,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             }
         }
         open.clear();
-        Connection.setReading(context.channel(), true);
+        setReading(true);
     }
 
     @Override
@@ -343,12 +352,12 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** One request and its response. */
-    private final class Exchange implements Responder {
+    private final class Exchange implements Responder, Evictable {
         private final HttpRequest head;
         private final Lease headLease =
-                server.budgets().of(Resource.REQUEST_BYTES).lease(connection.chargedTo());
+                server.budgets().of(Resource.REQUEST_BYTES).lease(connection.chargedTo(), this);
         private final Lease responseLease =
-                server.budgets().of(Resource.RESPONSE_BYTES).lease(connection.chargedTo());
+                server.budgets().of(Resource.RESPONSE_BYTES).lease(connection.chargedTo(), this);
         /** {@code null} if the request reaches no route. */
         private Request request;
 
@@ -367,6 +376,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         private boolean expectsContinue;
         private boolean started;
         private boolean dropped;
+        private volatile boolean working;
 
         /** Whether the channel closes after the response. */
         private boolean last;
@@ -383,6 +393,10 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
 
         boolean isSafe() {
             return problem != null || request == null || request.isSafe();
+        }
+
+        private boolean hasEffects() {
+            return !isSafe() && request.spec().body() != RouteSpec.BodyMode.QUERY;
         }
 
         boolean wantsBody() {
@@ -411,6 +425,10 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
                 return;
             }
             headChecked = true;
+            if (request.isFromBackEnd()) {
+                headLease.transferTo(Client.TRUSTED);
+                connection.dedicateTo(Client.TRUSTED);
+            }
             try {
                 body.admit();
             } catch (ServiceException tooLarge) {
@@ -461,12 +479,20 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
 
         void start() {
             started = true;
+            setWorking(true);
             if (problem != null) {
                 refuse(problem);
             } else if (request.isSafe()) {
-                connection.runMetered(this::run);
+                connection.socket().run(this::run);
             } else {
                 connection.executeMetered(this::runUnlessAbandoned);
+            }
+        }
+
+        private void setWorking(boolean now) {
+            if (working != now) {
+                working = now;
+                connection.runningRequests.addAndGet(now ? 1 : -1);
             }
         }
 
@@ -498,8 +524,24 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             }
         }
 
+        @Override
+        public Activity activity() {
+            return working ? Activity.WORKING : Activity.OPEN;
+        }
+
+        /** A reset frees no memory while the client is not reading, but a proxy's other streams must survive. */
+        @Override
+        public void evict() {
+            if (connection.chargedTo().isTrusted()) {
+                context.executor().execute(() -> context.close());
+            } else {
+                connection.socket().evict();
+            }
+        }
+
         /** Returns everything to the budgets. May be called again. */
         void release() {
+            setWorking(false);
             releaseBody();
             headLease.release();
             responseLease.release();
@@ -530,14 +572,18 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
 
         private Optional<Rejection> charge(int bytes) {
             responseLease.transferTo(chargedTo());
-            return chargedTo().isTrusted() ? responseLease.growIfNotExhausted(bytes) : responseLease.grow(bytes);
+            return chargedTo().isTrusted() || hasEffects()
+                    ? responseLease.growIfNotExhausted(bytes)
+                    : responseLease.grow(bytes);
         }
 
         /** A 429 and most 503s guarantee that nothing has happened, which is not true after a write. */
         private Response unsent(Rejection rejection) {
             ServiceException why = ServiceException.of(rejection);
             return Problems.response(
-                    isSafe() ? why : new ServiceException(ErrorCode.OUTCOME_UNKNOWN, why.getMessage()).retryAfter(1));
+                    hasEffects()
+                            ? new ServiceException(ErrorCode.OUTCOME_UNKNOWN, why.getMessage()).retryAfter(1)
+                            : why);
         }
 
         private void deliver(Response given) {
@@ -547,6 +593,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
                 return;
             }
             response = given;
+            setWorking(false);
             releaseBody();
             owner().dispatcher().responded(request, given);
             if (dropped) {

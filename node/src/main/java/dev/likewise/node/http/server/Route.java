@@ -14,7 +14,7 @@ public interface Route {
      */
     void handle(Request request, Responder responder);
 
-    /** The scope of the back ends that may send this route large bodies, and that have no share of the budgets. */
+    /** The scope of the back ends that may send this route large bodies. */
     default Optional<String> bulkScope() {
         return Optional.empty();
     }

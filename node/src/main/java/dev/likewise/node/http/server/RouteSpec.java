@@ -19,6 +19,8 @@ public record RouteSpec(HttpMethod method, String template, Media media, BodyMod
         NONE(Media.JSON),
         /** JSON, kept for {@link Request#body}. */
         JSON(Media.JSON),
+        /** JSON that describes a read, so the request has no effect although it is a POST. */
+        QUERY(Media.JSON),
         /** Newline-delimited JSON, also kept, with the larger size limit of batches. */
         LINES(Media.NDJSON);
 
@@ -52,6 +54,11 @@ public record RouteSpec(HttpMethod method, String template, Media media, BodyMod
     /** A GET that responds with another media type. */
     public static RouteSpec get(String template, Media media, Route route) {
         return new RouteSpec(HttpMethod.GET, template, media, BodyMode.IGNORED, route);
+    }
+
+    /** A read whose parameters are in a JSON body. */
+    public static RouteSpec query(String template, Route route) {
+        return new RouteSpec(HttpMethod.POST, template, Media.JSON, BodyMode.QUERY, route);
     }
 
     /** A write without a body. */

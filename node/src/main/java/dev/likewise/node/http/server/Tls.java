@@ -7,32 +7,46 @@ import dev.likewise.node.security.WatchedFiles;
 import dev.likewise.node.security.WatchedFiles.FileIssue;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
+import java.security.interfaces.EdECKey;
 import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A server's TLS configuration: TLS 1.2 and 1.3, with ALPN for HTTP/2 and HTTP/1.1. Certificates are short-lived, so
  * the files are reloaded when they change. Thread-safe.
  */
 public final class Tls implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
+
     private record Current(SslContext context, CertificateValidity term) {}
 
     private final WatchedFiles<Current> current;
     private final Worker watch;
 
+    /** Guarded by this. Holds native memory until it and all its connections are released; {@code null} once closed. */
+    private SslContext active;
+
     private Tls(TlsFiles files, Supervisor supervisor) throws IOException {
         this.current = new WatchedFiles<>(files.paths(), () -> read(files));
+        this.active = context();
         this.watch = supervisor.worker("tls-files");
-        watch.repeat(Duration.ofMillis(files.checkMillis()), current::poll);
+        watch.repeat(Duration.ofMillis(files.checkMillis()), this::reload);
     }
 
     /**
@@ -44,8 +58,30 @@ public final class Tls implements AutoCloseable {
         return new Tls(files, supervisor);
     }
 
-    /** The context for the next connection. */
-    public SslContext context() {
+    private void reload() {
+        current.poll();
+        synchronized (this) {
+            if (active != null && !active.equals(context())) {
+                ReferenceCountUtil.release(active);
+                active = context();
+            }
+        }
+    }
+
+    /**
+     * Returns the handler for a new connection, which must be added to a pipeline.
+     *
+     * @throws PrematureChannelClosureException after {@link #close}
+     */
+    public synchronized SslHandler newHandler(ByteBufAllocator allocator) {
+        if (active == null) {
+            throw new PrematureChannelClosureException("the port has been closed");
+        }
+        return active.newHandler(allocator);
+    }
+
+    /** A reload may release the result at any time, so only {@link #newHandler} can safely create handlers. */
+    SslContext context() {
         return current.current().context();
     }
 
@@ -63,7 +99,7 @@ public final class Tls implements AutoCloseable {
         TlsKeyPair pair = TlsKeyPair.read(files);
         try {
             SslContext context = SslContextBuilder.forServer(pair.key(), pair.chain())
-                    .sslProvider(SslProvider.JDK)
+                    .sslProvider(providerFor(pair))
                     .protocols("TLSv1.3", "TLSv1.2")
                     .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
                     .applicationProtocolConfig(new ApplicationProtocolConfig(
@@ -79,9 +115,21 @@ public final class Tls implements AutoCloseable {
         }
     }
 
-    /** Stops watching the files. */
+    /**
+     * Prefers BoringSSL, whose handshakes are several times cheaper (ADR 0040). Its library is bundled only for Linux,
+     * and Netty cannot use it with EdDSA keys.
+     */
+    private static SslProvider providerFor(TlsKeyPair pair) {
+        boolean isNative = OpenSsl.isAvailable() && !(pair.key() instanceof EdECKey);
+        LOG.info("Serving TLS with {}", isNative ? OpenSsl.versionString() : "the JDK");
+        return isNative ? SslProvider.OPENSSL_REFCNT : SslProvider.JDK;
+    }
+
+    /** Stops watching the files. Open connections remain usable. */
     @Override
-    public void close() {
+    public synchronized void close() {
         watch.cancel();
+        ReferenceCountUtil.release(active);
+        active = null;
     }
 }

@@ -2,6 +2,7 @@ package dev.likewise.node.http.server;
 
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.security.SafeLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -189,7 +190,7 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
             close(WebSocketCloseStatus.POLICY_VIOLATION, "a binary message (expected: text)");
         } else if ((frame instanceof TextWebSocketFrame || frame instanceof BinaryWebSocketFrame) && !ended) {
             // A queued message is delivered outside a read, so it must be metered here.
-            connection.runMetered(() -> handler.message(ByteBufUtil.getBytes(frame.content())));
+            connection.socket().run(() -> handler.message(ByteBufUtil.getBytes(frame.content())));
         } else if (frame instanceof PingWebSocketFrame && !ended && isWritable()) {
             // A client that does not read gets no pong, or pongs would pile up.
             ctx.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
@@ -222,6 +223,12 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
         context.flush();
     }
 
+    /** Exempts this socket from the shares of its address, because a back end has authenticated in a message. */
+    public void trust() {
+        request.chargeTo(Client.TRUSTED);
+        connection.dedicateTo(Client.TRUSTED);
+    }
+
     /** Pauses or resumes the client's messages. Messages that have arrived already are kept. */
     public void read(boolean wanted) {
         wantsMessages = wanted;
@@ -229,7 +236,7 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
     }
 
     private void updateReading() {
-        Connection.setReading(context.channel(), ended || (wantsMessages && isWritable()));
+        connection.socket().setReading(ended || (wantsMessages && isWritable()));
     }
 
     /** A {@link System#nanoTime} before the arrival of the message that is read now. */

@@ -85,9 +85,9 @@ class FilterHookCallTest {
         withFilter("token", exchange -> {}, filter -> {
             assertThat(filter.call(greedy, HOOK_REQUEST)).isNotDone();
             assertThatThrownBy(() -> filter.call(greedy, HOOK_REQUEST)).hasMessageContaining("its share");
-            assertThat(filter.call(new Client(4, 2), HOOK_REQUEST)).isNotDone();
-            assertThat(filter.call(new Client(4, 3), HOOK_REQUEST)).isNotDone();
-            return assertThat(filter.call(new Client(4, 4), HOOK_REQUEST)).isCompletedWithValue(Optional.empty());
+            assertThat(filter.call(new Client(4, 2 << 8), HOOK_REQUEST)).isNotDone();
+            assertThat(filter.call(new Client(4, 3 << 8), HOOK_REQUEST)).isNotDone();
+            return assertThat(filter.call(new Client(4, 4 << 8), HOOK_REQUEST)).isCompletedWithValue(Optional.empty());
         });
     }
 

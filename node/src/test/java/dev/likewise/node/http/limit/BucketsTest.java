@@ -2,10 +2,10 @@ package dev.likewise.node.http.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.config.RateSettings.Rate;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -14,18 +14,24 @@ class BucketsTest {
     private final AtomicLong nanos = new AtomicLong();
 
     private Buckets<String> buckets(int perSecond, int burst, int max) {
-        return new Buckets<>("user", new Rate(perSecond, burst), max, nanos::get);
+        return new Buckets<>("requests from this user", perSecond, Duration.ofSeconds(1), burst, max, nanos::get);
     }
 
     private void advance(Duration time) {
         nanos.addAndGet(time.toNanos());
     }
 
+    /** Returns 0 if a token was available. */
+    private static int retrySeconds(Buckets<String> buckets) {
+        ServiceException rejection = catchThrowableOfType(ServiceException.class, () -> buckets.consume("u1", 1));
+        return rejection == null ? 0 : rejection.retrySeconds();
+    }
+
     private static int taken(Buckets<String> buckets, String key, int tries) {
         int taken = 0;
         for (int i = 0; i < tries; i++) {
             try {
-                buckets.consume(key);
+                buckets.consume(key, 1);
                 taken++;
             } catch (ServiceException e) {
                 assertThat(e.code()).isEqualTo(ErrorCode.TOO_MANY_REQUESTS);
@@ -59,16 +65,16 @@ class BucketsTest {
     void tokenIsAvailableAfterTheRetryDelay() {
         Buckets<String> buckets = buckets(1, 3, 100);
         assertThat(taken(buckets, "u1", 3)).isEqualTo(3);
-        assertThat(buckets.tryConsume("u1")).isEqualTo(1);
+        assertThat(retrySeconds(buckets)).isEqualTo(1);
         advance(Duration.ofMillis(999));
-        assertThat(buckets.tryConsume("u1")).isEqualTo(1);
+        assertThat(retrySeconds(buckets)).isEqualTo(1);
         advance(Duration.ofMillis(1));
-        assertThat(buckets.tryConsume("u1")).isZero();
+        assertThat(retrySeconds(buckets)).isZero();
 
         Buckets<String> quick = buckets(1_000, 1, 100);
-        quick.consume("u1");
-        assertThat(quick.tryConsume("u1")).isEqualTo(1);
-        assertThatThrownBy(() -> quick.consume("u1"))
+        quick.consume("u1", 1);
+        assertThat(retrySeconds(quick)).isEqualTo(1);
+        assertThatThrownBy(() -> quick.consume("u1", 1))
                 .hasMessage("too many requests from this user (expected: 1000 a second, up to 1 at once)");
     }
 
@@ -76,7 +82,7 @@ class BucketsTest {
     void numberOfBucketsIsBounded() {
         Buckets<String> buckets = buckets(1, 100, 1_000);
         for (int i = 0; i < 50_000; i++) {
-            buckets.consume("u" + i);
+            buckets.consume("u" + i, 1);
         }
 
         assertThat(buckets.size()).isLessThanOrEqualTo(1_000);
@@ -88,7 +94,7 @@ class BucketsTest {
         Buckets<String> buckets = buckets(1, 10, 100);
         int taken = taken(buckets, "often", 200);
         for (int i = 0; i < 10_000; i++) {
-            buckets.consume("once-" + i);
+            buckets.consume("once-" + i, 1);
         }
 
         assertThat(taken).isEqualTo(10);

@@ -9,7 +9,6 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
-import dev.likewise.node.budget.CpuBudget;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.work.Supervisor;
 import java.util.concurrent.CountDownLatch;
@@ -38,8 +37,7 @@ class ReadPoolTest {
     void readIsShedWhenTheQueueIsFull() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);
-        try (ReadPool pool =
-                new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), CpuBudget.UNLIMITED, new Supervisor())) {
+        try (ReadPool pool = new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), new Supervisor())) {
             pool.run(NOBODY, () -> {
                 begun.countDown();
                 await(released);

@@ -69,7 +69,6 @@
     <selenium.version>4.52.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
     <swagger-ui.version>5.35.1</swagger-ui.version>
-    <tcnative.version>2.0.84.Final</tcnative.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <uplot.version>1.6.30</uplot.version>
     <zstd.version>1.5.7-28</zstd.version>
@@ -267,11 +266,6 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-tcnative-boringssl-static</artifactId>
-        <version>${tcnative.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.datasketches</groupId>

@@ -35,8 +35,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,18 +47,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TlsTest {
     private static final int ALERT = 21;
 
-    private static TestCertificate first;
+    /** BoringSSL serves the other keys, and the JDK this one. */
+    private static final Algorithm SERVED_BY_JDK = Algorithm.ed25519;
+
     private static TestCertificate second;
 
     @TempDir
     Path directory;
 
+    private TestCertificate first = TestCertificate.make(Algorithm.ecp256);
     private TlsFiles files;
     private RunningNode running;
 
     @BeforeAll
     static void make() {
-        first = TestCertificate.make(Algorithm.ecp256);
         second = TestCertificate.make(Algorithm.rsa2048);
     }
 
@@ -86,6 +91,11 @@ class TlsTest {
 
     private SSLSocket connect(String... alpn) throws IOException {
         return connect(running.http.httpAddress(), first.trusting(), List.of("TLSv1.3", "TLSv1.2"), alpn);
+    }
+
+    private void restartWith(Algorithm algorithm) {
+        first = TestCertificate.make(algorithm).write(files);
+        restart(TestSettings.TIMEOUTS);
     }
 
     private void restart(Timeouts timeouts) {
@@ -131,15 +141,29 @@ class TlsTest {
                 .isInstanceOf(SSLHandshakeException.class);
     }
 
-    @Test
-    void renegotiationClosesTheConnection() throws IOException {
+    @ParameterizedTest
+    @EnumSource(names = {"rsa2048", "ecp256", "ecp384", "ed25519"})
+    void everyKindOfKeyIsSupported(Algorithm algorithm) throws Exception {
+        restartWith(algorithm);
+
+        assertThat(get(HttpClient.Version.HTTP_2, running.http.httpAddress(), "/v1/ping")
+                        .statusCode())
+                .isEqualTo(204);
+    }
+
+    /** The alert also shows which provider is in use. */
+    @ParameterizedTest
+    @CsvSource({"ecp256, no_renegotiation", "ed25519, handshake_failure"})
+    @EnabledOnOs(OS.LINUX)
+    void renegotiationClosesTheConnection(Algorithm algorithm, String alert) throws IOException {
+        restartWith(algorithm);
         for (InetSocketAddress address : List.of(running.http.httpAddress(), running.http.adminAddress())) {
             try (SSLSocket socket = connect(address, first.trusting(), List.of("TLSv1.2"), "http/1.1")) {
                 socket.startHandshake();
 
                 assertThatThrownBy(() -> socket.getInputStream().read())
                         .isInstanceOf(SSLHandshakeException.class)
-                        .hasMessageContaining("handshake_failure");
+                        .hasMessageContaining(alert);
             }
         }
     }
@@ -189,7 +213,7 @@ class TlsTest {
     }
 
     /** Layers TLS over a connection that stays open after close_notify. */
-    private static SSLSocket over(RecordingSocket line, String version) throws IOException {
+    private SSLSocket over(RecordingSocket line, String version) throws IOException {
         SSLSocket socket =
                 (SSLSocket) first.trusting().getSocketFactory().createSocket(line, "127.0.0.1", line.getPort(), false);
         socket.setSoTimeout((int) Waits.TIMEOUT.toMillis());
@@ -198,14 +222,24 @@ class TlsTest {
         return socket;
     }
 
-    @Test
-    void halfClosedClientGetsAllResponses() throws Exception {
+    /** Netty's BoringSSL engine closes both directions after a close_notify, as TLS 1.2 requires (ADR 0040). */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void halfClosedClientGetsAllResponses(boolean withCloseNotify) throws Exception {
+        if (withCloseNotify) {
+            restartWith(SERVED_BY_JDK);
+        }
         BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
         running.node.deliverBy(
                 (pending, completion) -> waiting.add(() -> pending.executor().execute(completion)));
         try (RecordingSocket line = new RecordingSocket(running.http.httpAddress());
                 RawClient client = RawClient.over(over(line, "TLSv1.3"))) {
-            client.request("POST", "/v1/posts/a/likes?user=u").endOutput();
+            client.request("POST", "/v1/posts/a/likes?user=u");
+            if (withCloseNotify) {
+                client.endOutput();
+            } else {
+                line.shutdownOutput();
+            }
             waiting.take().run();
             assertThat(client.response().status()).isEqualTo(201);
             assertThat(client.rest()).isEmpty();

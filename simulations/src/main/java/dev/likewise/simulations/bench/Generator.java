@@ -118,7 +118,12 @@ final class Generator implements AutoCloseable {
 
     /** Connects, and starts to send the given number of requests. */
     Run start(Load load, long requests) throws IOException {
-        Run run = new Run(load, requests);
+        return start(load, requests, null);
+    }
+
+    /** @param source the local address of the connections; {@code null} for any */
+    Run start(Load load, long requests, InetSocketAddress source) throws IOException {
+        Run run = new Run(load, requests, source);
         loop.execute(run::connect);
         join(CompletableFuture.anyOf(run.begun, run.ended));
         return run;
@@ -144,6 +149,7 @@ final class Generator implements AutoCloseable {
     /** One load in progress. Only the generator's thread accesses its state. */
     final class Run {
         private final Load load;
+        private final InetSocketAddress source;
         private final CompletableFuture<Void> begun = new CompletableFuture<>();
         private final CompletableFuture<Sample> ended = new CompletableFuture<>();
         private final List<Connection> connections = new ArrayList<>();
@@ -163,7 +169,8 @@ final class Generator implements AutoCloseable {
         private int stalls;
         private long stallEndNanos = -1;
 
-        private Run(Load load, long requests) {
+        private Run(Load load, long requests, InetSocketAddress source) {
+            this.source = source;
             this.load = load;
             this.requests = requests;
         }
@@ -195,6 +202,7 @@ final class Generator implements AutoCloseable {
                     .group(loop)
                     .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
                     .handler(new Connection())
+                    .localAddress(source)
                     .connect(load.addresses()
                             .get(connections.size() % load.addresses().size()))
                     .addListener(connected -> {

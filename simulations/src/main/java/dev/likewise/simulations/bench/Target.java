@@ -57,6 +57,10 @@ record Target(String figure, Function<Result, List<Double>> rounds, Bound bound,
             case SKEWED, MIXED -> List.of(throughput(REDIS, 0.75, 1));
             case OVERLOAD ->
                 List.of(own(Result.UNAVAILABLE, Bound.AT_LEAST, 1, null), own(Result.P99, Bound.AT_MOST, 100, null));
+            case FAIR_SHARE ->
+                Stream.of(LIKEWISE + FairShare.RATE, LIKEWISE + FairShare.CPU)
+                        .map(one -> bounded(FairShare.RECEIVED, one, Bound.AT_LEAST, 0.8))
+                        .toList();
             case IDLE -> List.of(own(Result.CPU_PERCENT, Bound.AT_MOST, 1, null));
             case FEED -> List.of(throughput(LIKEWISE + " no-op", 0.3, 0.45));
             // Shedding load would otherwise be a way to reach these latencies.
@@ -69,7 +73,9 @@ record Target(String figure, Function<Result, List<Double>> rounds, Bound bound,
             case LARGE_STORE, LARGE_STORE_PIPELINED -> List.of(cpu(LIKEWISE, LIKEWISE + StoreWorkloads.SMALL, 2, 1.3));
             case FAILOVER ->
                 Stream.of(LIKEWISE + Workloads.HANG, LIKEWISE + Workloads.CRASH)
-                        .flatMap(one -> Stream.of(atMost(Result.MAX, one, 1_000), atMost(Result.ERRORS, one, 0)))
+                        .flatMap(one -> Stream.of(
+                                bounded(Result.MAX, one, Bound.AT_MOST, 1_000),
+                                bounded(Result.ERRORS, one, Bound.AT_MOST, 0)))
                         .toList();
             case COLD_PAGE ->
                 List.of(
@@ -98,9 +104,8 @@ record Target(String figure, Function<Result, List<Double>> rounds, Bound bound,
         return new Target(metric, result -> result.rounds(metric, LIKEWISE), bound, floor, goal);
     }
 
-    private static Target atMost(String metric, String contender, double floor) {
-        return new Target(
-                metric + ", " + contender, result -> result.rounds(metric, contender), Bound.AT_MOST, floor, null);
+    private static Target bounded(String metric, String contender, Bound bound, double floor) {
+        return new Target(metric + ", " + contender, result -> result.rounds(metric, contender), bound, floor, null);
     }
 
     /** Returns the mean CPU time that each cell after the first adds, relative to a node alone. */

@@ -17,6 +17,7 @@ enum Workload {
     RAMP(Stage.REGION, "hot-post at fixed rates, up to 1.5 times the ceiling"),
     OVERLOAD(Stage.REGION, "scattered likes over HTTP, offered at 1.5 times the ceiling"),
     MIXED(Stage.REGION, "taps on 1,000 posts, with 5 % unlikes and 15 % repeated likes"),
+    FAIR_SHARE(Stage.ALONE, "an address offers five times its share of requests, and of CPU time"),
     IDLE(Stage.ALONE, "the CPU time of a node whose load has ended"),
     FEED(Stage.ALONE, "pages of 20 posts for a user from a large store, compared with the no-op route"),
     SOAK(Stage.ALONE, "mixed on all posts of a large store at half the ceiling, compared with a concurrent no-op"),

@@ -87,6 +87,7 @@ final class Workloads {
             case RAMP -> ramp();
             case OVERLOAD -> overload();
             case MIXED -> taps(() -> Traffic.mixed(MIXED_POSTS), options.connections);
+            case FAIR_SHARE -> FairShare.addContenders(testbed, options, comparison);
             case IDLE -> idle();
             case FEED -> stores.feed();
             case SOAK -> stores.soak();
@@ -261,8 +262,7 @@ final class Workloads {
                 "jwt-secret-file=" + secret,
                 "rate-address=1000000",
                 "rate-address-burst=1000000",
-                "rate-new-posts=0",
-                "rate-new-posts-total=0");
+                "rate-new-posts=0");
         Protocol signed = Protocol.signed(user -> token(user, secret));
         for (Nodes nodes : testbed.nodes("", new Nodes.Topology(options.nodes, options.otherRegions, true, settings))) {
             comparison.addContender(

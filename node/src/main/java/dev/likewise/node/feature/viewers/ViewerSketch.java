@@ -95,12 +95,29 @@ final class ViewerSketch {
     }
 
     /**
-     * Returns the estimated number of viewers, which depends only on the set. The library's default estimator (HIP)
-     * also depends on the order of updates and unions, so its result would jump when a node merges the same viewers
-     * differently.
+     * Returns the estimated number of viewers, which depends only on the set and never falls when the set grows.
+     *
+     * <p>No estimator of the library has both properties: HIP depends on the order of updates and unions, and the
+     * composite one can fall where it switches formulas. This is the single formula of Ertl, "New cardinality estimation
+     * algorithms for HyperLogLog sketches", 2017, without its correction for saturated slots, which are out of reach.
      */
     long estimate() {
-        return Math.round(hll.getCompositeEstimate());
+        if (hll.getCompactSerializationBytes() < Format.SLOTS / 2) {
+            // The sketch is still a set of hashes, whose size is nearly exact.
+            return Math.round(hll.getCompositeEstimate());
+        }
+        ByteBuffer header = ByteBuffer.wrap(toBytes()).order(ByteOrder.LITTLE_ENDIAN);
+        double slots = Format.SLOTS;
+        int empty = header.get(Format.LENGTH_OR_MIN_AT) == 0 ? header.getInt(Format.LOWEST_COUNT_AT) : 0;
+        // The sum of 2^-value over all slots, followed by the series that corrects it for the empty ones.
+        double sum = header.getDouble(Format.SUMS_AT) + header.getDouble(Format.SUMS_AT + Double.BYTES);
+        double power = empty / slots;
+        for (int k = 0; k < Integer.SIZE; k++) {
+            power *= power;
+            sum += slots * Math.scalb(power, k);
+        }
+        // A sketch has slots only after it has outgrown the set.
+        return Math.max(Format.SET_MAX + 1, Math.round(slots * slots / (2 * Math.log(2) * sum)));
     }
 
     /** Returns the approximate memory that the slots currently use. */

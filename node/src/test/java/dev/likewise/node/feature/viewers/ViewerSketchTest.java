@@ -28,7 +28,7 @@ class ViewerSketchTest {
         return ViewerSketch.of(sketch.body().orElseThrow(), false).orElseThrow();
     }
 
-    /** The library changes its representation at 8 and at 1,537 viewers, and its estimator at about 10,000. */
+    /** The library changes its representation at 8 and at 1,537 viewers. */
     @ParameterizedTest
     @ValueSource(ints = {1, 7, 8, 9, 1_000, 1_536, 1_537, 1_538, 3_000, 10_500, 40_000, 400_000})
     void estimateDependsOnlyOnSetOfViewers(int viewers) {
@@ -52,8 +52,40 @@ class ViewerSketchTest {
     }
 
     @Test
-    void theStandardErrorIsBelowOnePercent() {
-        int viewers = 100_000;
+    void estimateNeverFallsWhenAViewerIsAdded() {
+        for (int post = 0; post < 10; post++) {
+            ViewerSketch sketch = new ViewerSketch();
+            long before = 0;
+            for (int viewer = 0; viewer < 12_000; viewer++) {
+                sketch.add("p" + post, "viewer-" + viewer);
+                long after = sketch.estimate();
+                assertThat(after).as("post %d, viewer %d", post, viewer).isGreaterThanOrEqualTo(before);
+                before = after;
+            }
+        }
+    }
+
+    /** The library's own estimate falls in both ranges. */
+    @ParameterizedTest
+    @ValueSource(ints = {1_400, 10_400})
+    void estimateNeverFallsInAUnionOfReplicasOrCells(int from) {
+        for (int i = 0; i < 10; i++) {
+            String post = "p" + i;
+            ViewerSketch before = sketch(post, 0, from);
+            for (int viewers = from; viewers < from + 200; viewers += 4) {
+                ViewerSketch more = sketch(post, viewers, viewers + 4);
+                ViewerSketch after = stored(ViewerSketch.union(List.of(before, more)));
+                assertThat(ViewersFeature.estimateUnion(List.of(more.toBytes(), before.toBytes())))
+                        .isEqualTo(after.estimate())
+                        .isGreaterThanOrEqualTo(before.estimate());
+                before = after;
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_540, 3_000, 10_500, 40_000, 100_000})
+    void theStandardErrorIsBelowOnePercent(int viewers) {
         double meanSquare = IntStream.range(0, 40)
                 .mapToDouble(post ->
                         Math.pow((double) sketch("p" + post, 0, viewers).estimate() / viewers - 1, 2))

@@ -101,13 +101,15 @@ groups:
           description: "Its counts are missing the latest likes from that region until they arrive. Check whether a link is down or the node is overloaded."
           runbook_url: docs/how-to/operate/runbooks/replication.md#likewiseviewstale
       - alert: LikewiseShardImbalance
-        # Ignores idle nodes, whose shards differ by chance alone.
+        # Ignores idle nodes, whose shards differ by chance alone, and nodes with too few active posts to reach every shard.
         expr: |
           rate(likewise_shard_writes_total[10m])
             > on (instance) group_left ()
               3 * quantile by (instance) (0.5, rate(likewise_shard_writes_total[10m]))
           and on (instance)
             sum by (instance) (rate(likewise_shard_writes_total[10m])) > 10
+          and on (instance)
+            min by (instance) (rate(likewise_shard_writes_total[10m])) > 0
         for: 10m
         labels:
           severity: warning
@@ -116,38 +118,68 @@ groups:
           description: "No likes are affected. Look for a hot post. No action is needed while tap latency stays low."
           runbook_url: docs/how-to/operate/runbooks/load.md#likewiseshardimbalance
       - alert: LikewiseErrorBudgetFast
-        # At this rate, the 30-day budget lasts two days. Taps: 99.9 % below 100 ms; reads: 99.99 % below 50 ms.
-        # At least 20 requests must fail, because in a quiet hour even one slow request is a large share.
+        # At this rate, the 30-day budget lasts two days. 99.9 % of taps and 99.99 % of reads must succeed.
+        # At least 20 requests must fail, because in a quiet hour even one is a large share.
         expr: |
           (
-            likewise:tap_errors:ratio_rate1h > 14.4 * 0.001 and likewise:tap_errors:ratio_rate5m > 14.4 * 0.001
+            likewise:tap_errors:increase1h / likewise:taps:increase1h > 14.4 * 0.001
+              and likewise:tap_errors:increase5m / likewise:taps:increase5m > 14.4 * 0.001
               and likewise:tap_errors:increase1h >= 20
           ) or (
-            likewise:read_errors:ratio_rate1h > 14.4 * 0.0001 and likewise:read_errors:ratio_rate5m > 14.4 * 0.0001
+            likewise:read_errors:increase1h / likewise:reads:increase1h > 14.4 * 0.0001
+              and likewise:read_errors:increase5m / likewise:reads:increase5m > 14.4 * 0.0001
               and likewise:read_errors:increase1h >= 20
           )
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} responds with an error or too slowly to {{ $value | humanizePercentage }} of its {{ $labels.slo }}"
+          summary: "{{ $labels.instance }} responds with an error to {{ $value | humanizePercentage }} of its {{ $labels.slo }}"
           description: "Every acknowledged like is on disk. Check the node's disk and CPU. In the meantime, send clients elsewhere."
           runbook_url: docs/how-to/operate/runbooks/load.md#likewiseerrorbudgetfast
       - alert: LikewiseErrorBudgetSlow
         # At this rate, the budget lasts five days.
         expr: |
           (
-            likewise:tap_errors:ratio_rate6h > 6 * 0.001 and likewise:tap_errors:ratio_rate30m > 6 * 0.001
+            likewise:tap_errors:increase6h / likewise:taps:increase6h > 6 * 0.001
+              and likewise:tap_errors:increase30m / likewise:taps:increase30m > 6 * 0.001
               and likewise:tap_errors:increase6h >= 20
           ) or (
-            likewise:read_errors:ratio_rate6h > 6 * 0.0001 and likewise:read_errors:ratio_rate30m > 6 * 0.0001
+            likewise:read_errors:increase6h / likewise:reads:increase6h > 6 * 0.0001
+              and likewise:read_errors:increase30m / likewise:reads:increase30m > 6 * 0.0001
               and likewise:read_errors:increase6h >= 20
           )
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} responds with an error or too slowly to {{ $value | humanizePercentage }} of its {{ $labels.slo }}"
+          summary: "{{ $labels.instance }} responds with an error to {{ $value | humanizePercentage }} of its {{ $labels.slo }}"
           description: "Every acknowledged like is on disk. This is not urgent, but find the cause before the next peak."
           runbook_url: docs/how-to/operate/runbooks/load.md#likewiseerrorbudgetslow
+      - alert: LikewiseLatencyHigh
+        # Either burn rate, for the latency objectives: 99.9 % of taps within 100 ms, and 99.99 % of reads within 50 ms.
+        expr: |
+          (
+            likewise:slow_taps:increase1h / likewise:taps:increase1h > 14.4 * 0.001
+              and likewise:slow_taps:increase5m / likewise:taps:increase5m > 14.4 * 0.001
+              and likewise:slow_taps:increase1h >= 20
+          ) or (
+            likewise:slow_reads:increase1h / likewise:reads:increase1h > 14.4 * 0.0001
+              and likewise:slow_reads:increase5m / likewise:reads:increase5m > 14.4 * 0.0001
+              and likewise:slow_reads:increase1h >= 20
+          ) or (
+            likewise:slow_taps:increase6h / likewise:taps:increase6h > 6 * 0.001
+              and likewise:slow_taps:increase30m / likewise:taps:increase30m > 6 * 0.001
+              and likewise:slow_taps:increase6h >= 20
+          ) or (
+            likewise:slow_reads:increase6h / likewise:reads:increase6h > 6 * 0.0001
+              and likewise:slow_reads:increase30m / likewise:reads:increase30m > 6 * 0.0001
+              and likewise:slow_reads:increase6h >= 20
+          )
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} responds slowly to {{ $value | humanizePercentage }} of its {{ $labels.slo }}"
+          description: "Requests succeed, but users wait longer. Check the node's disk and CPU. If it is overloaded, send clients elsewhere."
+          runbook_url: docs/how-to/operate/runbooks/load.md#likewiselatencyhigh
       - alert: LikewiseLinkDown
         expr: likewise_link_up == 0
         for: 2m
@@ -361,119 +393,119 @@ groups:
           description: "Some acknowledged likes may exist only in the quarantined store. Keep that store. Remove the cause of the failure, or read the recovery report."
           runbook_url: docs/how-to/operate/runbooks/recovery.md#likewiserecoveryincomplete
 
-  # The number and share of failed or slow taps and reads, by node. A 4xx response is not a failure, because the client
-  # caused it. If there are no good responses, their series is missing, so `or` adds a zero.
+  # The number of all, failed and slow taps and reads, by node. A 4xx response is not a failure, because the client
+  # caused it. A failed request does not also count as slow.
   - name: likewise-error-budgets
     rules:
       - record: likewise:taps:increase5m
+        labels:
+          slo: taps
         expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE"}[5m]))
       - record: likewise:tap_errors:increase5m
         labels:
           slo: taps
-        expr: |
-          likewise:taps:increase5m - (
-            sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5..",le="0.1"}[5m]))
-            or 0 * likewise:taps:increase5m
-          )
-      - record: likewise:tap_errors:ratio_rate5m
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status=~"5.."}[5m]))
+      - record: likewise:slow_taps:increase5m
         labels:
           slo: taps
-        expr: likewise:tap_errors:increase5m / on (instance) likewise:taps:increase5m
+        expr: |
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5.."}[5m]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5..",le="0.1"}[5m]))
       - record: likewise:taps:increase30m
+        labels:
+          slo: taps
         expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE"}[30m]))
       - record: likewise:tap_errors:increase30m
         labels:
           slo: taps
-        expr: |
-          likewise:taps:increase30m - (
-            sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5..",le="0.1"}[30m]))
-            or 0 * likewise:taps:increase30m
-          )
-      - record: likewise:tap_errors:ratio_rate30m
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status=~"5.."}[30m]))
+      - record: likewise:slow_taps:increase30m
         labels:
           slo: taps
-        expr: likewise:tap_errors:increase30m / on (instance) likewise:taps:increase30m
+        expr: |
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5.."}[30m]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5..",le="0.1"}[30m]))
       - record: likewise:taps:increase1h
+        labels:
+          slo: taps
         expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE"}[1h]))
       - record: likewise:tap_errors:increase1h
         labels:
           slo: taps
-        expr: |
-          likewise:taps:increase1h - (
-            sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5..",le="0.1"}[1h]))
-            or 0 * likewise:taps:increase1h
-          )
-      - record: likewise:tap_errors:ratio_rate1h
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status=~"5.."}[1h]))
+      - record: likewise:slow_taps:increase1h
         labels:
           slo: taps
-        expr: likewise:tap_errors:increase1h / on (instance) likewise:taps:increase1h
+        expr: |
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5.."}[1h]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5..",le="0.1"}[1h]))
       - record: likewise:taps:increase6h
+        labels:
+          slo: taps
         expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE"}[6h]))
       - record: likewise:tap_errors:increase6h
         labels:
           slo: taps
-        expr: |
-          likewise:taps:increase6h - (
-            sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5..",le="0.1"}[6h]))
-            or 0 * likewise:taps:increase6h
-          )
-      - record: likewise:tap_errors:ratio_rate6h
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status=~"5.."}[6h]))
+      - record: likewise:slow_taps:increase6h
         labels:
           slo: taps
-        expr: likewise:tap_errors:increase6h / on (instance) likewise:taps:increase6h
+        expr: |
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5.."}[6h]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5..",le="0.1"}[6h]))
       - record: likewise:reads:increase5m
+        labels:
+          slo: reads
         expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD"}[5m]))
       - record: likewise:read_errors:increase5m
         labels:
           slo: reads
-        expr: |
-          likewise:reads:increase5m - (
-            sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5..",le="0.05"}[5m]))
-            or 0 * likewise:reads:increase5m
-          )
-      - record: likewise:read_errors:ratio_rate5m
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status=~"5.."}[5m]))
+      - record: likewise:slow_reads:increase5m
         labels:
           slo: reads
-        expr: likewise:read_errors:increase5m / on (instance) likewise:reads:increase5m
+        expr: |
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5.."}[5m]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5..",le="0.05"}[5m]))
       - record: likewise:reads:increase30m
+        labels:
+          slo: reads
         expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD"}[30m]))
       - record: likewise:read_errors:increase30m
         labels:
           slo: reads
-        expr: |
-          likewise:reads:increase30m - (
-            sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5..",le="0.05"}[30m]))
-            or 0 * likewise:reads:increase30m
-          )
-      - record: likewise:read_errors:ratio_rate30m
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status=~"5.."}[30m]))
+      - record: likewise:slow_reads:increase30m
         labels:
           slo: reads
-        expr: likewise:read_errors:increase30m / on (instance) likewise:reads:increase30m
+        expr: |
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5.."}[30m]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5..",le="0.05"}[30m]))
       - record: likewise:reads:increase1h
+        labels:
+          slo: reads
         expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD"}[1h]))
       - record: likewise:read_errors:increase1h
         labels:
           slo: reads
-        expr: |
-          likewise:reads:increase1h - (
-            sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5..",le="0.05"}[1h]))
-            or 0 * likewise:reads:increase1h
-          )
-      - record: likewise:read_errors:ratio_rate1h
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status=~"5.."}[1h]))
+      - record: likewise:slow_reads:increase1h
         labels:
           slo: reads
-        expr: likewise:read_errors:increase1h / on (instance) likewise:reads:increase1h
+        expr: |
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5.."}[1h]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5..",le="0.05"}[1h]))
       - record: likewise:reads:increase6h
+        labels:
+          slo: reads
         expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD"}[6h]))
       - record: likewise:read_errors:increase6h
         labels:
           slo: reads
-        expr: |
-          likewise:reads:increase6h - (
-            sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5..",le="0.05"}[6h]))
-            or 0 * likewise:reads:increase6h
-          )
-      - record: likewise:read_errors:ratio_rate6h
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status=~"5.."}[6h]))
+      - record: likewise:slow_reads:increase6h
         labels:
           slo: reads
-        expr: likewise:read_errors:increase6h / on (instance) likewise:reads:increase6h
+        expr: |
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5.."}[6h]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5..",le="0.05"}[6h]))

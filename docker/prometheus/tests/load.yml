@@ -141,6 +141,18 @@ tests:
               summary: 'shard 3 of us-1 receives more than three times as many taps as the median shard'
               description: "No likes are affected. Look for a hot post. No action is needed while tap latency stays low."
               runbook_url: docs/how-to/operate/runbooks/load.md#likewiseshardimbalance
+  - name: a few busy posts that leave a shard idle are not an imbalance
+    interval: 1m
+    input_series:
+      - series: 'likewise_shard_writes_total{instance="us-1",shard="0"}'
+        values: '0+0x40'
+      - series: 'likewise_shard_writes_total{instance="us-1",shard="1"}'
+        values: '0+600x40'
+      - series: 'likewise_shard_writes_total{instance="us-1",shard="2"}'
+        values: '0+6000x40'
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: LikewiseShardImbalance
   - name: continuously dropped views fire, but one burst does not
     interval: 1m
     input_series:

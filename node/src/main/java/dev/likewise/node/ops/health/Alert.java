@@ -115,7 +115,7 @@ public enum Alert {
     ERROR_BUDGET_FAST(
             CRITICAL,
             ZERO,
-            "{} responds with an error or too slowly to {} of its {}",
+            "{} responds with an error to {} of its {}",
             SAFE,
             "Every acknowledged like is on disk.",
             "Check the node's disk and CPU. In the meantime, send clients elsewhere."),
@@ -123,10 +123,17 @@ public enum Alert {
     ERROR_BUDGET_SLOW(
             WARNING,
             ZERO,
-            "{} responds with an error or too slowly to {} of its {}",
+            "{} responds with an error to {} of its {}",
             SAFE,
             "Every acknowledged like is on disk.",
             "This is not urgent, but find the cause before the next peak."),
+    LATENCY_HIGH(
+            WARNING,
+            ZERO,
+            "{} responds slowly to {} of its {}",
+            SAFE,
+            "Requests succeed, but users wait longer.",
+            "Check the node's disk and CPU. If it is overloaded, send clients elsewhere."),
     CLOCK_OFFSET(
             WARNING,
             ofMinutes(2),
@@ -279,11 +286,11 @@ public enum Alert {
         /** Below this total rate, shards differ by chance alone. */
         SHARD_IMBALANCE_TAPS_PER_SECOND(10, SHARD_IMBALANCE),
         /** Exhausts a 30-day {@link ErrorBudget} in two days. */
-        FAST_BURN_RATE(14.4, ERROR_BUDGET_FAST),
+        FAST_BURN_RATE(14.4, ERROR_BUDGET_FAST, LATENCY_HIGH),
         /** Exhausts a 30-day {@link ErrorBudget} in five days. */
-        SLOW_BURN_RATE(6, ERROR_BUDGET_SLOW),
-        /** Fewer failures are ignored, because on a quiet node even one is a large share. */
-        FAILED_REQUESTS(20, ERROR_BUDGET_FAST, ERROR_BUDGET_SLOW),
+        SLOW_BURN_RATE(6, ERROR_BUDGET_SLOW, LATENCY_HIGH),
+        /** Fewer failed or slow requests are ignored, because on a quiet node even one is a large share. */
+        FAILED_REQUESTS(20, ERROR_BUDGET_FAST, ERROR_BUDGET_SLOW, LATENCY_HIGH),
         /** Half the default {@code max-clock-drift}. */
         CLOCK_OFFSET_SECONDS(0.25, CLOCK_OFFSET),
         SHEDS_PER_SECOND(1, SHEDDING),

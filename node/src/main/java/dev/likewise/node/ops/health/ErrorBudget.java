@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A service level objective for one class of requests. A request consumes the budget if it fails with a 5xx status or
- * takes longer than the latency limit. {@code AlertRulesTest} checks that the Prometheus rules use the same values.
+ * The service level objectives for one class of requests. Requests that fail with a 5xx status consume one budget, and
+ * other requests that exceed the latency limit consume a second one of the same size. {@code AlertRulesTest} checks that
+ * the Prometheus rules use the same values.
  */
 @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
 public enum ErrorBudget {
@@ -64,7 +65,7 @@ public enum ErrorBudget {
         return latencyLimit;
     }
 
-    /** Returns the share of requests that may fail or be slow. */
+    /** Returns the share of requests that may fail, which is also the share that may be slow. */
     double allowedShare() {
         return allowedShare;
     }

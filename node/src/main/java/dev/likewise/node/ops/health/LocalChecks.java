@@ -331,8 +331,10 @@ final class LocalChecks {
                     .sorted(Comparator.comparingDouble(samples::rate))
                     .toList();
             MetricSample busiest = shards.get(shards.size() - 1);
-            if (samples.rate(busiest)
-                    > Threshold.SHARD_IMBALANCE_FACTOR.value() * samples.rate(shards.get(shards.size() / 2))) {
+            // An idle shard means that too few posts are active to spread evenly.
+            if (samples.rate(shards.get(0)) > 0
+                    && samples.rate(busiest)
+                            > Threshold.SHARD_IMBALANCE_FACTOR.value() * samples.rate(shards.get(shards.size() / 2))) {
                 Step hottest = machine.likewise("list the hottest posts:", "trending --taps");
                 add(Alert.SHARD_IMBALANCE, "", List.of(hottest), busiest.label("shard"), node);
             }
@@ -351,9 +353,15 @@ final class LocalChecks {
     }
 
     private void checkErrorBudget(ErrorBudget budget) {
-        double failed = share(budget.sampleName(), "outcome", "bad");
-        if (failed > Threshold.FAST_BURN_RATE.value() * budget.allowedShare()) {
-            add(Alert.ERROR_BUDGET_FAST, "", List.of(latencyStep()), node, Formats.percent(failed), budget.label());
+        checkBurnRate(budget, "failed", Alert.ERROR_BUDGET_FAST, "");
+        String objective = "The objective is " + budget.latencyLimit().toMillis() + " ms.";
+        checkBurnRate(budget, "slow", Alert.LATENCY_HIGH, objective);
+    }
+
+    private void checkBurnRate(ErrorBudget budget, String outcome, Alert alert, String detail) {
+        double share = share(budget.sampleName(), "outcome", outcome);
+        if (share > Threshold.FAST_BURN_RATE.value() * budget.allowedShare()) {
+            add(alert, detail, List.of(latencyStep()), node, Formats.percent(share), budget.label());
         }
     }
 

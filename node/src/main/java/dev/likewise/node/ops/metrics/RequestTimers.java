@@ -75,21 +75,26 @@ final class RequestTimers implements RequestObserver {
                 .register(registry);
     }
 
-    /** Returns each error budget's request counts since startup, with the label {@code outcome} set to good or bad. */
+    /** Returns each error budget's request counts since startup, by {@code outcome}: good, slow or failed. */
     List<MetricSample> budgets() {
         List<MetricSample> samples = new ArrayList<>();
         for (ErrorBudget budget : ErrorBudget.values()) {
-            double all = 0;
             double good = 0;
+            double slow = 0;
+            double failed = 0;
             for (Timer timer : timersOf(budget)) {
                 HistogramSnapshot snapshot = timer.takeSnapshot();
-                all += snapshot.count();
-                good += timer.getId().getTag("status").startsWith("5")
-                        ? 0
-                        : within(snapshot, budget.latencyLimit().toMillis());
+                if (timer.getId().getTag("status").startsWith("5")) {
+                    failed += snapshot.count();
+                } else {
+                    double inTime = within(snapshot, budget.latencyLimit().toMillis());
+                    good += inTime;
+                    slow += Math.max(0, snapshot.count() - inTime);
+                }
             }
             samples.add(new MetricSample(budget.sampleName(), Map.of("outcome", "good"), good));
-            samples.add(new MetricSample(budget.sampleName(), Map.of("outcome", "bad"), Math.max(0, all - good)));
+            samples.add(new MetricSample(budget.sampleName(), Map.of("outcome", "slow"), slow));
+            samples.add(new MetricSample(budget.sampleName(), Map.of("outcome", "failed"), failed));
         }
         return samples;
     }

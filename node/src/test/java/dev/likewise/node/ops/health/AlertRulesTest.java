@@ -115,10 +115,14 @@ class AlertRulesTest {
 
         for (String window : List.of("5m", "30m", "1h", "6h")) {
             JsonNode all = rules.get(budget.sampleName() + ":increase" + window);
-            JsonNode bad = rules.get(errors + ":increase" + window);
+            JsonNode failed = rules.get(errors + ":increase" + window);
+            JsonNode slow = rules.get("likewise:slow_" + budget.label() + ":increase" + window);
             assertThat(all.get("expr").asText()).contains(requests + "}");
-            assertThat(bad.get("expr").asText()).contains(good);
-            assertThat(bad.at("/labels/slo").asText()).isEqualTo(budget.label());
+            assertThat(failed.get("expr").asText()).contains(requests + ",status=~\"5..\"}");
+            assertThat(slow.get("expr").asText()).contains(requests + ",status!~\"5..\"}", good);
+            assertThat(List.of(all, failed, slow))
+                    .map(rule -> rule.at("/labels/slo").asText())
+                    .containsOnly(budget.label());
         }
     }
 }

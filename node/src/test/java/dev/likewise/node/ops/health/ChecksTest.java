@@ -111,8 +111,11 @@ class ChecksTest {
             _budget_rejections_total resource=body_bytes cause=share ? | 0 | 1 | exceeds its share of body_bytes
             _tokens_refused_total reason=expired 99; _tokens_refused_total reason=key ? | 4 | 5 | an unknown key
             _forwards_total outcome=responded 75; _forwards_total outcome=full ? | 19 | 25 | no response to 25%
-            :taps outcome=good 0; :taps outcome=bad ? | 19 | 20 | to 100% of its taps
-            :reads outcome=good ?; :reads outcome=bad 20 | 99980 | 9980 | to 0.2% of its reads
+            :taps outcome=good 0; :taps outcome=failed ? | 19 | 20 | an error to 100% of its taps
+            :reads outcome=good ?; :reads outcome=failed 20 | 99980 | 9980 | an error to 0.2% of its reads
+            :taps outcome=good 0; :taps outcome=slow ? | 19 | 20 | slowly to 100% of its taps
+            :reads outcome=good ?; :reads outcome=slow 20 | 99980 | 9980 | slowly to 0.2% of its reads
+            _shard_writes_total shard=0 ?; _shard_writes_total shard=1 300; _shard_writes_total shard=2 9000 | 0 | 1 | shard 2
             _shard_writes_total shard=0 300; _shard_writes_total shard=1 300; _shard_writes_total shard=2 ? | 900 | 901 | shard 2
             """)
     void metricRaisesAnIssueOnlyBeyondItsThreshold(String lines, String within, String beyond, String words) {
@@ -124,6 +127,18 @@ class ChecksTest {
         assertThat(own(US)).singleElement().satisfies(issue -> {
             assertThat(issue.summary()).contains(words);
         });
+    }
+
+    @Test
+    void errorsAreCriticalAndLatencyIsASeparateWarning() {
+        samples.add(0, List.of());
+        samples.add(1, metrics(":taps outcome=good 20; :taps outcome=slow 50; :taps outcome=failed ?", "30"));
+
+        assertThat(own(US))
+                .extracting(HealthIssue::level, HealthIssue::summary)
+                .containsExactly(
+                        tuple(Health.Level.CRITICAL, "us/us-1 responds with an error to 30% of its taps"),
+                        tuple(Health.Level.WARNING, "us/us-1 responds slowly to 50% of its taps"));
     }
 
     @Test

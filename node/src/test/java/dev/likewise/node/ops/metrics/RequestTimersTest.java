@@ -16,7 +16,7 @@ class RequestTimersTest {
     private static final long MILLI = 1_000_000;
 
     @Test
-    void slowAndFailedRequestsConsumeTheErrorBudgetButClientErrorsDoNot() {
+    void slowAndFailedRequestsAreCountedSeparatelyAndClientErrorsAreGood() {
         RequestTimers timers =
                 new RequestTimers(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT), new HttpCounters().sheds());
         timers.responded(LIKES, HttpMethod.POST, OK, MILLI);
@@ -24,6 +24,7 @@ class RequestTimersTest {
         timers.responded(LIKES, HttpMethod.DELETE, NOT_FOUND, MILLI);
         timers.responded(LIKES, HttpMethod.POST, OK, 101 * MILLI);
         timers.responded(LIKES, HttpMethod.POST, SERVICE_UNAVAILABLE, MILLI);
+        timers.responded(LIKES, HttpMethod.POST, SERVICE_UNAVAILABLE, 900 * MILLI);
         timers.responded(LIKES, HttpMethod.GET, OK, 70 * MILLI);
         timers.responded("/v1/changes", HttpMethod.GET, OK, 900 * MILLI);
 
@@ -31,8 +32,10 @@ class RequestTimersTest {
                 .extracting(reading -> reading.name() + " " + reading.labels().get("outcome") + " " + reading.value())
                 .containsExactly(
                         "likewise:taps good 3.0",
-                        "likewise:taps bad 2.0",
+                        "likewise:taps slow 1.0",
+                        "likewise:taps failed 2.0",
                         "likewise:reads good 0.0",
-                        "likewise:reads bad 1.0");
+                        "likewise:reads slow 1.0",
+                        "likewise:reads failed 0.0");
     }
 }

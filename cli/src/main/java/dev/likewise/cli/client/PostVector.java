@@ -32,16 +32,23 @@ public record PostVector(
         return new PostVector(false, json.number("count"), json.number("raw"), base, entries);
     }
 
-    /** What one replica has counted for a post. */
-    public record ReplicaEntry(long likes, long unlikes, boolean retired) {
-        private static final ReplicaEntry NOTHING = new ReplicaEntry(0, 0, false);
+    /** Returns the sum of each region's counter entries. */
+    public NavigableMap<String, ReplicaEntry> regions() {
+        NavigableMap<String, ReplicaEntry> regions = new TreeMap<>();
+        counterEntries.forEach((replica, entry) -> regions.merge(replica.split("/", 2)[0], entry, ReplicaEntry::plus));
+        return regions;
+    }
+
+    /** The increments and decrements that one or more replicas have counted for a post, including retractions. */
+    public record ReplicaEntry(long likes, long unlikes) {
+        public static final ReplicaEntry NOTHING = new ReplicaEntry(0, 0);
 
         static ReplicaEntry of(JsonObject json) {
-            return new ReplicaEntry(json.number("likes"), json.number("unlikes"), json.optionalFlag("retired"));
+            return new ReplicaEntry(json.number("likes"), json.number("unlikes"));
         }
 
-        public long net() {
-            return likes - unlikes;
+        private ReplicaEntry plus(ReplicaEntry other) {
+            return new ReplicaEntry(likes + other.likes, unlikes + other.unlikes);
         }
 
         /** {@code +3 −1}. */
@@ -63,14 +70,7 @@ public record PostVector(
          *
          * @param counterEntries one for each node, in the order of the nodes
          */
-        public record Difference(String replica, List<ReplicaEntry> counterEntries) {
-            /** Ignores {@code retired}: a node may not know yet that a replica is retired. */
-            private boolean isNone() {
-                ReplicaEntry first = counterEntries.get(0);
-                return counterEntries.stream()
-                        .allMatch(c -> c.likes() == first.likes() && c.unlikes() == first.unlikes());
-            }
-        }
+        public record Difference(String replica, List<ReplicaEntry> counterEntries) {}
 
         /** @param vectors one for each node */
         public static Agreement of(List<PostVector> vectors) {
@@ -84,7 +84,7 @@ public record PostVector(
                         vectors.stream()
                                 .map(vector -> vector.counterEntries().getOrDefault(replica, ReplicaEntry.NOTHING))
                                 .toList());
-                if (!difference.isNone()) {
+                if (new HashSet<>(difference.counterEntries()).size() > 1) {
                     differing.add(difference);
                 }
             }

@@ -8,6 +8,7 @@ import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.NodeResponse;
 import dev.likewise.cli.client.PostVector;
 import dev.likewise.cli.client.PostVector.Agreement;
+import dev.likewise.cli.client.PostVector.ReplicaEntry;
 import dev.likewise.cli.command.Polling.WatchOptions;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -32,8 +34,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "vector",
         description =
-                "Shows the PN-counter vector of a post: what each replica has counted. With several --url it shows"
-                        + " each node's vector and whether they agree.",
+                "Shows the PN-counter vector of a post: the increments (P) and decrements (N) of each region. With"
+                        + " several --url it shows one row per node and whether they agree. --json lists each replica.",
         footer = {
             "",
             "Examples:",
@@ -42,6 +44,11 @@ import picocli.CommandLine.Parameters;
             "  likewise vector p1 --watch --every 500ms"
         })
 public final class VectorCommand extends ClientCommand {
+    private static final List<String> LEGEND = List.of(
+            "",
+            "P: likes that the region has counted. SUM is all P minus all N.",
+            "N: unlikes, and retractions of likes that another replica also counted.");
+
     @Parameters(paramLabel = "POST", description = "The post.")
     String post;
 
@@ -135,7 +142,7 @@ public final class VectorCommand extends ClientCommand {
         if (watch.isOn()) {
             output.beginFrame();
         }
-        responses.forEach(response -> printBlock(response, output));
+        printMatrix(responses, output);
         survey.printMissing(output);
         if (responses.size() > 1) {
             String all = survey.isComplete() ? "all " + responses.size() + " nodes agree" : "the others agree";
@@ -154,30 +161,39 @@ public final class VectorCommand extends ClientCommand {
                         .collect(Collectors.joining());
     }
 
-    private void printBlock(NodeResponse<PostVector> response, Output output) {
-        PostVector vector = response.value();
-        if (vector.hidden()) {
-            output.line(post + " at " + response.label() + ": count hidden");
-            return;
+    /** Prints one row for each node, with a pair of columns for each region that has counted the post. */
+    private void printMatrix(List<NodeResponse<PostVector>> responses, Output output) {
+        Set<String> regions = new TreeSet<>();
+        responses.forEach(response -> regions.addAll(response.value().regions().keySet()));
+        List<String> headings = new ArrayList<>(List.of("SEEN BY"));
+        regions.forEach(region ->
+                headings.addAll(List.of("P(" + Text.printable(region) + ")", "N(" + Text.printable(region) + ")")));
+        headings.addAll(List.of("SUM", "COUNT"));
+        Table table = new Table(headings);
+        List<String> notes = new ArrayList<>(regions.isEmpty() ? List.of() : LEGEND);
+        for (NodeResponse<PostVector> response : responses) {
+            PostVector vector = response.value();
+            String where = post + " at " + response.label() + ": ";
+            if (vector.hidden()) {
+                notes.add(where + "count hidden");
+                continue;
+            }
+            List<Object> row = new ArrayList<>(List.of(response.label()));
+            for (String region : regions) {
+                ReplicaEntry total = vector.regions().getOrDefault(region, ReplicaEntry.NOTHING);
+                row.addAll(List.of(total.likes(), total.unlikes()));
+            }
+            row.addAll(List.of(vector.raw(), vector.count()));
+            table.row(row);
+            if (vector.baseCount() != 0) {
+                notes.add(where + Text.count(vector.count(), "like") + ", with a base count of "
+                        + Text.grouped(vector.baseCount()) + " (imported without users)");
+            }
         }
-        String raw = vector.raw() == vector.count() ? "" : " (the sum is " + vector.raw() + ")";
-        String base = vector.baseCount() == 0
-                ? ""
-                : ", with a base count of " + Text.grouped(vector.baseCount()) + " (imported without users)";
-        output.line(post + " at " + response.label() + ": " + Text.count(vector.count(), "like") + raw + base);
-        Table table = new Table("  REGION", "REPLICA", "LIKES", "UNLIKES", "NET", "");
-        vector.counterEntries()
-                .forEach((replica, entry) -> table.row(
-                        "  " + replica.split("/", 2)[0],
-                        replica,
-                        entry.likes(),
-                        entry.unlikes(),
-                        entry.net(),
-                        entry.retired() ? "retired" : ""));
         if (!table.isEmpty()) {
             output.table(table);
         }
-        output.line("");
+        notes.forEach(output::line);
     }
 
     private Map<String, Object> json(Survey<PostVector> survey, Agreement agreement) {

@@ -7,12 +7,19 @@ import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.node.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class VectorCommandTest {
+    private static final String NO_LIKES = "us/us-1    0      0";
+    private static final String ONE_LIKE = "us/us-1      1      0    1      1";
+
     private final FakeNode us = new FakeNode("us");
     private final FakeNode eu = new FakeNode("eu");
 
@@ -23,7 +30,7 @@ class VectorCommandTest {
     }
 
     @Test
-    void showsWhatEachReplicaHasCounted() {
+    void showsWhatEachRegionHasCounted() {
         us.likes().count("us", "p1", 3, 1);
         us.likes().count("eu", "p1", 10, 0);
 
@@ -32,11 +39,40 @@ class VectorCommandTest {
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
         assertThat(run.lines())
                 .containsExactly(
-                        "p1 at us/us-1: 12 likes",
-                        "  REGION  REPLICA      LIKES  UNLIKES  NET",
-                        "  eu      eu/eu-1/abc     10        0   10",
-                        "  us      us/us-1/abc      3        1    2",
-                        "");
+                        "SEEN BY  P(eu)  N(eu)  P(us)  N(us)  SUM  COUNT",
+                        "us/us-1     10      0      3      1   12     12",
+                        "",
+                        "P: likes that the region has counted. SUM is all P minus all N.",
+                        "N: unlikes, and retractions of likes that another replica also counted.");
+    }
+
+    @Test
+    void nodesShareOneMatrixWithZerosForEntriesThatHaveNotArrived() {
+        us.likes().count("us", "p1", 3, 1);
+        eu.likes().count("eu", "p1", 1, 0);
+
+        assertThat(CommandRun.of("vector", "p1", "--url", us.url(), "--url", eu.url())
+                        .lines())
+                .startsWith(
+                        "SEEN BY  P(eu)  N(eu)  P(us)  N(us)  SUM  COUNT",
+                        "us/us-1      0      0      3      1    2      2",
+                        "eu/eu-1      1      0      0      0    1      1");
+    }
+
+    @Test
+    void documentationShowsTheOutputForARetraction() throws IOException {
+        for (FakeNode node : List.of(us, eu)) {
+            node.likes().count("us", "sunrise", 1, 1);
+            node.likes().count("eu", "sunrise", 1, 0);
+        }
+
+        CommandRun run = CommandRun.of("vector", "sunrise", "--url", us.url(), "--url", eu.url());
+
+        assertThat(run.out()).contains("retractions");
+        for (String page : List.of("README.md", "docs/concepts/crdt.md")) {
+            assertThat(Files.readString(Path.of(System.getProperty("likewise.root", ".."), page)))
+                    .contains(run.out());
+        }
     }
 
     @Test
@@ -44,7 +80,7 @@ class VectorCommandTest {
         us.likes().count("us", "p1", 0, 1);
 
         assertThat(CommandRun.of("vector", "p1", "--url", us.url()).lines())
-                .contains("p1 at us/us-1: 0 likes (the sum is -1)");
+                .contains("us/us-1      0      1   -1      0");
     }
 
     @Test
@@ -86,10 +122,11 @@ class VectorCommandTest {
         assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
         assertThat(run.lines())
                 .containsExactly(
-                        "p1 at us/us-1: 2 likes",
-                        "  REGION  REPLICA      LIKES  UNLIKES  NET",
-                        "  us      us/us-1/abc      3        1    2",
+                        "SEEN BY  P(us)  N(us)  SUM  COUNT",
+                        "us/us-1      3      1    2      2",
                         "",
+                        "P: likes that the region has counted. SUM is all P minus all N.",
+                        "N: unlikes, and retractions of likes that another replica also counted.",
                         eu.url() + " unreachable (connection refused)");
         assertThat(run.err())
                 .startsWith("likewise: could not reach " + eu.url())
@@ -121,23 +158,23 @@ class VectorCommandTest {
 
         String[] frames = run.out().split("\u001B\\[2A\r\u001B\\[J", -1);
         assertThat(frames).as(run.toString()).hasSize(2);
-        assertThat(frames[0]).contains("0 likes").hasLineCount(2).doesNotContain("\u001B");
-        assertThat(frames[1]).contains("1 like").doesNotContain("\u001B");
+        assertThat(frames[0]).contains(NO_LIKES).hasLineCount(2).doesNotContain("\u001B");
+        assertThat(frames[1]).contains(ONE_LIKE).doesNotContain("\u001B");
     }
 
     @Test
     void watchAlsoErasesWrappedLines() {
         CommandRun run = watchOneChange(Map.of("COLUMNS", "10"));
 
-        int rowsOfHeading = (run.lines().get(0).length() + 9) / 10;
-        assertThat(rowsOfHeading).isGreaterThan(1);
-        assertThat(run.out()).contains("\u001B[" + (rowsOfHeading + 1) + "A");
+        int rowsPerLine = (NO_LIKES.length() + 9) / 10;
+        assertThat(rowsPerLine).isGreaterThan(1);
+        assertThat(run.out()).contains("\u001B[" + 2 * rowsPerLine + "A");
     }
 
     @Test
     void watchAppendsOnADumbTerminal() {
         assertThat(watchOneChange(Map.of("TERM", "dumb")).out())
-                .contains("0 likes", "1 like")
+                .contains(NO_LIKES, ONE_LIKE)
                 .doesNotContain("\u001B");
     }
 

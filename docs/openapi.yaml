@@ -801,8 +801,9 @@ paths:
       tags: [Visitors]
       summary: Move a visitor's likes to the user's account
       description: >-
+        Also moves the visitor's reactions, shares, saves and settings.
         Repeat the request while `more` is true and after a 503; repeating it is safe. If another account has already
-        adopted the visitor, `adopted` is 0. A like that the filter hook refuses or holds stays with the visitor. The
+        adopted the visitor, `adopted` is 0. Whatever the filter hook refuses or holds stays with the visitor. The
         response is 404 unless the setting `auth` includes `visitor`.
       parameters:
         - $ref: "#/components/parameters/user"
@@ -5143,10 +5144,10 @@ components:
       required: [adopted, more]
       properties:
         adopted:
-          description: The likes that this request has moved, including likes that the account had already.
+          description: How many likes, reactions, shares, saves and settings were moved, even if the account had them.
           type: integer
         more:
-          description: Whether the visitor has further likes.
+          description: Whether the visitor has more to move.
           type: boolean
     MySettingsGiven:
       type: object

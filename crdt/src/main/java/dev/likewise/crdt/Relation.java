@@ -81,7 +81,7 @@ public final class Relation implements Comparable<Relation> {
     public static final Relation PURGED_ENTRY =
             row(6, OPAQUE, OPAQUE, NONE, EVERY_CELL, DENSE, INTERNAL, RETAINED, NOT_EXPORTED, "purged entries");
 
-    /** The account with this hash takes over the visitor's likes. The oldest register wins. */
+    /** The account with this hash has adopted the visitor. The oldest register wins. */
     public static final Relation ADOPTED_BY =
             row(7, USER, OPAQUE, STAMP, BY_SUBJECT, DENSE, INTERNAL, BY_KEY, "adopted", "adoptions");
 
@@ -379,6 +379,14 @@ public final class Relation implements Comparable<Relation> {
     /** Whether each subject has a single register, whose element is {@link #FLAG}. */
     public boolean isFlag() {
         return element == SINGLETON;
+    }
+
+    /**
+     * Whether the registers record a user's own choice, and so move to the account that adopts a visitor. The user is
+     * the subject of a {@linkplain #isFlag flag}, and otherwise the element.
+     */
+    public boolean isAdoptable() {
+        return isFlag() ? subject == USER : element == USER && access == END_USER;
     }
 
     /** Whether the registers are likes, of a post or of a comment. */

@@ -9,6 +9,7 @@ import dev.likewise.crdt.Body;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.BackdatedWrites;
@@ -181,6 +182,61 @@ class VisitorsTest {
                         .counterEntries(Subject.post("loved"))
                         .count(1))
                 .isOne();
+    }
+
+    @Test
+    void sharesSavesAndSettingsMoveToTheAccountAndCountOnce() {
+        String token = visitor(us);
+        String account = account("fay");
+        for (String path : List.of("shares/engaging", "saves/engaging", "saves/dropped")) {
+            call(us, "PUT", "/v1/me/" + path, token, Map.of());
+        }
+        call(us, "PUT", "/v1/me/settings", token, Map.of("hide_counts", true));
+        call(us, "PUT", "/v1/me/shares/engaging", account, Map.of());
+        call(us, "DELETE", "/v1/me/saves/dropped", account, Map.of());
+
+        Response response = adopt(us, "fay", token);
+
+        assertThat(response.adopted()).isEqualTo(4);
+        assertThat(SessionToken.decode("session", response.session(), "fay").taps())
+                .isEmpty();
+        assertThat(get(us, "/v1/me/saves", account).body().findValuesAsText("post"))
+                .containsExactly("engaging");
+        assertThat(get(us, "/v1/me/saves", token).body().findValuesAsText("post"))
+                .isEmpty();
+        await().until(() ->
+                get(eu, "/v1/me/settings", account).body().get("hide_counts").asBoolean());
+        await().until(() -> get(us, "/v1/posts/engaging/likes?with=shares", "")
+                        .body()
+                        .get("shares")
+                        .asInt()
+                == 1);
+        assertThat(adopt(us, "fay", token).adopted()).isZero();
+    }
+
+    @Test
+    void adoptionMovesEveryRelationThatAVisitorCanAddToAPost() throws Exception {
+        String token = visitor(us);
+        String id = idOf(token);
+        List<Subject> subjects = Relation.all().stream()
+                .filter(relation -> relation.placement() == Relation.Placement.BY_ELEMENT)
+                .map(relation -> new Subject(relation, "everything"))
+                .toList();
+        for (Subject subject : subjects) {
+            BackdatedWrites.change(
+                    ThroughGateway.cellOf(us, id).writes(),
+                    Map.of(new RegisterKey(subject, id), CountingRule.put(0, Body.NONE)));
+        }
+
+        assertThat(adopt(us, "gus", token).adopted()).isEqualTo(subjects.size());
+
+        ThroughGateway.awaitConverged(cluster);
+        assertThat(subjects)
+                .isNotEmpty()
+                .allSatisfy(subject -> assertThat(ThroughGateway.cells(eu))
+                        .flatMap(cell -> cell.reads().elementsAfter(subject, "", 100))
+                        .extracting(present -> present.element())
+                        .containsExactly("gus"));
     }
 
     @Test

@@ -252,6 +252,24 @@ class AdmissionTest {
     }
 
     @Test
+    void filterDecidesOnEachAdoptedRelation() {
+        try (RunningNode node = start(true, true, NewPostSettings.OFF)) {
+            for (String path : List.of("/v1/me/saves/p", "/v1/me/shares/p")) {
+                node.call("PUT", node.uri(path), "", "Authorization", "Bearer " + VisitorCases.TOKEN);
+            }
+            hookRequests.clear();
+            refuses = hookRequest -> hookRequest.contains("share");
+
+            assertThat(adoptForged(node, "ann", List.of("p")).body()).isEqualTo("{\"adopted\":2,\"more\":false}");
+            assertThat(hookRequests)
+                    .containsExactlyInAnyOrder(
+                            "{\"type\":\"tap\",\"post\":\"p\",\"user\":\"ann\"}",
+                            "{\"type\":\"save\",\"post\":\"p\",\"user\":\"ann\"}",
+                            "{\"type\":\"share\",\"post\":\"p\",\"user\":\"ann\"}");
+        }
+    }
+
+    @Test
     void filterSeesAReactionThatOnlyTheSessionNames() {
         refuses = hookRequest -> hookRequest.contains("😂") || hookRequest.contains("\\uD83D\\uDE02");
         try (RunningNode node = start(true, true, NewPostSettings.OFF)) {

@@ -117,14 +117,14 @@ public final class Admission {
     /** Admits a like or an unlike of a post or a comment. Never blocks. */
     public void admitTap(Request request, TapRequest tap, Requester requester, Runnable admitted) {
         if (tap.reaction() == TapRequest.NO_REACTION) {
-            admitUserWrite(request, "tap", tap.key(), tap.like(), reactionInSession(tap), requester, admitted);
+            admitUserWrite(request, tap.key(), tap.like(), reactionInSession(tap), requester, admitted);
         } else {
             reader.run(requester, from -> {
                 if (tap.key().subject().isLikesOfPost()) {
                     requireSingleReactionPolicy(
                             PostPolicy.of(from, tap.key().subject().id()));
                 }
-                admitUserWrite(request, "tap", tap.key(), tap.like(), tap.reaction(), requester, admitted);
+                admitUserWrite(request, tap.key(), tap.like(), tap.reaction(), requester, admitted);
             });
         }
     }
@@ -137,6 +137,20 @@ public final class Admission {
         return tap.lastTap() == null || tap.lastTap().reaction() == 0
                 ? TapRequest.NO_REACTION
                 : tap.lastTap().reaction();
+    }
+
+    /**
+     * Admits an account's copy of a visitor's stored register, other than a like. Only the filter hook decides, because
+     * the post and its policy were checked when the visitor wrote the register. Never blocks.
+     */
+    public void admitAdopted(RegisterKey key, Requester requester, Runnable admitted) {
+        Relation relation = key.subject().relation();
+        if (relation.access() == Relation.Access.END_USER && filter.checksTaps()) {
+            int reaction = relation.isReaction() ? relation.reactionKind() : TapRequest.NO_REACTION;
+            filter.checkTap(describeTap(key, reaction), requester, admitted);
+        } else {
+            admitted.run();
+        }
     }
 
     /** Admits all writes of a request before the first one is made. Never blocks. */
@@ -163,11 +177,10 @@ public final class Admission {
         } else if (relation.isReaction()) {
             reader.run(requester, from -> {
                 requireSeveralReactionsPolicy(PostPolicy.of(from, key.subject().id()));
-                admitUserWrite(request, "tap", key, write.present(), relation.reactionKind(), requester, admitted);
+                admitUserWrite(request, key, write.present(), relation.reactionKind(), requester, admitted);
             });
         } else if (relation.element() == Relation.IdType.USER) {
-            String type = relation.recordType().orElse(relation.label());
-            admitUserWrite(request, type, key, write.present(), TapRequest.NO_REACTION, requester, admitted);
+            admitUserWrite(request, key, write.present(), TapRequest.NO_REACTION, requester, admitted);
         } else if (relation.subject() == Relation.IdType.POST) {
             newPosts.admit(request, List.of(key.subject().id()), requester, admitted);
         } else {
@@ -178,19 +191,16 @@ public final class Admission {
     /**
      * Admits a write to a register whose element is a user. A removal skips the filter, but it leaves a tombstone and
      * therefore counts against the limits on new posts.
-     *
-     * @param type the type of action, as reported to the filter hook
      */
     private void admitUserWrite(
             Request request,
-            String type,
             RegisterKey key,
             boolean isAddition,
             int reaction,
             Requester requester,
             Runnable admitted) {
         Runnable filtered = isAddition && filter.checksTaps()
-                ? () -> filter.checkTap(describeTap(type, key, reaction), requester, admitted)
+                ? () -> filter.checkTap(describeTap(key, reaction), requester, admitted)
                 : admitted;
         if (key.subject().relation().subject() == Relation.IdType.POST) {
             newPosts.admit(request, List.of(key.subject().id()), requester, filtered);
@@ -210,11 +220,14 @@ public final class Admission {
             String user,
             @Omit String reaction) {}
 
-    private FilterRequest describeTap(String type, RegisterKey key, int reaction) {
+    private FilterRequest describeTap(RegisterKey key, int reaction) {
         String id = key.subject().id();
-        boolean isPost = key.subject().relation().subject() == Relation.IdType.POST;
+        Relation relation = key.subject().relation();
+        boolean isPost = relation.subject() == Relation.IdType.POST;
         return new FilterRequest(
-                type,
+                relation.isLike() || relation.isReaction()
+                        ? "tap"
+                        : relation.recordType().orElse(relation.label()),
                 isPost ? id : "",
                 isPost ? "" : id,
                 key.element(),

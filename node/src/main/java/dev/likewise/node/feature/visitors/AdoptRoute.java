@@ -1,6 +1,5 @@
 package dev.likewise.node.feature.visitors;
 
-import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
@@ -44,25 +43,25 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
- * {@code POST /v1/me/adopt}: moves a visitor's likes to an account (ADR 0029). Each of the three stages is durable
- * before the next begins, so an interrupted request loses no like and a retry completes the work.
+ * {@code POST /v1/me/adopt}: moves a visitor's registers of every {@linkplain Relation#isAdoptable adoptable} relation
+ * to an account (ADR 0029). Each of the three stages is durable before the next begins, so an interrupted request loses
+ * nothing and a retry completes the work.
  *
  * <ol>
  *   <li>A register records which account adopts the visitor. From then on, other accounts get nothing.
- *   <li>The account likes each post with the time and reaction of the visitor's like, so that a later unlike by the
- *       account wins regardless of the order and region in which the two are written.
- *   <li>The visitor's likes are removed.
+ *   <li>The account gets a copy of each register with its original time, so that a later removal by the account wins
+ *       regardless of the order and region in which the two are written.
+ *   <li>The visitor's registers are removed.
  * </ol>
  *
- * <p>Before the first stage, each like passes {@link Admission} as if the account had made it. A like that the filter
+ * <p>Before the first stage, each copy passes {@link Admission} under the account's name. A register that the filter
  * rejects or holds stays with the visitor.
  */
 final class AdoptRoute implements Route {
-    /** The maximum number of likes that one request reads from the visitor's list. */
-    private static final int LIKES_MAX = 200;
+    /** The maximum number of registers that one request takes from the visitor's lists. */
+    private static final int ROWS_MAX = 200;
 
     /** Far more adopters than all nodes can record concurrently. */
     private static final int ADOPTERS_MAX = 1_000;
@@ -123,22 +122,22 @@ final class AdoptRoute implements Route {
     }
 
     /**
-     * The writes that adopt the like of one post.
+     * The writes that move one register.
      *
-     * @param like the account's like; empty if the account gets none
-     * @param unlike the visitor's unlike
-     * @param liked whether the visitor likes the post
+     * @param copy the account's register; empty if the account gets none, which only a session can cause
+     * @param removal removes the visitor's register
+     * @param present whether the visitor's register is present, taking the session into account
      */
-    private record Move(Optional<Input.BackdatedWrite> like, TapRequest unlike, boolean liked) {
-        /** Returns the tap to pass through admission. A move without a like still writes the unlike. */
+    private record Move(Optional<Input.BackdatedWrite> copy, TapRequest removal, boolean present) {
+        /** Returns the tap that admits the move of a like. A move without a copy still writes the unlike. */
         TapRequest asTap() {
-            return like.map(backdated -> {
+            return copy.map(backdated -> {
                         Session.SessionTap original = new Session.SessionTap(
-                                Session.hashOf(unlike.key().subject()), backdated.date(), true, backdated.kind());
+                                Session.hashOf(removal.key().subject()), backdated.date(), true, backdated.kind());
                         return new TapRequest(
                                 backdated.key(), true, false, original, TapRequest.Age.now(), Optional.empty());
                     })
-                    .orElse(unlike);
+                    .orElse(removal);
         }
     }
 
@@ -198,37 +197,48 @@ final class AdoptRoute implements Route {
         }
 
         private void planMoves(List<String> listedPosts) {
-            List<ElementRow> rows = Stream.of(Relation.LIKE, Relation.COMMENT_LIKE)
-                    .flatMap(relation -> reader.rowsOf(visitor, relation, Optional.empty(), LIKES_MAX + 1).stream())
+            List<ElementRow> rows = Relation.all().stream()
+                    .filter(relation -> relation.isAdoptable() && !relation.isFlag())
+                    .flatMap(relation -> reader.rowsOf(visitor, relation, Optional.empty(), ROWS_MAX + 1).stream())
                     .sorted(Comparator.comparing(ElementRow::time).reversed())
                     .toList();
-            more = rows.size() > LIKES_MAX;
+            more = rows.size() > ROWS_MAX;
             Set<Subject> subjects = new LinkedHashSet<>();
-            rows.stream().limit(LIKES_MAX).forEach(row -> subjects.add(row.subject()));
+            rows.stream().limit(ROWS_MAX).forEach(row -> subjects.add(row.subject()));
             // A session contains only hashes of posts, so the client lists the posts and the session supplies the
             // times.
             listedPosts.stream()
                     .filter(post -> recent.tapOn(post) != null)
                     .map(Subject::post)
                     .forEach(subjects::add);
-            subjects.forEach(this::planMove);
+            subjects.forEach(subject -> planMove(new RegisterKey(subject, visitor), new RegisterKey(subject, account)));
+            Relation.all().stream()
+                    .filter(relation -> relation.isAdoptable() && relation.isFlag())
+                    .forEach(flag -> planMove(
+                            new RegisterKey(new Subject(flag, visitor), Relation.FLAG),
+                            new RegisterKey(new Subject(flag, account), Relation.FLAG)));
         }
 
-        private void planMove(Subject subject) {
-            RegisterKey key = new RegisterKey(subject, visitor);
-            LwwRegister register = reader.register(key);
-            Session.SessionTap last = recent.tapOn(subject);
-            SessionOverlay like = SessionOverlay.of(register, last);
-            Optional<Input.BackdatedWrite> accountLike = like.liked()
-                    ? planLike(
-                            subject,
-                            like.bySession() ? timeOf(last) : register.stamp().time(),
-                            like.reaction())
-                    : Optional.empty();
-            if (like.liked() || register.present()) {
-                TapRequest unlike = new TapRequest(key, false, false, last, TapRequest.Age.now(), Optional.empty());
-                moves.add(new Move(accountLike, unlike, like.liked()));
+        private void planMove(RegisterKey from, RegisterKey to) {
+            LwwRegister register = reader.register(from);
+            Session.SessionTap last = isLike(from) ? recent.tapOn(from.subject()) : null;
+            Session.SessionTap own = isLike(to) ? session.tapOn(to.subject()) : null;
+            SessionOverlay state = SessionOverlay.of(register, last);
+            HybridTimestamp time =
+                    state.bySession() ? timeOf(last) : register.stamp().time();
+            Optional<Input.BackdatedWrite> copy =
+                    state.liked() && (own == null || own.time().compareTo(time) < 0)
+                            ? Optional.of(new Input.BackdatedWrite(to, 1, time, state.reaction(), register.body()))
+                            : Optional.empty();
+            if (state.liked() || register.present()) {
+                TapRequest removal = new TapRequest(from, false, false, last, TapRequest.Age.now(), Optional.empty());
+                moves.add(new Move(copy, removal, state.liked()));
             }
+        }
+
+        /** Only likes are recorded in sessions. */
+        private static boolean isLike(RegisterKey key) {
+            return key.subject().relation().isLike();
         }
 
         /** Caps the tap's time at the current time, because a session can be forged. */
@@ -236,14 +246,6 @@ final class AdoptRoute implements Route {
             HybridTimestamp now = HybridTimestamp.ofMicros(
                     TimeUnit.MILLISECONDS.toMicros(services.clock().millis()));
             return HybridTimestamp.min(tap.time(), now);
-        }
-
-        private Optional<Input.BackdatedWrite> planLike(Subject subject, HybridTimestamp liked, int reaction) {
-            Session.SessionTap own = session.tapOn(subject);
-            return own == null || own.time().compareTo(liked) < 0
-                    ? Optional.of(
-                            new Input.BackdatedWrite(new RegisterKey(subject, account), 1, liked, reaction, Body.NONE))
-                    : Optional.empty();
         }
 
         /** Admits the next group of moves, or starts writing after the last group. */
@@ -268,25 +270,29 @@ final class AdoptRoute implements Route {
                 }
                 finishOne();
             }));
-            verdict.guard(() ->
-                    likes.admission().admitTap(request, move.asTap(), verdict, () -> loop.execute(this::finishOne)));
+            Runnable admitted = () -> loop.execute(this::finishOne);
+            verdict.guard(
+                    isLike(move.removal().key())
+                            ? () -> likes.admission().admitTap(request, move.asTap(), verdict, admitted)
+                            : () -> likes.admission()
+                                    .admitAdopted(move.copy().orElseThrow().key(), verdict, admitted));
         }
 
         private void writeMoves() {
             moves.removeAll(rejected);
-            adopted = (int) moves.stream().filter(Move::liked).count();
-            // Otherwise a client whose likes are all rejected would repeat the request forever.
+            adopted = (int) moves.stream().filter(Move::present).count();
+            // Otherwise a client whose moves are all rejected would repeat the request forever.
             more &= !moves.isEmpty();
             List<PendingWrite> claims = claim.filter(key -> !moves.isEmpty()).stream()
                     .map(key -> PendingWrite.of(TapRequest.plain(key, true, TapRequest.Age.now())))
                     .toList();
-            List<PendingWrite> adoptions = moves.stream()
-                    .flatMap(move -> move.like().stream())
+            List<PendingWrite> copies = moves.stream()
+                    .flatMap(move -> move.copy().stream())
                     .map(PendingWrite::of)
                     .toList();
-            List<PendingWrite> unlikes =
-                    moves.stream().map(move -> PendingWrite.of(move.unlike())).toList();
-            write(claims, () -> write(adoptions, () -> write(unlikes, this::respond)));
+            List<PendingWrite> removals =
+                    moves.stream().map(move -> PendingWrite.of(move.removal())).toList();
+            write(claims, () -> write(copies, () -> write(removals, this::respond)));
         }
 
         /**
@@ -329,14 +335,14 @@ final class AdoptRoute implements Route {
                     .with(LikeResponses.SESSION, SessionToken.encode(account, session)));
         }
 
-        /** A like keeps its original time, as an imported one does, so any newer register supersedes it. */
+        /** A copy keeps its original time, as an imported register does, so any newer register supersedes it. */
         private PendingWrite pending(PendingWrite write) {
             return write.onCompletion(
                     responder.executor(),
                     (result, durability) -> {
                         if (result.kind() == WriteResult.WriteResultKind.CLOCK_REFUSED) {
                             failure = WriteErrors.clockRefused();
-                        } else if (write.backdated().isPresent()) {
+                        } else if (write.backdated().isPresent() && isLike(write.key())) {
                             LwwRegister now = result.register();
                             session = session.after(new Session.SessionTap(
                                     Session.hashOf(write.key().subject()),

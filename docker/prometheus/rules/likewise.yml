@@ -409,8 +409,8 @@ groups:
         labels:
           slo: taps
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5.."}[5m]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5..",le="0.1"}[5m]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45].."}[5m]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45]..",le="0.1"}[5m]))
       - record: likewise:taps:increase30m
         labels:
           slo: taps
@@ -423,8 +423,8 @@ groups:
         labels:
           slo: taps
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5.."}[30m]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5..",le="0.1"}[30m]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45].."}[30m]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45]..",le="0.1"}[30m]))
       - record: likewise:taps:increase1h
         labels:
           slo: taps
@@ -437,8 +437,8 @@ groups:
         labels:
           slo: taps
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5.."}[1h]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5..",le="0.1"}[1h]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45].."}[1h]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45]..",le="0.1"}[1h]))
       - record: likewise:taps:increase6h
         labels:
           slo: taps
@@ -451,8 +451,8 @@ groups:
         labels:
           slo: taps
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5.."}[6h]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"5..",le="0.1"}[6h]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45].."}[6h]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45]..",le="0.1"}[6h]))
       - record: likewise:reads:increase5m
         labels:
           slo: reads
@@ -465,8 +465,8 @@ groups:
         labels:
           slo: reads
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5.."}[5m]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5..",le="0.05"}[5m]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45].."}[5m]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45]..",le="0.05"}[5m]))
       - record: likewise:reads:increase30m
         labels:
           slo: reads
@@ -479,8 +479,8 @@ groups:
         labels:
           slo: reads
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5.."}[30m]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5..",le="0.05"}[30m]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45].."}[30m]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45]..",le="0.05"}[30m]))
       - record: likewise:reads:increase1h
         labels:
           slo: reads
@@ -493,8 +493,8 @@ groups:
         labels:
           slo: reads
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5.."}[1h]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5..",le="0.05"}[1h]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45].."}[1h]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45]..",le="0.05"}[1h]))
       - record: likewise:reads:increase6h
         labels:
           slo: reads
@@ -507,5 +507,5 @@ groups:
         labels:
           slo: reads
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5.."}[6h]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"5..",le="0.05"}[6h]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45].."}[6h]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45]..",le="0.05"}[6h]))

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The service level objectives for one class of requests. Requests that fail with a 5xx status consume one budget, and
- * other requests that exceed the latency limit consume a second one of the same size. {@code AlertRulesTest} checks that
+ * successful ones that exceed the latency limit consume a second one of the same size. {@code AlertRulesTest} checks that
  * the Prometheus rules use the same values.
  */
 @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable

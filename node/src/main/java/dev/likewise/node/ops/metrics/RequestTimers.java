@@ -84,8 +84,12 @@ final class RequestTimers implements RequestObserver {
             double failed = 0;
             for (Timer timer : timersOf(budget)) {
                 HistogramSnapshot snapshot = timer.takeSnapshot();
-                if (timer.getId().getTag("status").startsWith("5")) {
+                String status = timer.getId().getTag("status");
+                if (status.startsWith("5")) {
                     failed += snapshot.count();
+                } else if (status.startsWith("4")) {
+                    // A client can make its own rejection arbitrarily slow.
+                    good += snapshot.count();
                 } else {
                     double inTime = within(snapshot, budget.latencyLimit().toMillis());
                     good += inTime;

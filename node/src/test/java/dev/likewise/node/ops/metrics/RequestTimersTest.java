@@ -21,7 +21,7 @@ class RequestTimersTest {
                 new RequestTimers(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT), new HttpCounters().sheds());
         timers.responded(LIKES, HttpMethod.POST, OK, MILLI);
         timers.responded(LIKES, HttpMethod.POST, OK, 70 * MILLI);
-        timers.responded(LIKES, HttpMethod.DELETE, NOT_FOUND, MILLI);
+        timers.responded(LIKES, HttpMethod.DELETE, NOT_FOUND, 900 * MILLI);
         timers.responded(LIKES, HttpMethod.POST, OK, 101 * MILLI);
         timers.responded(LIKES, HttpMethod.POST, SERVICE_UNAVAILABLE, MILLI);
         timers.responded(LIKES, HttpMethod.POST, SERVICE_UNAVAILABLE, 900 * MILLI);

@@ -31,7 +31,7 @@ public final class UnicodeText {
         return text.codePoints().allMatch(c -> UCharacter.isUWhiteSpace(c) || isInvisible(c));
     }
 
-    static boolean isInvisible(int c) {
+    private static boolean isInvisible(int c) {
         return UCharacter.hasBinaryProperty(c, UProperty.DEFAULT_IGNORABLE_CODE_POINT);
     }
 

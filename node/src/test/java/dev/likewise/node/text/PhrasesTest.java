@@ -33,7 +33,6 @@ class PhrasesTest {
             หี | ไอ้ หี | หีบใบนี้สวยมาก
             ข่าว | ผมอ่านข่าวทุกวัน | ผมกินข้าวทุกวัน
             น้ำ | ผมดื่มน้ำทุกวัน | เขานำอาหารมา
-            spam | นี่คือspamครับ | นี่คือspammerครับ
             かぎ | かぎをなくした | かきが好き
             バカ | お前はﾊﾞｶだ | バカンスに行く
             ばか | お前はばかだ | 食べたばかりです
@@ -41,39 +40,38 @@ class PhrasesTest {
             垃圾 | 这是垃圾啊 | 垃 x 圾
             口交 | 他们在口交 | 路口交通很拥挤
             傻逼 | 你个傻逼啊 | 别傻了，没人逼你
-            바보 | 너는 바보야 | 바다를 보다
+            바보 | 너는 바보! | 바다를 보다
             개 | 너는 개 같다 | 개발자입니다
-            시발 | 아 시발놈아 | 도시발전 계획
-            hell | go to h'e'l'l | he'll come
+            hell | go to hell | he'll come
             ill | he is ill | I’ll come
-            μήλο | ΜΗΛΟ | μηλόπιτα
-            μαλάκας | ΕΙΣΑΙ ΜΑΛΑΚΑΣ | μαλακός
+            μήλο | ΜΉΛΟ | μηλόπιτα
             sik | SİK | sık sık gelirim
-            sıç | SIÇ | sic
             göt | GÖT | I got it
             şerefsiz | ŞEREFSİZ | şerefli
             scheiße | SCHEISSE | Scheibe
-            böse | BOSE | Börse
+            böse | BÖSE | Börse
             ano | el ANO | feliz año
             coño | ¡COÑO! | un cono de helado
             pena | qué pena | la peña
-            cabrón | eres un cabron | carbón
+            cabrón | eres un CABRÓN | carbón
             lồn | LỒN | thành phố lớn
             cặc | con cặc | chào các bạn
             buồi | đầu buồi | chào buổi sáng
             đi | ĐI | di chuyển
             كلب | يا كَلْب | قلب
             حمار | انت حمـــار | حمام
-            أحمق | انت احمق | أحمد
+            أحمق | انت أَحْمَق | أحمد
             זונה | זוֹנָה | תזונה
             कम | यह कम है | यह काम है
             कुत्ता | तू कुत्ता है | यह कुर्ता है
             мой | МОЙ дом | мои дома
-            ёлка | елка | белка
+            ёлка | Ёлка | белка
+            idiot | c’est l’idiot | c’est idiotique
+            you're out | You’re out | your outfit
             c++ | I write C++. | vitamin c
             c# | C# is fine | plan C
             .net | asp.net | the net
-            e-mail | my e mail | the mail
+            e-mail | my E-Mail | the mail
             $$$ | win $$$ now | it costs $5
             🇪🇸 | viva 🇩🇪🇪🇸 | 🇩🇪🇸🇪
             🇪🇸 | 🇪🇸🇪🇸 | 🇪🇬🇺🇸
@@ -118,11 +116,7 @@ class PhrasesTest {
                 "eggs.spam",
                 "_spam_",
                 "spam's",
-                "späm",
-                "spa\u0308m",
-                "5PÄM",
                 "s\u0332p\u0332a\u0332m\u0332",
-                "s\u0301\u0316p\u0334a\u0300\u0317m\u0321",
                 "ｓｐａｍ",
                 "𝐬𝐩𝐚𝐦",
                 "ⓈⓅⒶⓂ",
@@ -130,35 +124,17 @@ class PhrasesTest {
                 "sp\u200dam",
                 "sp\u00adam",
                 "sp\u3164am",
-                "ꜱᴘᴀᴍ",
-                "5p4m",
-                "$p@m",
-                "$.p.@.m",
-                "s.p.a.m",
-                "sp-am",
-                "sp🙂am",
-                "that s p a m again",
-                "spaaaam",
-                "spa44am",
-                "asss",
                 "ѕраm",
-                "ЅРАМ",
-                "ΚΙLL",
-                "ıdıøt",
-                "cyka",
+                "SP\u0410M",
+                "idi\u03bft",
+                "дуpак", // with a Latin p
+                "buy n\u043ew",
+                "buy\nnow",
                 "buy   now",
-                "BUY, NOW",
-                "a55",
-                "1d10t",
-                "id!ot",
-                "fa11",
-                "ki11",
                 "STRASSE",
                 "ДУРАК",
                 "这是垃圾啊",
-                "垃 圾",
                 "nice🍆",
-                "🍆\u200d🍆",
                 "go 88"
             })
     void findsAWordBehindItsDisguise(String text) {
@@ -175,6 +151,7 @@ class PhrasesTest {
                 "good",
                 "fail",
                 "burn",
+                "burn the c\u0430ke",
                 "Ana!",
                 "455",
                 "buy it now",
@@ -191,6 +168,40 @@ class PhrasesTest {
         assertThat(WORDS.occurIn(text)).isFalse();
     }
 
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            ass | My Galaxy A55 takes good photos
+            sos | Born in the 50s
+            modem | A modern kitchen
+            resign | They will re-sign him
+            schwul | Heute ist es schwül
+            mose | Wir sammeln Moose
+            mama | Te quiero, mamá
+            pute | Il est député
+            sale | Ce plat est trop salé
+            cocô | Adoro água de coco
+            hora | Kul att höra
+            laska | To wielka łaska
+            oldu | Kedim öldü
+            sik | Sık sık gelirim
+            cuong | Chào anh Cường
+            cop | Не выноси сор из избы
+            pot | Открой рот
+            сука | Я купил сукно
+            kai | Εσύ και εγώ
+            시발 | 여기가 시발점입니다
+            カ | 力 を合わせる
+            """)
+    void honestCommentThatResemblesAHiddenWordStaysVisible(String phrase, String comment) {
+        assertThat(contains(comment, phrase)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"5p4m", "spaaam", "s.p.a.m", "s p a m", "späm", "🍆\u200d🍆"})
+    void respellingsAreLeftToTheFilterHook(String text) {
+        assertThat(WORDS.occurIn(text)).isFalse();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {" ?! ", "\u200b", "\u3164", "\u0301"})
     void aPhraseWithoutALetterDigitOrSymbolMatchesNothing(String phrase) {
@@ -199,7 +210,7 @@ class PhrasesTest {
     }
 
     @Test
-    void aFullListAndALongOrdinaryTextStayWithinTheLimitOfSteps() {
+    void aFullListIsSearchedToTheEndOfALongText() {
         List<String> openings = List.of("the", "you", "are", "buy", "click", "free", "go", "what", "stupid", "my");
         Phrases full = new Phrases(IntStream.range(0, 200)
                 .mapToObj(i -> openings.get(i % 10) + " thing " + i)
@@ -212,16 +223,18 @@ class PhrasesTest {
     }
 
     @Test
-    void aTextThatExhaustsTheLimitOfStepsCountsAsAMatch() {
+    void aRepetitiveTextIsNotAMatch() {
         Phrases hostile = new Phrases(List.of("as".repeat(30) + "x"));
 
         assertThat(hostile.occurIn("@$".repeat(10))).isFalse();
-        assertThat(hostile.occurIn("@$".repeat(5_000))).isTrue();
+        assertThat(hostile.occurIn("@$".repeat(5_000))).isFalse();
     }
 
     static Stream<String> hostileTexts() {
         return Stream.of(
                 "a ".repeat(5_000),
+                "a ".repeat(4_990) + "a\u0430",
+                "as".repeat(5_000),
                 "@$".repeat(5_000),
                 "a" + "\u0301\u0316".repeat(2_499),
                 "a" + "\u0301\u200b\u0316".repeat(1_400),

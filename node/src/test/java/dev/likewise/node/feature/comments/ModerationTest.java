@@ -100,11 +100,11 @@ class ModerationTest extends SingleNodeFixture {
     void hiddenWordsFilterCommentsAndEditsAndEditingCannotUnhide() {
         author.call("PUT", "/v1/me/hidden-words", Map.of("words", List.of("spam")))
                 .is(200);
-        String disguised = alice.comment(post, "buy 5PÄM");
+        String disguised = alice.comment(post, "buy ＳＰＡＭ");
         String sneaky = bob.comment(post, "fine");
         author.comment(post, "no spam, please");
 
-        assertThat(bob.edit(post, sneaky, "s.p.a.m").is(200).get("status").asText())
+        assertThat(bob.edit(post, sneaky, "sp\u0430m").is(200).get("status").asText())
                 .isEqualTo("filtered");
         alice.edit(post, disguised, "clean").isProblem(403, "not-allowed");
         assertThat(reader.texts(post)).containsExactly("no spam, please");

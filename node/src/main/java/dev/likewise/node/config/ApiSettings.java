@@ -138,8 +138,9 @@ public record ApiSettings(
 
             @Setting(
                     name = "cors-origins",
-                    expected = "*, localhost, or an origin like https://app.example without a path or wildcard; if a"
-                            + " host with non-ASCII letters is rejected, write it in Punycode",
+                    expected = "*, localhost, or an origin like https://app.example or capacitor://localhost"
+                            + " without a path or wildcard; if a host with non-ASCII letters is rejected, write it"
+                            + " in Punycode",
                     help = "The web origins whose pages may call the public port from a browser. localhost"
                             + " stands for every origin on the browser's own machine. Case, a default port and a"
                             + " trailing slash are ignored.")

@@ -3,10 +3,15 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.Limits;
+import dev.likewise.node.config.NodeConfig;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CorsTest {
     private static final String APP = "https://app.example";
@@ -89,6 +94,7 @@ class CorsTest {
         "http://127.0.0.1:5173,true",
         "http://[::1],true",
         "https://localhost,true",
+        "capacitor://localhost,true",
         "http://localhost.evil.example,false",
         "http://evil.example:3000,false",
         "http://127.0.0.1.evil.example,false",
@@ -103,6 +109,47 @@ class CorsTest {
 
             assertThat(response.header("access-control-allow-origin")).isEqualTo(allowed ? origin : null);
             assertThat(response.header("vary")).isEqualTo("Origin");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"capacitor://localhost", "app://.", "safari-web-extension://3F2504E0-4F89"})
+    void appOriginCanCreateAVisitorAndOpenASocket(String origin) {
+        NodeConfig config = NodeConfig.of("c", "us", "us-1", Path.of("unused"))
+                .with(Map.of(
+                        "http",
+                        "127.0.0.1:0",
+                        "admin",
+                        "127.0.0.1:0",
+                        "auth",
+                        "visitor",
+                        "visitor-key-file",
+                        TestNodes.VISITOR_KEY.toString(),
+                        "cors-origins",
+                        origin));
+        try (RunningNode running = new RunningNode(config.api())) {
+            RawClient.ReceivedResponse visitor = from(origin, running, "POST", "/v1/visitors");
+            assertThat(visitor.status()).isEqualTo(201);
+            assertThat(visitor.header("access-control-allow-origin")).isEqualTo(origin);
+            assertThat(from(origin, running, "GET", "/v1/live", RawSocket.HANDSHAKE)
+                            .status())
+                    .isEqualTo(101);
+
+            String otherScheme = "x" + origin;
+            assertThat(from(otherScheme, running, "POST", "/v1/visitors").status())
+                    .isEqualTo(403);
+            assertThat(from(otherScheme, running, "GET", "/v1/live", RawSocket.HANDSHAKE)
+                            .status())
+                    .isEqualTo(403);
+        }
+    }
+
+    private static RawClient.ReceivedResponse from(
+            String origin, RunningNode running, String method, String target, String... headers) {
+        String[] all = Stream.concat(Stream.of(headers), Stream.of("Origin: " + origin, "Sec-Fetch-Site: cross-site"))
+                .toArray(String[]::new);
+        try (RawClient client = running.raw()) {
+            return client.request(method, target, all).response();
         }
     }
 }

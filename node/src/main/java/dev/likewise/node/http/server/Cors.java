@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -35,7 +36,7 @@ public final class Cors {
 
     private final Map<String, HeaderBlock> byOrigin = new HashMap<>();
 
-    /** @param origins each as a browser sends it in {@code Origin}, a star for all, or {@link #THIS_MACHINE} */
+    /** @param origins each a value of {@code Origin} in lower case, a star for all, or {@link #THIS_MACHINE} */
     public Cors(List<String> origins) {
         origins.forEach(origin -> byOrigin.put(origin, allowing(origin)));
     }
@@ -62,7 +63,13 @@ public final class Cors {
         if (byOrigin.containsKey(ANY)) {
             return HeaderBlock.EMPTY;
         }
-        return byOrigin.containsKey(THIS_MACHINE) && isLoopbackOrigin(origin) ? allowing(origin) : byOrigin.get(origin);
+        if (byOrigin.containsKey(origin)) {
+            return byOrigin.get(origin);
+        }
+        // Under an app's own scheme, a browser may keep the capitals of the host, and it expects them back.
+        boolean allowed = byOrigin.containsKey(origin.toLowerCase(Locale.ROOT))
+                || (byOrigin.containsKey(THIS_MACHINE) && isLoopbackOrigin(origin));
+        return allowed ? allowing(origin) : null;
     }
 
     private static HeaderBlock allowing(String origin) {
@@ -104,12 +111,12 @@ public final class Cors {
     }
 
     /**
-     * A proxy may terminate TLS, so the scheme is ignored. It may also rewrite the host, so Sec-Fetch-Site is trusted
+     * A proxy may terminate TLS, so both schemes count. It may also rewrite the host, so Sec-Fetch-Site is trusted
      * too.
      */
     private static boolean isOwn(String origin, Request request) {
-        int scheme = origin.indexOf("://");
-        return (scheme > 0 && origin.substring(scheme + 3).equalsIgnoreCase(request.authority()))
+        return origin.equalsIgnoreCase("https://" + request.authority())
+                || origin.equalsIgnoreCase("http://" + request.authority())
                 || "same-origin".equals(request.header("sec-fetch-site"));
     }
 

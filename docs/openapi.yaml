@@ -4516,7 +4516,7 @@ components:
       additionalProperties: false
       properties:
         urls:
-          description: The admin port of each node, as gateways reach it.
+          description: The admin port of each node, as gateways reach it. An `https` host cannot contain an underscore.
           type: array
           minItems: 1
           maxItems: 32
@@ -4682,9 +4682,11 @@ components:
           type: array
           minItems: 1
           maxItems: 32
-          description: The admin port of each new node, as gateways reach it.
+          description: The admin port of each new node, as gateways reach it. An `https` host cannot contain an underscore.
           items:
             type: string
+            pattern: "^https?://[^/?#@ ]+$"
+            examples: ["http://b-eu:7080"]
     Split:
       type: object
       required: [step, from, into, waits_for, scanned, idle_seconds]

@@ -1,8 +1,8 @@
 package dev.likewise.cli.base;
 
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.node.config.HttpUrl;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -58,14 +58,14 @@ enum Port {
 
     private static URI uri(String source, String text) {
         try {
-            URI uri = new URI(text.contains("://") ? text : "http://" + text);
-            boolean web = "http".equalsIgnoreCase(uri.getScheme()) || "https".equalsIgnoreCase(uri.getScheme());
-            if (web && uri.getHost() != null && uri.getRawQuery() == null && uri.getRawFragment() == null) {
-                return uri;
+            URI uri = HttpUrl.parse(text.contains("://") ? text : "http://" + text)
+                    .uri();
+            if (uri.getRawQuery() != null || uri.getRawFragment() != null) {
+                throw new IllegalArgumentException(HttpUrl.EXPECTED);
             }
-        } catch (URISyntaxException e) {
-            // Reported below.
+            return uri;
+        } catch (IllegalArgumentException e) {
+            throw Failure.usage(source + ": '" + text + "' (expected: " + e.getMessage() + ")");
         }
-        throw Failure.usage(source + ": '" + text + "' (expected: http://HOST:PORT or https://HOST:PORT)");
     }
 }

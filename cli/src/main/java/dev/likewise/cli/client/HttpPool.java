@@ -2,6 +2,7 @@ package dev.likewise.cli.client;
 
 import dev.likewise.cli.client.RawResponse.NoResponseException;
 import dev.likewise.cli.client.RawResponse.ResponseReader;
+import dev.likewise.node.config.HttpUrl;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -26,7 +27,7 @@ public final class HttpPool implements AutoCloseable {
     private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
 
     /**
-     * @param base an {@code http} or {@code https} URL, whose path is prepended to every request target
+     * @param base a valid {@link HttpUrl}, whose path is prepended to every request target
      */
     public HttpPool(URI base) {
         this(base, Trust.DEFAULT);
@@ -96,10 +97,8 @@ public final class HttpPool implements AutoCloseable {
         }
 
         static Connection open(URI base, Trust trust, Duration timeout) throws IOException {
-            boolean secure = "https".equalsIgnoreCase(base.getScheme());
-            int port = base.getPort() >= 0 ? base.getPort() : secure ? 443 : 80;
-            String host = base.getHost().replaceAll("^\\[|]$", "");
-            InetSocketAddress address = new InetSocketAddress(host, port);
+            HttpUrl url = HttpUrl.parse(base.toString());
+            InetSocketAddress address = new InetSocketAddress(url.host(), url.port());
             if (address.isUnresolved()) {
                 throw new UnknownHostException("unknown host");
             }
@@ -108,9 +107,9 @@ public final class HttpPool implements AutoCloseable {
             try {
                 socket.connect(address, timeoutMillis);
                 socket.setTcpNoDelay(true);
-                if (secure) {
+                if (url.tls()) {
                     socket.setSoTimeout(timeoutMillis);
-                    socket = encrypted(socket, trust, host, port);
+                    socket = encrypted(socket, trust, url.host(), url.port());
                 }
                 return new Connection(socket, base);
             } catch (IOException | RuntimeException e) {

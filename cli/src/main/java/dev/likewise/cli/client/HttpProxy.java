@@ -1,9 +1,9 @@
 package dev.likewise.cli.client;
 
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.node.config.HttpUrl;
 import dev.likewise.node.net.ConnectionFailure;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param credentials {@code user:password} from the proxy's URL
  */
 public record HttpProxy(String host, int port, Optional<String> credentials) {
+    private static final String EXPECTED = "http://[USER:PASSWORD@]HOST:PORT";
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|\\[::1]");
 
     /**
@@ -26,21 +27,21 @@ public record HttpProxy(String host, int port, Optional<String> credentials) {
      * @throws Failure if the variable is malformed; the message omits its value, which may contain a password
      */
     public static Optional<HttpProxy> forServer(URI server, Map<String, String> environment) {
-        String name = server.getScheme() + "_proxy";
+        String name = server.getScheme().toLowerCase(Locale.ROOT) + "_proxy";
         String value = variable(name, environment);
         if (value.isEmpty() || isExempt(server.getHost().toLowerCase(Locale.ROOT), environment)) {
             return Optional.empty();
         }
         try {
-            URI url = new URI(value.contains("://") ? value : "http://" + value);
-            if ("http".equals(url.getScheme()) && url.getHost() != null) {
-                int port = url.getPort() < 0 ? 80 : url.getPort();
-                return Optional.of(new HttpProxy(url.getHost(), port, Optional.ofNullable(url.getUserInfo())));
+            URI url = HttpUrl.forLibrary(value.contains("://") ? value : "http://" + value, EXPECTED);
+            if (!"http".equalsIgnoreCase(url.getScheme())) {
+                throw new IllegalArgumentException(EXPECTED);
             }
-        } catch (URISyntaxException e) {
-            // Reported below.
+            int port = url.getPort() < 0 ? 80 : url.getPort();
+            return Optional.of(new HttpProxy(url.getHost(), port, Optional.ofNullable(url.getUserInfo())));
+        } catch (IllegalArgumentException e) {
+            throw Failure.usage(name.toUpperCase(Locale.ROOT) + ": invalid (expected: " + e.getMessage() + ")");
         }
-        throw Failure.usage(name.toUpperCase(Locale.ROOT) + ": invalid (expected: http://[USER:PASSWORD@]HOST:PORT)");
     }
 
     private static boolean isExempt(String host, Map<String, String> environment) {

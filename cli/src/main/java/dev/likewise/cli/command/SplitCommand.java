@@ -12,6 +12,7 @@ import dev.likewise.cli.shell.Shell;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.node.api.CellStatus;
 import dev.likewise.node.api.Splits.SplitProgress;
+import dev.likewise.node.config.HttpUrl;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -169,6 +170,11 @@ public abstract class SplitCommand extends ClientCommand {
                 entry = new CellMap.CellAssignment(into, 1, 0, cellUrls);
             } catch (IllegalArgumentException e) {
                 throw Failure.usage(e.getMessage());
+            }
+            try {
+                cellUrls.forEach(HttpUrl::parse);
+            } catch (IllegalArgumentException e) {
+                throw Failure.usage("--cell-url: " + cellUrls + " (expected: " + e.getMessage() + ")");
             }
             for (String url : noCheck ? List.<String>of() : entry.urls()) {
                 issueOf(url, old).ifPresent(issue -> {

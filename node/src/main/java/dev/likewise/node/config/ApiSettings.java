@@ -90,6 +90,8 @@ public record ApiSettings(
                 reactions.stream().allMatch(name -> UnicodeText.isPlain(name) && !UnicodeText.isBlank(name)),
                 "reactions",
                 "names of visible characters");
+        comments.filterUrl()
+                .ifPresent(url -> values.require("filter-url", () -> HttpUrl.forLibrary(url, "a valid host name")));
         boolean filtered = comments.filterUrl().isPresent();
         values.require(filtered || !values.has("filter-token-file"), "filter-token-file", "with filter-url");
         values.require(filtered || comments.filterTaps().equals("off"), "filter-taps", "with filter-url");

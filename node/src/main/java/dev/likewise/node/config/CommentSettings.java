@@ -43,10 +43,7 @@ public record CommentSettings(
 
         @Setting(
                 name = "filter-url",
-                pattern = "https?://([A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?)*"
-                        + "|\\[[0-9A-Fa-f:]+])"
-                        + HostPort.OPTIONAL_PORT
-                        + "(/[A-Za-z0-9._~/-]*)?",
+                pattern = HostPort.BASE_URL + "(/[A-Za-z0-9._~/-]*)?",
                 expected = "like https://filter.example/check",
                 help = "The URL of your filter service, which passes, holds or refuses each comment."
                         + " Filtering is disabled without it.")

@@ -91,6 +91,7 @@ public final class GatewayConfig {
         values = new SettingValues(ITEMS, withDefaults);
         sections = values.create(Sections.class);
         sections.api().validate(values);
+        values.require("cell-url", () -> urlsByCell().values().forEach(urls -> urls.forEach(HttpUrl::parse)));
         values.require(
                 sections.api().auth().visitors().isEmpty() || values.has("visitor-key-file"),
                 "auth",

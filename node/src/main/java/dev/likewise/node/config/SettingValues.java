@@ -160,6 +160,15 @@ final class SettingValues {
         }
     }
 
+    /** Runs a check whose {@link IllegalArgumentException} says what was expected, and adds the setting to it. */
+    void require(String name, Runnable check) {
+        try {
+            check.run();
+        } catch (IllegalArgumentException e) {
+            require(false, name, e.getMessage());
+        }
+    }
+
     /** Requires that both settings have a value, or neither. */
     void requireTogether(String one, String other) {
         require(!has(one) || has(other), one, "with " + other);

@@ -75,6 +75,7 @@ public record ConnectionFailure(FailureKind kind, String reason) {
 
     // The JDK has no exception types for these causes, so their messages are the only evidence.
     private static final Pattern WRONG_NAME = Pattern.compile("No (subject alternative|name matching).*");
+    private static final Pattern UNDERSCORE = Pattern.compile("Illegal given domain name: .*_.*");
     private static final Pattern PLAIN_TEXT = Pattern.compile(".*[Uu]nrecognized SSL message.*");
     private static final Pattern CERTIFICATE_ALERT =
             Pattern.compile(".*Received fatal alert: (\\w*certificate\\w*|unknown_ca)");
@@ -137,6 +138,10 @@ public record ConnectionFailure(FailureKind kind, String reason) {
         }
         if (e instanceof CertificateNotYetValidException) {
             return known(FailureKind.EXPIRED, "the other side's certificate is not valid yet");
+        }
+        if (UNDERSCORE.matcher(message).matches()) {
+            return known(
+                    FailureKind.HOST_NAME, "Java's TLS rejects the underscore in the host name, which needs an alias");
         }
         if (e instanceof CertificateException) {
             return WRONG_NAME.matcher(message).matches()

@@ -99,6 +99,9 @@ final class AdminCases {
                 urls.named("a URL with a path")
                         .sendingJson("{\"urls\":[\"http://a/b\"]}")
                         .refusedFor("urls"),
+                urls.named("a TLS URL with an underscore")
+                        .sendingJson("{\"urls\":[\"https://main_eu:7080\"]}")
+                        .refusedFor("urls"),
                 urls.named("URLs of another cell")
                         .to("/v1/admin/cells/other/urls")
                         .refused(409, "conflict"));
@@ -136,6 +139,9 @@ final class AdminCases {
                 getCase("/v1/admin/split"),
                 split,
                 abort,
+                split.named("a split to a TLS URL with an underscore")
+                        .sendingJson("{\"into\":\"b\",\"urls\":[\"https://b_eu:7080\"]}")
+                        .refusedFor("urls"),
                 split.named("a split without URLs")
                         .sendingJson("{\"into\":\"b\",\"urls\":[]}")
                         .refusedFor("urls"),

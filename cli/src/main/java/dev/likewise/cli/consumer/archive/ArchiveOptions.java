@@ -3,6 +3,7 @@ package dev.likewise.cli.consumer.archive;
 import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.node.config.HttpUrl;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ public final class ArchiveOptions {
             names = "--s3-endpoint",
             paramLabel = "URL",
             description = "The address of an S3 server other than Amazon's.")
-    URI endpoint;
+    String endpoint;
 
     @Option(
             names = "--s3-region",
@@ -58,12 +59,8 @@ public final class ArchiveOptions {
             }
             return new Directory(Path.of(location));
         }
-        if (endpoint != null
-                && (endpoint.getHost() == null || !endpoint.toString().matches("https?://.*"))) {
-            throw Failure.usage("--s3-endpoint: '" + endpoint + "' (expected: http://HOST:PORT or https://HOST:PORT)");
-        }
         URI server = endpoint != null
-                ? endpoint
+                ? parseEndpoint()
                 : URI.create("https://s3." + (region != null && region.matches("[a-z0-9-]+") ? region + "." : "")
                         + "amazonaws.com");
         try {
@@ -71,13 +68,21 @@ public final class ArchiveOptions {
                     bucket.group(1),
                     bucket.group(2).isEmpty() ? "" : bucket.group(2) + "/",
                     new Bucket.Server(
-                            Optional.ofNullable(endpoint),
+                            endpoint != null ? Optional.of(server) : Optional.empty(),
                             Optional.ofNullable(region),
                             pathStyle,
                             trust.withPublicAuthorities(),
                             HttpProxy.forServer(server, environment)));
         } catch (IOException e) {
             throw unusable(location, e);
+        }
+    }
+
+    private URI parseEndpoint() {
+        try {
+            return HttpUrl.forLibrary(endpoint, HttpUrl.EXPECTED);
+        } catch (IllegalArgumentException e) {
+            throw Failure.usage("--s3-endpoint: '" + endpoint + "' (expected: " + e.getMessage() + ")");
         }
     }
 

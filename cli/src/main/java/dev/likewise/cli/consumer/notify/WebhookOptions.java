@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.node.config.HttpUrl;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
@@ -108,14 +108,10 @@ final class WebhookOptions {
 
     private URI parseUrl() {
         try {
-            URI parsed = new URI(new URI(url).toASCIIString());
-            if (("http".equals(parsed.getScheme()) || "https".equals(parsed.getScheme())) && parsed.getHost() != null) {
-                return parsed;
-            }
-        } catch (URISyntaxException e) {
-            // The message below says what is expected.
+            return HttpUrl.forLibrary(url, "https://HOST/PATH or http://HOST/PATH");
+        } catch (IllegalArgumentException e) {
+            throw Failure.usage("--webhook: invalid (expected: " + e.getMessage() + ")");
         }
-        throw Failure.usage("--webhook: invalid (expected: https://HOST/PATH or http://HOST/PATH)");
     }
 
     private static void add(HttpRequest.Builder request, String option, String header) {

@@ -1,6 +1,7 @@
 package dev.likewise.node.cells.gateway;
 
 import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.config.HttpUrl;
 import dev.likewise.node.http.auth.AdminTokens;
 import dev.likewise.node.net.Dialer;
 import dev.likewise.node.security.TlsFiles.PemFile;
@@ -17,8 +18,6 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URL;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -165,22 +164,21 @@ final class LinkPool implements AutoCloseable {
     }
 
     private void connect(CellLink link) throws IOException {
-        URL url = URI.create(link.url()).toURL();
-        if (onlyTls && !url.getProtocol().equals("https")) {
+        HttpUrl url = HttpUrl.parse(link.url());
+        if (onlyTls && !url.tls()) {
             throw new IOException("the URL has no TLS, but every cell-url uses it (expected: https)");
         }
-        int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
-
-        Optional<SslContext> tls = url.getProtocol().equals("https") ? Optional.of(tls()) : Optional.empty();
-        HttpHeaders handshake = handshake();
+        Optional<SslContext> tls = url.tls() ? Optional.of(tls()) : Optional.empty();
+        // Netty would derive this header from URI.getHost, which is null for a name with an underscore.
+        HttpHeaders handshake = handshake().set(HttpHeaderNames.HOST, url.uri().getRawAuthority());
         dialer.dial(
-                url.getHost(),
-                port,
+                url.host(),
+                url.port(),
                 loops.next(),
                 address -> options(),
                 channel -> {
                     tls.ifPresent(context ->
-                            channel.pipeline().addLast(context.newHandler(channel.alloc(), url.getHost(), port)));
+                            channel.pipeline().addLast(context.newHandler(channel.alloc(), url.host(), url.port())));
                     link.attach(channel, handshake);
                 },
                 link::close);

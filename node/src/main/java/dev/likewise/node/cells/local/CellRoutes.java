@@ -6,6 +6,7 @@ import dev.likewise.node.api.CellStatus;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.config.HttpUrl;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ReadPool;
@@ -40,10 +41,7 @@ public record CellRoutes(OwnCell cell, ReadPool pool) implements Feature {
         String name = request.pathId("cell");
         JsonFields fields = JsonFields.read(request.body());
         fields.requireOnly(Set.of(URLS));
-        List<String> urls = fields.ids(URLS, CellMap.URLS_MAX);
-        if (urls.isEmpty()) {
-            throw ServiceException.field(URLS, URLS + ": none (expected: the admin port of each node)");
-        }
+        List<String> urls = urls(fields);
         pool.run(responder, () -> {
             CellMap map = cell.map();
             requireOwn(name, map);
@@ -56,6 +54,20 @@ public record CellRoutes(OwnCell cell, ReadPool pool) implements Feature {
             }
             show(request, responder);
         });
+    }
+
+    /** @throws ServiceException 400 unless the body lists URLs, all of which a gateway can use */
+    static List<String> urls(JsonFields fields) {
+        List<String> urls = fields.ids(URLS, CellMap.URLS_MAX);
+        if (urls.isEmpty()) {
+            throw ServiceException.field(URLS, URLS + ": none (expected: the admin port of each node of the cell)");
+        }
+        try {
+            urls.forEach(HttpUrl::parse);
+        } catch (IllegalArgumentException e) {
+            throw ServiceException.field(URLS, URLS + ": " + urls + " (expected: " + e.getMessage() + ")");
+        }
+        return urls;
     }
 
     /**

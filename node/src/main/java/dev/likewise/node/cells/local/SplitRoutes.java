@@ -1,6 +1,5 @@
 package dev.likewise.node.cells.local;
 
-import dev.likewise.crdt.CellMap;
 import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
@@ -47,11 +46,7 @@ public record SplitRoutes(Splits splits) implements Feature {
         JsonFields fields = JsonFields.read(request.body());
         fields.requireOnly(Set.of(INTO, URLS));
         String into = fields.text(INTO);
-        List<String> urls = fields.ids(URLS, CellMap.URLS_MAX);
-        if (urls.isEmpty()) {
-            throw ServiceException.field(URLS, URLS + ": none (expected: the admin port of each new node)");
-        }
-        respond(responder, splits.split(into, urls));
+        respond(responder, splits.split(into, CellRoutes.urls(fields)));
     }
 
     /** {@code POST /v1/admin/cells:abort}. */

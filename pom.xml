@@ -45,6 +45,7 @@
     <datasketches-memory.version>2.2.1</datasketches-memory.version>
     <datasketches.version>6.2.0</datasketches.version>
     <errorprone.version>2.42.0</errorprone.version>
+    <fastcsv.version>4.4.0</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jazzer.version>0.30.0</jazzer.version>
     <icu4j.version>79.1</icu4j.version>
@@ -250,6 +251,11 @@
         <artifactId>archunit-junit6</artifactId>
         <version>${archunit.version}</version>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>de.siegmar</groupId>
+        <artifactId>fastcsv</artifactId>
+        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -5,7 +5,7 @@ import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.Confirmation;
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.CellNodes;
-import dev.likewise.cli.dump.Suspicion;
+import dev.likewise.cli.dump.IdDamage;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -29,7 +29,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -163,7 +162,7 @@ public final class EraseCommand extends ClientCommand {
         String line = "line " + lineOf.get(id);
         Optional<String> damage = id.matches(".*[,;].*")
                 ? Optional.of(line + ": " + quoted + " has several columns")
-                : Suspicion.about(id, Set.of()).map(suspicion -> suspicion.reason(line, id));
+                : IdDamage.of(id).map(kind -> kind.reason(line, id));
         if (damage.isPresent()) {
             throw Failure.usage("nothing was removed: " + users + ", " + damage.get()
                     + ", and no user has this id: correct the file, or erase exactly this id with 'erase --user'");

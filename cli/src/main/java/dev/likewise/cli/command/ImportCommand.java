@@ -12,7 +12,7 @@ import dev.likewise.cli.consumer.DumpConverter;
 import dev.likewise.cli.consumer.MergedRegisters;
 import dev.likewise.cli.consumer.archive.ArchiveOptions;
 import dev.likewise.cli.consumer.archive.Rebuild;
-import dev.likewise.cli.dump.ColumnAdvice;
+import dev.likewise.cli.dump.Columns;
 import dev.likewise.cli.dump.Dates;
 import dev.likewise.cli.dump.Dump;
 import dev.likewise.cli.shell.ExitCode;
@@ -53,7 +53,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Adds likes with their dates, and base counts, from CSV, NDJSON, COPY, pg_dump or redis-cli, also"
+            "Adds likes with their dates, and base counts, from CSV, TSV, NDJSON or redis-cli output, optionally"
                     + " gzipped. Also rebuilds a cluster from what 'likewise archive' has written. Newer"
                     + " taps are kept. To resume after an interruption, run it again.",
             "The whole file is checked first. Nothing is written if a column is not understood or a line is rejected.",
@@ -68,8 +68,7 @@ import picocli.CommandLine.Parameters;
             "  likewise import likes.csv.gz --admin 127.0.0.1:7080 --admin 127.0.0.1:7081",
             "  likewise import votes.csv --where votable_type=Post --where vote_flag=t --ignore id",
             "  likewise import log.csv --column status=action",
-            "  likewise import likes.copy --header post,user,date --zone Europe/Berlin",
-            "  likewise import sets.txt --strip-prefix likes: --as-of 2026-01-31T09:30:00Z",
+            "  likewise import likes.tsv --zone Europe/Berlin --as-of 2026-01-31T09:30:00Z",
             "  likewise import s3://cold/likes --s3-region eu-west-1"
         })
 public final class ImportCommand extends ClientCommand {
@@ -226,12 +225,11 @@ public final class ImportCommand extends ClientCommand {
         try {
             return Dump.open(
                     source, options, () -> directory.resolve("rows"), (reason, line) -> reject(line, reason, output));
-        } catch (ColumnAdvice.UnresolvedColumnsException e) {
+        } catch (Columns.MismatchException e) {
             if (!output.isJson()) {
                 output.table(options.columns().table());
                 output.line("");
             }
-            e.details().forEach(output::warning);
             throw e;
         }
     }

@@ -1,76 +1,51 @@
 package dev.likewise.cli.dump;
 
+import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.node.feature.transfer.DumpLine;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.regex.Matcher;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The columns of one dump. Each must have a role, filter the rows, or be ignored explicitly, because any other column
- * might say that some rows are not likes. For one thread.
+ * might say that some rows are not likes. Not thread-safe.
  */
 public final class Columns {
-    /** Bounds the memory for a file with ever new names. */
-    static final int COLUMNS_MAX = 1_000;
-
+    private static final int COLUMNS_MAX = 1_000;
     private static final int NAME_CHARS_MAX = 100;
-    private static final Pattern CONDITION = Pattern.compile("([^=!]+)(!?=)(.*)");
+    private static final int VALUES_WIDTH = 64;
 
     /** Characters that would keep the user from naming a column in an option. */
     private static final Pattern UNUSABLE = Pattern.compile("[,=!\\p{Cc}\\p{Cf}\\p{Cs}]");
 
-    /** The conditions of {@code --where} for one column. The empty string stands for all missing values. */
-    private record Filter(Set<String> wanted, Set<String> unwanted, Set<String> unwantedSeen) {
-        boolean accepts(String field) {
-            if (unwanted.contains(field)) {
-                unwantedSeen.add(field);
-            }
-            return (wanted.isEmpty() || contains(wanted, field)) && !contains(unwanted, field);
-        }
+    private static final Pattern DELETION =
+            Pattern.compile("(?i)deleted|removed|discarded|unliked|cancell?ed|revoked|trashed");
 
-        /** A value of a condition that differs from the field only in case, padding or the spelling of a boolean. */
-        Optional<String> nearMiss(String field) {
-            return wanted.contains(field) || unwanted.contains(field)
-                    ? Optional.empty()
-                    : Stream.concat(wanted.stream(), unwanted.stream())
-                            .filter(value -> resembles(value, field.strip()))
-                            .findFirst();
-        }
+    /** The options do not fit the columns. The user needs {@link #table} to correct them. */
+    public static final class MismatchException extends Failure {
+        private static final long serialVersionUID = 1L;
 
-        private static boolean resembles(String value, String field) {
-            return value.equalsIgnoreCase(field)
-                    || (Column.isTrue(value) && Column.isTrue(field))
-                    || (Column.isFalse(value) && Column.isFalse(field));
-        }
-
-        private static boolean contains(Set<String> values, String field) {
-            return values.contains(field) || (Column.isMissing(field) && values.contains(""));
+        MismatchException(String message) {
+            super(ExitCode.USAGE, message);
         }
     }
 
     private final Map<String, Role> assigned = new LinkedHashMap<>();
-    private final Map<String, Filter> filters = new LinkedHashMap<>();
+    private final Map<String, Filter> filters;
     private final List<String> ignored;
     private final Map<String, Column> columns = new LinkedHashMap<>();
-    private boolean anyUndecided;
+    private boolean unresolved;
 
     // Consecutive objects of NDJSON usually have the same members.
-    private List<String> lastNames = List.of();
+    private List<String> lastHeader = List.of();
     private List<Column> lastColumns = List.of();
 
     /**
@@ -80,227 +55,168 @@ public final class Columns {
      * @throws Failure if an option is malformed or contradicts another
      */
     public Columns(Map<String, String> roles, List<String> conditions, List<String> ignored) {
-        roles.forEach((name, label) -> assigned.put(name, Role.labelled(label)));
-        for (String condition : conditions) {
-            Matcher parts = CONDITION.matcher(condition);
-            if (!parts.matches()) {
-                throw Failure.usage("--where: '" + condition + "' (expected: NAME=VALUE or NAME!=VALUE)");
+        this.filters = Filter.parse(conditions);
+        this.ignored = List.copyOf(ignored);
+        roles.forEach((name, label) -> {
+            Role role = Role.labelled(label);
+            if (role == Role.ACTION && DELETION.matcher(name).find()) {
+                throw Failure.usage("an action of true is a like, but in " + name
+                        + " it marks a deleted row: select the other rows with --where instead");
             }
-            Filter filter = filters.computeIfAbsent(
-                    parts.group(1), name -> new Filter(new LinkedHashSet<>(), new LinkedHashSet<>(), new HashSet<>()));
-            (parts.group(2).equals("=") ? filter.wanted() : filter.unwanted()).add(parts.group(3));
-        }
+            assigned.put(name, role);
+        });
         for (String name : ignored) {
             if (assigned.containsKey(name) || filters.containsKey(name)) {
                 throw Failure.usage("--ignore " + name + " contradicts --column or --where: specify only one of them");
             }
         }
-        this.ignored = List.copyOf(ignored);
     }
 
     /**
-     * The columns for the names of a header or of a JSON object. An empty name becomes {@code column3}, after its
-     * position, and a repeated name becomes {@code id.2}.
-     *
-     * @throws Failure if there are too many columns, or two of these have the same role
+     * Returns the columns for the names of a header or of a JSON object. An empty name becomes {@code column3}, after
+     * its position, and a repeated name becomes {@code id.2}.
      */
     List<Column> bind(List<String> header) {
-        if (!header.equals(lastNames)) {
-            requireFewColumns(header.size());
-            List<String> names = uniqueNames(header);
-            Map<String, Role> guessed = guess(names);
-            List<Column> bound = names.stream()
-                    .map(name -> columns.computeIfAbsent(name, added -> column(name, guessed)))
-                    .toList();
-            requireFewColumns(columns.size());
-            requireDistinctRoles(bound);
-            lastNames = List.copyOf(header);
-            lastColumns = bound;
+        if (!header.equals(lastHeader)) {
+            Map<String, Column> bound = new LinkedHashMap<>();
+            for (String written : header) {
+                String usable = UNUSABLE.matcher(written.strip()).replaceAll("_");
+                String base = usable.isEmpty()
+                        ? "column" + (bound.size() + 1)
+                        : usable.substring(0, Math.min(usable.length(), NAME_CHARS_MAX));
+                String name = base;
+                for (int n = 2; bound.containsKey(name); n++) {
+                    name = base + "." + n;
+                }
+                bound.put(name, columns.computeIfAbsent(name, this::newColumn));
+            }
+            lastHeader = header;
+            lastColumns = List.copyOf(bound.values());
         }
         return lastColumns;
     }
 
-    private static void requireFewColumns(int count) {
-        if (count > COLUMNS_MAX) {
+    private Column newColumn(String name) {
+        if (columns.size() == COLUMNS_MAX) {
             throw Failure.usage("the file has more than " + Text.grouped(COLUMNS_MAX)
                     + " columns: dump only the post, the user and the date");
         }
-    }
-
-    private List<String> uniqueNames(List<String> header) {
-        Set<String> names = new LinkedHashSet<>();
-        for (String written : header) {
-            String name = written.strip();
-            if (!columns.containsKey(name)) {
-                name = UNUSABLE.matcher(name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)))
-                        .replaceAll("_");
-            }
-            String base = name.isEmpty() ? "column" + (names.size() + 1) : name;
-            String unique = base;
-            for (int n = 2; !names.add(unique); n++) {
-                unique = base + "." + n;
-            }
-        }
-        return List.copyOf(names);
-    }
-
-    /** Gives each role that is still free to the new column whose name suggests it most reliably. */
-    private Map<String, Role> guess(List<String> names) {
-        List<String> candidates = names.stream()
-                .filter(name -> !columns.containsKey(name) && !assigned.containsKey(name) && !ignored.contains(name))
-                .toList();
-        Map<String, Role> guessed = new HashMap<>();
-        for (Role role : Role.values()) {
-            if (!candidates.isEmpty()
-                    && !assigned.containsValue(role)
-                    && with(role).isEmpty()) {
-                candidates.stream()
-                        .filter(name -> Role.suggestedBy(name).equals(Optional.of(role)))
-                        .min(Comparator.comparingInt(role::rank))
-                        .ifPresent(name -> guessed.put(name, role));
-            }
-        }
-        // Beside a user, a bare count may as well be how often that user has clicked.
-        if (guessed.containsValue(Role.USER) || assigned.containsValue(Role.USER)) {
-            guessed.keySet().removeIf(name -> Role.simplified(name).matches("count|likes"));
-        }
-        guessed.entrySet().removeIf(guess -> guess.getValue() == Role.RECORD_TYPE && hasForeignTypes(guess.getKey()));
-        return guessed;
-    }
-
-    /**
-     * Whether {@code --where} selects only values that are not record types of Likewise, such as the {@code Post} of a
-     * polymorphic association. An excluded value is not enough, because a misspelled one would turn the other records
-     * of an export into likes.
-     */
-    private boolean hasForeignTypes(String name) {
-        Filter filter = filters.get(name);
-        return filter != null
-                && !filter.wanted().isEmpty()
-                && filter.wanted().stream()
-                        .noneMatch(value ->
-                                value.isEmpty() || DumpLine.recordTypes().contains(value));
-    }
-
-    private Column column(String name, Map<String, Role> guessed) {
-        Optional<Role> role = Optional.ofNullable(assigned.getOrDefault(name, guessed.get(name)));
-        Column column = new Column(name, role, filters.containsKey(name), ignored.contains(name));
-        anyUndecided |= column.isUndecided();
+        Optional<Filter> filter = Optional.ofNullable(filters.get(name));
+        Optional<Role> suggested = Role.suggestedBy(name)
+                .filter(role -> !ignored.contains(name) && !assigned.containsValue(role))
+                .filter(role -> role != Role.RECORD_TYPE
+                        || filter.filter(Columns::selectsForeignTypes).isEmpty());
+        Optional<Role> role = Optional.ofNullable(assigned.get(name)).or(() -> suggested);
+        Column column = new Column(name, role, filter, ignored.contains(name), new LinkedHashSet<>());
+        unresolved |= column.isUnknown() || role.filter(this::has).isPresent();
         return column;
     }
 
-    private static void requireDistinctRoles(List<Column> row) {
-        Set<Role> seen = EnumSet.noneOf(Role.class);
-        for (Column column : row) {
-            if (column.role().isPresent() && !seen.add(column.role().get())) {
-                throw Failure.usage("several columns are the "
-                        + column.role().get().label() + ": assign that role to only one of them with --column");
-            }
-        }
+    /**
+     * Whether a filter selects only types that are not ours, such as the {@code Post} of a polymorphic table. Excluding
+     * one is not enough, because a misspelling would turn the other records of an export into likes.
+     */
+    private static boolean selectsForeignTypes(Filter filter) {
+        List<String> types = filter.selected();
+        return !types.isEmpty() && !types.contains("") && types.stream().noneMatch(DumpLine.recordTypes()::contains);
     }
 
-    /** The first column with a role, among those seen so far. */
-    Optional<Column> with(Role role) {
-        return columns.values().stream().filter(column -> column.is(role)).findFirst();
-    }
-
-    /** The columns seen so far, in the order of the file. */
-    List<Column> all() {
-        return List.copyOf(columns.values());
+    boolean has(Role role) {
+        return columns.values().stream().anyMatch(column -> column.is(role));
     }
 
     List<String> names() {
         return List.copyOf(columns.keySet());
     }
 
-    boolean anyUndecided() {
-        return anyUndecided;
+    private List<String> names(Predicate<Column> which) {
+        return columns.values().stream().filter(which).map(Column::name).toList();
+    }
+
+    /** Whether a column is unknown, or has the same role as another. */
+    boolean isUnresolved() {
+        return unresolved;
     }
 
     /**
-     * Whether a row meets the conditions of {@code --where}.
+     * Returns whether a row meets the conditions of {@code --where}.
      *
      * @throws Rejection if a condition is probably misspelled, or would hide an unlike
      */
     boolean accepts(Row row) {
-        List<String> failed = new ArrayList<>(0);
-        filters.forEach((name, filter) -> {
-            String field = row.get(name);
-            filter.nearMiss(field).ifPresent(value -> {
-                throw new Rejection(
-                        name + ": " + Suspicion.shown(field) + " almost matches '" + value + "' of --where",
-                        "--where compares exactly, so specify each spelling that occurs in the file");
-            });
-            if (!filter.accepts(field)) {
-                failed.add(name);
-            }
-        });
+        List<String> failed = new ArrayList<>(filters.keySet());
+        failed.removeIf(name -> filters.get(name).accepts(row.get(name)));
         if (failed.size() == 1) {
             String name = failed.get(0);
             boolean isAction = columns.containsKey(name) && columns.get(name).is(Role.ACTION);
             if (LineParser.isUnlikeWord(row.get(name)) || (isAction && Column.isFalse(row.get(name)))) {
                 throw new Rejection(
                         "--where would exclude this unlike, and keep the like that it removes",
-                        "to apply the unlikes, replace the --where for " + name + " with "
-                                + ColumnAdvice.option("--column", name + "=action"));
+                        "to apply the unlikes, replace the --where for " + name + " with --column NAME=action");
             }
         }
         return failed.isEmpty();
     }
 
-    /** The conditions {@code NAME!=VALUE} whose value has not occurred, and so may be misspelled. */
-    List<String> ineffectiveConditions() {
-        List<String> conditions = new ArrayList<>();
-        filters.forEach((name, filter) -> filter.unwanted().stream()
-                .filter(value -> !value.isEmpty() && !filter.unwantedSeen().contains(value))
-                .forEach(value -> conditions.add(name + "!=" + value)));
-        return conditions;
-    }
-
-    /** @throws Failure if an option names a column that the file does not have */
-    void requireNamedColumns() {
+    /**
+     * Checks the options against the columns, after the last row.
+     *
+     * @throws MismatchException if a column is missing, ambiguous or unknown
+     */
+    void finish(Findings findings) {
         requireColumns("--column", assigned.keySet());
         requireColumns("--where", filters.keySet());
         requireColumns("--ignore", ignored);
+        boolean hasLikers = has(Role.USER) || has(Role.TOTAL) || has(Role.BASE_COUNT);
+        if (!has(Role.RECORD_TYPE) && !(has(Role.POST) && hasLikers)) {
+            String role = has(Role.POST) ? "user" : "post";
+            throw new MismatchException("no column is recognized as the " + role + ": choose one with --column NAME="
+                    + role + ". If the file has no header, " + Format.RECIPES);
+        }
+        for (Role role : Role.values()) {
+            List<String> rivals = names(column -> column.is(role));
+            if (rivals.size() > 1) {
+                throw new MismatchException("the " + role.label() + " could be any of " + listed(rivals)
+                        + ": choose one with --column NAME=" + role.label());
+            }
+        }
+        List<String> unknown = names(Column::isUnknown);
+        if (!unknown.isEmpty()) {
+            throw new MismatchException("nothing was imported because of "
+                    + Text.count(unknown.size(), "unknown column") + ": " + listed(unknown)
+                    + ". If a column says which rows are likes of posts, select them with --where NAME=VALUE."
+                    + " If it is the post, user, date, action or total, say so with --column NAME=ROLE."
+                    + " If it does not matter, add --ignore NAME");
+        }
+        filters.values().forEach(filter -> filter.report(findings));
     }
 
     private void requireColumns(String option, Iterable<String> names) {
         for (String name : names) {
             if (!columns.containsKey(name)) {
-                throw Failure.usage(option + ": the file has no column '" + name + "' (expected: one of "
-                        + Text.truncate(String.join(", ", columns.keySet()), 400) + ")");
+                throw new MismatchException(
+                        option + ": the file has no column '" + name + "' (expected: one of " + listed(names()) + ")");
             }
         }
+    }
+
+    private static String listed(List<String> names) {
+        return Text.truncate(String.join(", ", names), 400);
     }
 
     /** How each column is used, by name: the label of a role, a filter, {@code ignored}, or {@code ?}. */
     public Map<String, String> uses() {
         Map<String, String> uses = new LinkedHashMap<>();
-        columns.forEach((name, column) -> uses.put(name, use(column)));
+        columns.forEach((name, column) -> uses.put(name, column.use()));
         return uses;
-    }
-
-    private String use(Column column) {
-        List<String> parts = new ArrayList<>();
-        column.role().ifPresent(role -> parts.add(role.label()));
-        Filter filter = filters.get(column.name());
-        if (filter != null && !filter.wanted().isEmpty()) {
-            parts.add("only " + alternatives(filter.wanted()));
-        }
-        if (filter != null && !filter.unwanted().isEmpty()) {
-            parts.add("not " + alternatives(filter.unwanted()));
-        }
-        return column.isUsed() ? String.join(", ", parts) : column.isUndecided() ? "?" : "ignored";
-    }
-
-    private static String alternatives(Set<String> values) {
-        return values.stream().map(value -> value.isEmpty() ? "(empty)" : value).collect(Collectors.joining(" or "));
     }
 
     /** Each column with its use and its first values. */
     public Table table() {
         Table table = new Table("COLUMN", "READ AS", "VALUES");
-        columns.values().forEach(column -> table.row(column.name(), use(column), column.summary()));
+        for (Column column : columns.values()) {
+            table.row(column.name(), column.use(), Text.truncate(String.join(", ", column.samples()), VALUES_WIDTH));
+        }
         return table;
     }
 }

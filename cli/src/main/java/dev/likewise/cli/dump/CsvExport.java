@@ -1,10 +1,10 @@
 package dev.likewise.cli.dump;
 
+import dev.likewise.cli.dump.IdDamage.LongIds;
 import dev.likewise.node.feature.transfer.DumpLine;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The CSV that {@code likewise export} writes. An id that an import would find suspicious, such as {@code NULL}, is
@@ -15,7 +15,9 @@ public final class CsvExport {
     static final List<String> COLUMNS =
             List.of("post", "user", "date", "base_count", "record_type", "reaction_kind", "record_key", "record_value");
 
-    private static final List<String> ESCAPED_COLUMNS = withMarker();
+    private static final List<String> ESCAPED_COLUMNS = Stream.concat(
+                    COLUMNS.stream(), Stream.of(Role.FORMULAS_ESCAPED.label()))
+            .toList();
 
     /** A spreadsheet that expects semicolons as delimiters also begins a cell after each semicolon. */
     private static final String CELL_START = "(^|;)";
@@ -36,12 +38,6 @@ public final class CsvExport {
     /** @param escapes whether formulas get an apostrophe; a further column then tells an import to remove it */
     public CsvExport(boolean escapes) {
         this.escapes = escapes;
-    }
-
-    private static List<String> withMarker() {
-        List<String> names = new ArrayList<>(COLUMNS);
-        names.add(Role.FORMULAS_ESCAPED.label());
-        return List.copyOf(names);
     }
 
     static boolean isHeader(List<String> names) {
@@ -74,7 +70,7 @@ public final class CsvExport {
     }
 
     private String id(String id) {
-        return field(id, Suspicion.about(id, Set.of()).isPresent() || LongIds.isRound(id));
+        return field(id, IdDamage.of(id).isPresent() || IdDamage.PLACEHOLDERS.contains(id) || LongIds.isRound(id));
     }
 
     private String field(String text, boolean quote) {

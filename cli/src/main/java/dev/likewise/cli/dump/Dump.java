@@ -4,7 +4,6 @@ import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.node.feature.transfer.DumpLine;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -12,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -26,6 +24,8 @@ public final class Dump implements AutoCloseable {
     /** The most posts with a total. With ids of 128 ASCII characters they take half of the command's memory. */
     static final int TOTALS_MAX = 1_000_000;
 
+    static final String NO_LIKES = "the input has no likes: check whether the dump has failed";
+
     private static final int SAMPLES_MAX = 5;
     private static final int SAMPLE_TOTALS_MAX = 2;
 
@@ -33,28 +33,12 @@ public final class Dump implements AutoCloseable {
      * How to read a file.
      *
      * @param columns must not have been used for another dump
-     * @param header the names of the columns; empty if the file has them
-     * @param post if present, each line is one user who likes this post
-     * @param delimiter if present, the file is CSV with this delimiter
-     * @param encoding applies unless the file has a byte order mark
-     * @param prefixes the first one that matches is removed from a post
+     * @param trustsIds whether to accept ids that look damaged
      * @param zone for dates without an offset
-     * @param dateOrder for dates like 01/02/2024, which are rejected without it
      * @param dumpedMicros the date of lines that have none, in microseconds since 1970
      * @param latestMicros a later date is in the future
      */
-    public record Options(
-            Columns columns,
-            List<String> header,
-            Optional<String> post,
-            Optional<Character> delimiter,
-            Charset encoding,
-            Set<Suspicion> allowed,
-            List<String> prefixes,
-            ZoneId zone,
-            Optional<Dates.DateOrder> dateOrder,
-            long dumpedMicros,
-            long latestMicros) {}
+    public record Options(Columns columns, boolean trustsIds, ZoneId zone, long dumpedMicros, long latestMicros) {}
 
     /**
      * A line to import.
@@ -129,7 +113,7 @@ public final class Dump implements AutoCloseable {
      * @param scratch names a directory that does not exist yet; called only if the rows depend on each other. The caller
      *     removes the directory after {@link #close}.
      * @param rejected receives the reason and the line number of each rejected row
-     * @throws ColumnAdvice.UnresolvedColumnsException if the columns are not understood
+     * @throws Columns.MismatchException if the columns are not understood
      * @throws Failure if the file cannot be read, or something is wrong with it as a whole
      */
     public static Dump open(Path file, Options options, Supplier<Path> scratch, ObjLongConsumer<String> rejected) {
@@ -146,22 +130,12 @@ public final class Dump implements AutoCloseable {
     private void validate() {
         Columns columns = options.columns();
         Pass pass = new Pass(findings, this::add);
-        long[] rows = {0};
-        format = pass.run(row -> {
-            rows[0]++;
-            for (int i = 0; i < row.fields().size(); i++) {
-                row.columns().get(i).observe(row.fields().get(i));
-            }
-        });
-        columns.all().forEach(column -> column.observeAbsence(rows[0]));
-        columns.ineffectiveConditions()
-                .forEach(condition -> findings.warn("--where " + condition + " excluded no rows: check its value"));
+        format = pass.run();
         filtered = pass.filtered;
         if (!columns.names().isEmpty()) {
-            columns.requireNamedColumns();
-            ColumnAdvice.requireUnderstood(columns);
+            columns.finish(findings);
         }
-        if (firstLikeWithoutAction > 0 && columns.with(Role.ACTION).isPresent()) {
+        if (firstLikeWithoutAction > 0 && columns.has(Role.ACTION)) {
             throw Failure.usage(
                     "line " + firstLikeWithoutAction + " has no action, although other lines have one: add it");
         }
@@ -175,9 +149,8 @@ public final class Dump implements AutoCloseable {
                 && findings.rejected() == 0
                 && (filtered > 0 || !CsvExport.isHeader(columns.names()))) {
             throw filtered > 0
-                    ? new ColumnAdvice.UnresolvedColumnsException(
-                            "no row matches --where: compare it with the values above", List.of())
-                    : Failure.usage("the input has no likes: check whether the dump has failed");
+                    ? new Columns.MismatchException("no row matches --where: compare it with the values above")
+                    : Failure.usage(NO_LIKES);
         }
     }
 
@@ -276,7 +249,7 @@ public final class Dump implements AutoCloseable {
                             action.accept(entry);
                         }
                     })
-                    .run(row -> {});
+                    .run();
         }
         if (given[0] != direct) {
             throw Failure.usage(file + " has changed during the import: let the dump finish, and import it again");
@@ -309,13 +282,10 @@ public final class Dump implements AutoCloseable {
             parser = new LineParser(options, found);
         }
 
-        /**
-         * @param observer receives all rows, valid or not
-         * @return the name of the format
-         */
-        String run(Consumer<Row> observer) {
+        /** Returns the name of the format. */
+        String run() {
             try {
-                String name = Formats.read(file, options, found, observer.andThen(this::take));
+                String name = Format.read(file, options.columns(), found, this::take);
                 parser.finish();
                 return name;
             } catch (IOException e) {
@@ -324,8 +294,11 @@ public final class Dump implements AutoCloseable {
         }
 
         private void take(Row row) {
+            for (int i = 0; i < row.fields().size(); i++) {
+                row.columns().get(i).sample(row.fields().get(i));
+            }
             // Rejections would distract from the columns, and may vanish once those are understood.
-            if (options.columns().anyUndecided()) {
+            if (options.columns().isUnresolved()) {
                 return;
             }
             Optional<DumpEntry> entry;

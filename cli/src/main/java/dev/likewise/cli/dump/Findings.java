@@ -1,14 +1,13 @@
 package dev.likewise.cli.dump;
 
 import dev.likewise.cli.shell.Text;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.ObjLongConsumer;
-import java.util.stream.Collectors;
 
 /** The rejected rows and warnings of one pass over a dump, in bounded memory. Not thread-safe. */
 public final class Findings {
@@ -17,16 +16,12 @@ public final class Findings {
 
     /** The rows that have the same warning. */
     private static final class Lines {
-        final List<Long> first = new ArrayList<>();
+        final StringJoiner first = new StringJoiner(", ");
         long count;
 
-        String text() {
-            return first.stream()
-                    .map(String::valueOf)
-                    .collect(Collectors.joining(
-                            ", ",
-                            count == 1 ? "line " : "lines ",
-                            count > LINES_MAX ? " and " + Text.grouped(count - LINES_MAX) + " more" : ""));
+        String prefix() {
+            String more = count > LINES_MAX ? " and " + Text.grouped(count - LINES_MAX) + " more" : "";
+            return count == 0 ? "" : (count == 1 ? "line " : "lines ") + first + more + ": ";
         }
     }
 
@@ -52,13 +47,11 @@ public final class Findings {
         }
     }
 
-    /**
-     * @param what a constant string, so that equal warnings are grouped
-     */
+    /** @param what one of a fixed set of strings, because equal warnings are grouped */
     void warn(long line, String what) {
         Lines lines = warnings.computeIfAbsent(what, added -> new Lines());
         if (lines.count++ < LINES_MAX) {
-            lines.first.add(line);
+            lines.first.add(Long.toString(line));
         }
     }
 
@@ -80,8 +73,7 @@ public final class Findings {
     /** Returns one message per kind of warning, prefixed with the first line numbers, if any. */
     public List<String> warnings() {
         return warnings.entrySet().stream()
-                .map(warning ->
-                        (warning.getValue().count == 0 ? "" : warning.getValue().text() + ": ") + warning.getKey())
+                .map(warning -> warning.getValue().prefix() + warning.getKey())
                 .toList();
     }
 }

@@ -1,5 +1,6 @@
 package dev.likewise.cli.dump;
 
+import dev.likewise.cli.dump.IdDamage.LongIds;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.node.feature.transfer.DumpLine;
@@ -18,8 +19,6 @@ final class LineParser {
     /** pandas writes an integer column as floats if it has missing values. Three zeros may be thousands, though. */
     private static final Pattern COUNT = Pattern.compile("([0-9]{1,9})(\\.(?:0{1,2}|0{4,}))?");
 
-    private static final Pattern DELIMITERS = Pattern.compile("[,;|\\t]");
-
     /** An earlier date is usually a number that was read in the wrong unit, or a default value. */
     private static final long PLAUSIBLE_MICROS = Dates.micros(Instant.parse("1990-01-01T00:00:00Z"));
 
@@ -36,10 +35,6 @@ final class LineParser {
         return value.equalsIgnoreCase("unlike") || value.equalsIgnoreCase("unliked");
     }
 
-    private static boolean isLikeWord(String value) {
-        return value.equalsIgnoreCase("like") || value.equalsIgnoreCase("liked");
-    }
-
     static boolean hasDate(Row row) {
         return !Column.isMissing(row.get(Role.DATE));
     }
@@ -48,37 +43,31 @@ final class LineParser {
     void requireData(Row row) {
         for (int i = 0; i < row.fields().size(); i++) {
             Column column = row.columns().get(i);
-            if (column.isUsed() && Chars.isUndecodable(row.fields().get(i))) {
+            if (column.isUsed() && TextFile.isUndecodable(row.fields().get(i))) {
                 throw new Rejection(
-                        column.name() + ": has bytes that are not valid in the file's encoding",
-                        "name the file's encoding with --encoding; Excel's CSV in Western Europe and the Americas"
-                                + " needs --encoding windows-1252");
+                        column.name() + ": has bytes that are not UTF-8",
+                        "convert the file, for example with iconv -f WINDOWS-1252 -t UTF-8; " + Format.RECIPES);
             }
         }
-        if (!options.allowed().contains(Suspicion.HEADER) && looksLikeHeader(row)) {
-            throw Suspicion.HEADER.rejection("row", String.join(",", row.fields()));
+        if (!options.trustsIds() && looksLikeHeader(row)) {
+            throw new Rejection(
+                    "row: " + Rejection.shown(String.join(",", row.fields())) + " looks like a header",
+                    "import files with different headers separately" + IdDamage.OR_TRUST);
         }
     }
 
-    private boolean looksLikeHeader(Row row) {
-        if (options.post().isPresent()) {
-            return row.line() == 1
-                    && DELIMITERS.splitAsStream(row.get(Role.USER)).anyMatch(LineParser::isColumnName);
-        }
+    private static boolean looksLikeHeader(Row row) {
         String date = row.get(Role.DATE);
         return (date.isEmpty() || !Character.isDigit(date.charAt(0)))
-                && isColumnName(row.get(Role.POST))
-                && isColumnName(row.get(Role.USER));
-    }
-
-    private static boolean isColumnName(String field) {
-        return Role.suggestedBy(field).isPresent();
+                && row.fields().stream().anyMatch(Role.POST::isNamed)
+                && Role.suggestedBy(row.get(Role.POST)).isPresent()
+                && Role.suggestedBy(row.get(Role.USER)).isPresent();
     }
 
     /** The total of a row, in the form of a base count from which the likers have not been subtracted yet. */
     Optional<DumpLine> total(Row row) {
         return isGiven(row, Role.TOTAL)
-                ? Optional.of(new DumpLine(post(row), "", options.dumpedMicros(), count(row, Role.TOTAL), ""))
+                ? Optional.of(new DumpLine(id(row, Role.POST), "", options.dumpedMicros(), count(row, Role.TOTAL), ""))
                 : Optional.empty();
     }
 
@@ -99,13 +88,13 @@ final class LineParser {
                 throw new IllegalArgumentException(
                         "action: only a like can be removed, not a base count or another record type");
             }
-            return Optional.of(DumpLine.unlike(post(row), user, date(row)));
+            return Optional.of(DumpLine.unlike(id(row, Role.POST), user, date(row)));
         }
         if (!recordType.isEmpty() && !DumpLine.recordTypes().contains(recordType)) {
             throw unknownRecordType(row.nameOf(Role.RECORD_TYPE));
         }
         DumpLine line = new DumpLine(
-                post(row),
+                id(row, Role.POST),
                 user,
                 date(row),
                 isBase ? count(row, Role.BASE_COUNT) : DumpLine.NO_BASE,
@@ -121,9 +110,8 @@ final class LineParser {
     private static Rejection unknownRecordType(String column) {
         return new Rejection(
                 "record_type: unknown (expected: " + String.join(", ", DumpLine.recordTypes()) + ")",
-                "if " + column + " was not written by Likewise, select the likes of posts with "
-                        + ColumnAdvice.option("--where", column + "=VALUE") + "; if it does not matter, add "
-                        + ColumnAdvice.option("--ignore", column));
+                "if " + column + " was not written by Likewise, select the likes of posts with --where " + column
+                        + "=VALUE; if it does not matter, add --ignore " + column);
     }
 
     private void warnAbout(Row row, DumpLine line) {
@@ -143,58 +131,41 @@ final class LineParser {
 
     private boolean isUnlike(Row row) {
         String action = row.get(Role.ACTION);
-        if (isLikeWord(action) || Column.isTrue(action)) {
+        if (action.equalsIgnoreCase("like") || action.equalsIgnoreCase("liked") || Column.isTrue(action)) {
             return false;
         }
         if (isUnlikeWord(action) || Column.isFalse(action)) {
             return true;
         }
-        String column = options.columns().with(Role.ACTION).orElseThrow().name();
         throw new Rejection(
-                "action: " + Suspicion.shown(action) + " (expected: like, unlike, true or false)",
-                "if " + Suspicion.shown(action) + " neither adds nor removes a like, add "
-                        + ColumnAdvice.option("--where", column + "!=" + action)
-                        + "; otherwise replace it with like or unlike in the file");
+                "action: " + Rejection.shown(action) + " (expected: like, unlike, true or false)",
+                "exclude actions that neither add nor remove a like with --where '" + row.nameOf(Role.ACTION)
+                        + "!=VALUE', and replace the others with like or unlike in the file");
     }
 
     private static String text(Row row, Role role) {
         return Column.isTrue(row.get(Role.FORMULAS_ESCAPED)) ? CsvExport.unescaped(row.get(role)) : row.get(role);
     }
 
-    private String post(Row row) {
-        String post = text(row, Role.POST);
-        for (String prefix : options.prefixes()) {
-            if (post.startsWith(prefix)) {
-                return checked(row, Role.POST, post.substring(prefix.length()));
-            }
-        }
-        if (!post.isEmpty()
-                && !options.prefixes().isEmpty()
-                && !options.allowed().contains(Suspicion.PREFIX)) {
-            throw Suspicion.PREFIX.rejection(Role.POST.label(), post);
-        }
-        return checked(row, Role.POST, post);
-    }
-
     private String id(Row row, Role role) {
-        return checked(row, role, text(row, role));
-    }
-
-    private String checked(Row row, Role role, String id) {
-        if (id.isEmpty() || row.isVerbatim(role)) {
+        String id = text(row, role);
+        if (id.isEmpty() || options.trustsIds() || row.isVerbatim(role)) {
             return id;
         }
-        Optional<Suspicion> suspicion = Suspicion.about(id, options.allowed());
-        if (suspicion.isEmpty()) {
+        Optional<IdDamage> damage = IdDamage.of(id);
+        if (damage.isEmpty()) {
+            if (IdDamage.PLACEHOLDERS.contains(id)) {
+                findings.warn(row.line(), role.label() + ": '" + id + "' is read as an id, but may be a missing value");
+            }
             longIds.computeIfAbsent(role, first -> new LongIds()).observe(row.line(), id);
             return id;
         }
         // In a row that is not a like, MySQL writes NULL for the ids that do not apply.
         boolean optional = isGiven(row, Role.TOTAL) || isGiven(row, Role.BASE_COUNT) || isGiven(row, Role.RECORD_TYPE);
-        if (suspicion.get() == Suspicion.NULL && optional) {
+        if (damage.get() == IdDamage.NULL && optional) {
             return "";
         }
-        throw suspicion.get().rejection(role.label(), id);
+        throw new Rejection(damage.get().reason(role.label(), id), damage.get().remedy());
     }
 
     private long date(Row row) {
@@ -205,10 +176,10 @@ final class LineParser {
             return options.dumpedMicros();
         }
         String date = row.get(Role.DATE);
-        long micros = Dates.parse(date, options.zone(), options.dateOrder());
+        long micros = Dates.parse(date, options.zone());
         if (micros > options.latestMicros()) {
             throw new Rejection(
-                    "date: " + Suspicion.shown(date) + " is in the future",
+                    "date: " + Rejection.shown(date) + " is in the future",
                     "check the source's clock, and specify --zone if its dates are in local time");
         }
         return micros;
@@ -219,19 +190,13 @@ final class LineParser {
         Matcher count = COUNT.matcher(row.get(role));
         if (!count.matches() || Integer.parseInt(count.group(1)) > max) {
             throw new IllegalArgumentException(
-                    role.label() + ": " + Suspicion.shown(row.get(role)) + " (expected: 0 to " + max + ")");
+                    role.label() + ": " + Rejection.shown(row.get(role)) + " (expected: 0 to " + max + ")");
         }
         return Integer.parseInt(count.group(1));
     }
 
-    /**
-     * Makes the checks that need all rows.
-     *
-     * @throws Failure if a column's ids were rounded
-     */
+    /** After the last row, throws a {@link Failure} if a column's ids were rounded. */
     void finish() {
-        if (!options.allowed().contains(Suspicion.ROUNDED)) {
-            longIds.forEach((role, ids) -> ids.requireExact(role));
-        }
+        longIds.forEach((role, ids) -> ids.requireExact(role));
     }
 }

@@ -1,129 +1,101 @@
 package dev.likewise.cli.dump;
 
-import java.io.ByteArrayOutputStream;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.likewise.cli.shell.Failure;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the output of {@code redis-cli --csv}, in which an ECHO of the command and the key precedes each reply. SMEMBERS
- * gives users, ZRANGE gives users with their dates, and GET gives a total.
+ * Reads the output of {@code redis-cli --csv}, in which an ECHO of the command and the post precedes each reply. This
+ * is not CSV: it has the escapes of C, and one line may hold millions of users.
  */
 final class RedisReader {
-    static final Pattern ECHO = Pattern.compile("\"(SMEMBERS|ZRANGE|GET) .*");
+    static final Pattern ECHO = Pattern.compile("\"(SMEMBERS|ZRANGE|GET) (.*)\"");
+
+    /** A run of bytes beyond ASCII, such as {@code \xc3\xab}, or one escaped character. */
+    private static final Pattern ESCAPE = Pattern.compile("((?:\\\\x\\p{XDigit}{2})++)|\\\\(.)");
 
     private static final Map<String, List<String>> COLUMNS = Map.of(
             "SMEMBERS", List.of("post", "user"),
             "ZRANGE", List.of("post", "user", "date"),
             "GET", List.of("post", "total"));
 
-    private final Chars in;
-    private final Columns columns;
-    private final Findings findings;
-    private final Consumer<Row> rows;
+    /** The reply for a counter that was deleted during the dump. */
+    private static final String DELETED = "NULL";
 
-    RedisReader(Chars in, Columns columns, Findings findings, Consumer<Row> rows) {
-        this.in = in;
-        this.columns = columns;
-        this.findings = findings;
-        this.rows = rows;
-    }
+    private RedisReader() {}
 
-    /** @param stripsPrefixes whether the user has said which prefixes the keys have */
-    void read(boolean stripsPrefixes) throws IOException {
-        for (String echo = in.nextNonEmptyLine(); !echo.isEmpty(); echo = in.nextNonEmptyLine()) {
-            long echoLine = in.lastLine();
-            long line = in.line();
-            Matcher command = ECHO.matcher(echo);
-            if (!command.matches() || !echo.endsWith("\"")) {
-                findings.reject(
-                        echoLine,
-                        "not the ECHO of a command (expected: \"SMEMBERS key\", \"ZRANGE key\" or \"GET key\")");
-            } else if (in.peek() == Chars.END) {
-                findings.reject(echoLine, "the file ends before the reply");
-            } else {
-                String key = unescaped(echo.substring(command.end(1) + 1, echo.length() - 1));
-                if (!stripsPrefixes && key.indexOf(':') >= 0) {
-                    findings.warn(echoLine, "the whole key becomes the post; --strip-prefix removes a prefix");
+    static void read(TextFile in, Columns columns, Findings findings, Consumer<Row> rows) throws IOException {
+        long line = 1;
+        for (String text = in.readLine(); text != null; text = in.readLine(), line++) {
+            Matcher echo = ECHO.matcher(text);
+            if (echo.matches()) {
+                line++;
+                if (!reply(in, line, unescaped(echo.group(2)), columns.bind(COLUMNS.get(echo.group(1))), rows)) {
+                    String rest = Objects.requireNonNullElse(in.readLine(), "");
+                    findings.reject(
+                            line,
+                            rest.isEmpty()
+                                    ? "the reply is truncated, or lacks a score"
+                                    : "not a reply with values: " + Rejection.shown(rest));
                 }
-                reply(line, key, columns.bind(COLUMNS.get(command.group(1))));
-                String rest = in.restOfLine();
-                // NULL is a counter that was deleted during the dump.
-                if (!rest.isEmpty() && !rest.equals("NULL")) {
-                    findings.reject(line, "not a reply with values: " + Suspicion.shown(rest));
-                }
+            } else if (!text.isEmpty()) {
+                findings.reject(line, "not an ECHO (expected: \"SMEMBERS post\", \"ZRANGE post\" or \"GET post\")");
             }
         }
     }
 
-    private void reply(long line, String key, List<Column> bound) throws IOException {
-        while (in.peek() == '"') {
-            List<String> fields = new ArrayList<>(List.of(key));
-            while (fields.size() < bound.size()) {
-                if (!addValue(fields)) {
-                    findings.reject(line, "a value is truncated, or a score is missing");
-                    return;
+    /** Reads a reply with its line break. Returns false if it stopped at something else. */
+    private static boolean reply(TextFile in, long line, String post, List<Column> bound, Consumer<Row> rows)
+            throws IOException {
+        if (in.peek(DELETED.length()).equals(DELETED)) {
+            return DELETED.equals(in.readLine());
+        }
+        List<String> fields = new ArrayList<>(List.of(post));
+        while (in.consume('"')) {
+            StringBuilder value = new StringBuilder();
+            for (int c = in.read(); c != '"'; c = in.read()) {
+                if (c == TextFile.END || c == '\n' || value.length() > TextFile.ROW_CHARS_MAX) {
+                    throw Failure.usage("line " + line + ": a value is truncated or too long: take the dump again");
+                }
+                value.append((char) c);
+                if (c == '\\') {
+                    value.append((char) in.read());
                 }
             }
-            rows.accept(new Row(line, bound, fields));
+            in.consume(',');
+            fields.add(unescaped(value));
+            if (fields.size() == bound.size()) {
+                rows.accept(new Row(line, bound, fields, index -> false));
+                fields = new ArrayList<>(List.of(post));
+            }
         }
+        in.consume('\r');
+        return fields.size() == 1 && in.consume('\n');
     }
 
-    /** Consumes one quoted value and the comma after it. Returns false if there is no complete value. */
-    private boolean addValue(List<String> fields) throws IOException {
-        StringBuilder text = new StringBuilder();
-        boolean opened = in.skip('"');
-        while (!opened || !in.skip('"')) {
-            if (!opened || in.peek() == '\n' || in.peek() == Chars.END || text.length() > Chars.TEXT_CHARS_MAX) {
-                return false;
+    private static String unescaped(CharSequence text) {
+        return ESCAPE.matcher(text).replaceAll(escape -> {
+            if (escape.group(1) != null) {
+                return Matcher.quoteReplacement(
+                        decoded(HexFormat.of().withPrefix("\\x").parseHex(escape.group(1))));
             }
-            if (in.skip('\\')) {
-                text.append('\\');
-            }
-            text.append((char) in.next());
-        }
-        in.skip(',');
-        fields.add(unescaped(text.toString()));
-        return true;
+            // Any other escape is a control character. No id may have one, so it does not matter which.
+            return "\"\\".contains(escape.group(2)) ? "$2" : "\0";
+        });
     }
 
-    /** Undoes the backslashes of redis-cli, which writes each byte beyond ASCII like {@code \xc3}. */
-    private static String unescaped(String text) {
-        if (text.indexOf('\\') < 0) {
-            return text;
-        }
-        try {
-            ByteBuffer in = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            while (in.hasRemaining()) {
-                byte b = in.get();
-                out.write(b == '\\' && in.hasRemaining() ? escaped(in) : b);
-            }
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(out.toByteArray()))
-                    .toString();
-        } catch (CharacterCodingException | NumberFormatException e) {
-            // Such bytes are not text in any encoding that the user could name. No id may have a control character.
-            return "\0";
-        }
-    }
-
-    private static int escaped(ByteBuffer in) {
-        byte b = in.get();
-        if (b == 'x' && in.remaining() >= 2) {
-            return HexFormat.fromHexDigit(in.get()) << 4 | HexFormat.fromHexDigit(in.get());
-        }
-        // These stand for control characters. No id may have one, so it does not matter which.
-        return "abfnrtv".indexOf(b) >= 0 ? '\n' : b;
+    private static String decoded(byte[] bytes) {
+        String text = new String(bytes, UTF_8);
+        return Arrays.equals(text.getBytes(UTF_8), bytes) ? text : TextFile.UNDECODABLE;
     }
 }

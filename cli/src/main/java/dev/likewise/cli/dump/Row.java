@@ -8,14 +8,9 @@ import java.util.function.IntPredicate;
  *
  * @param line the line of the file on which the row begins, from 1
  * @param fields one for each column
- * @param verbatim whether the field at an index is exactly as Likewise exported it, so that it needs no {@link Suspicion}
+ * @param verbatim whether the field at an index is exactly as Likewise exported it, and so has no {@link IdDamage}
  */
 record Row(long line, List<Column> columns, List<String> fields, IntPredicate verbatim) {
-    /** A row that another system has written. */
-    Row(long line, List<Column> columns, List<String> fields) {
-        this(line, columns, fields, index -> false);
-    }
-
     boolean has(Role role) {
         return indexOf(role) >= 0;
     }

@@ -3,7 +3,6 @@ package dev.likewise.cli.replay;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.dump.Suspicion;
 import dev.likewise.cli.replay.Player.PlayOptions;
 import dev.likewise.cli.replay.Player.ReplayTotals;
 import dev.likewise.cli.replay.Player.Spread;
@@ -18,7 +17,6 @@ import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -83,13 +81,8 @@ public final class ReplayCommand extends ClientCommand {
             description = "How long to retry one tap (default: 60s).")
     Duration retryTimeout;
 
-    @Option(
-            names = "--allow",
-            paramLabel = "KIND",
-            split = ",",
-            description =
-                    "Accept ids that look damaged: null, placeholder, decimal, rounded, spaces, quotes or encoding.")
-    List<String> allowed = new ArrayList<>();
+    @Option(names = "--trust-ids", description = "Accept ids that look damaged, such as NULL, 7.0 or 1.2E+11.")
+    boolean trustsIds;
 
     @Option(names = "--verify", description = "Check the final counts against the file.")
     boolean verify;
@@ -112,7 +105,7 @@ public final class ReplayCommand extends ClientCommand {
     protected int run(Output output) {
         rejectUnless(verify, "without --verify", "--settle");
         PlayOptions options = options();
-        Trace trace = Trace.read(file, Suspicion.labelled(allowed));
+        Trace trace = Trace.read(file, trustsIds);
         Outcome outcome = Outcome.of(trace);
         List<NodeClient> nodes = urls.nodes();
         output.note("seed " + options.seed());

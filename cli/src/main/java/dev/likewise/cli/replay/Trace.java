@@ -1,6 +1,6 @@
 package dev.likewise.cli.replay;
 
-import dev.likewise.cli.dump.Suspicion;
+import dev.likewise.cli.dump.IdDamage;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.crdt.Ids;
 import java.io.BufferedInputStream;
@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Recorded taps, in order. Users, posts and taps are numbered from 0 in order of appearance. Immutable once read. */
 final class Trace {
@@ -35,11 +34,11 @@ final class Trace {
     private int taps;
 
     /**
-     * @param allowed the kinds of suspicious ids to accept
+     * @param trustsIds whether to accept ids that look damaged
      * @throws Failure if the file cannot be read or a line is not a tap; names the line
      */
-    static Trace read(Path file, Set<Suspicion> allowed) {
-        TraceReader reader = new TraceReader(file, allowed);
+    static Trace read(Path file, boolean trustsIds) {
+        TraceReader reader = new TraceReader(file, trustsIds);
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
             return reader.read(in);
         } catch (IOException e) {
@@ -163,14 +162,14 @@ final class Trace {
 
         private final Path file;
         private final Trace trace = new Trace();
-        private final Set<Suspicion> allowed;
+        private final boolean trustsIds;
         private long[] millisOf = new long[1024];
         private boolean sorted = true;
         private int line;
 
-        private TraceReader(Path file, Set<Suspicion> allowed) {
+        private TraceReader(Path file, boolean trustsIds) {
             this.file = file;
-            this.allowed = allowed;
+            this.trustsIds = trustsIds;
         }
 
         private Trace read(InputStream in) throws IOException {
@@ -241,17 +240,16 @@ final class Trace {
             } catch (IllegalArgumentException e) {
                 throw bad(e.getMessage());
             }
-            requireUnsuspicious("user", fields[1]);
-            requireUnsuspicious("post", fields[2]);
+            requireUndamaged("user", fields[1]);
+            requireUndamaged("post", fields[2]);
             addTime(Long.parseLong(fields[0]));
             trace.add(line, fields[1], fields[2], fields[3].equals("like"));
         }
 
-        private void requireUnsuspicious(String name, String id) {
-            Optional<Suspicion> suspicion = Suspicion.about(id, allowed);
-            if (suspicion.isPresent()) {
-                throw bad(suspicion.get().reason(name, id) + " (if that is the real id, add --allow "
-                        + suspicion.get().label() + ")");
+        private void requireUndamaged(String name, String id) {
+            Optional<IdDamage> damage = IdDamage.of(id);
+            if (damage.isPresent() && !trustsIds) {
+                throw bad(damage.get().reason(name, id) + " (if that is the real id, add --trust-ids)");
             }
         }
 

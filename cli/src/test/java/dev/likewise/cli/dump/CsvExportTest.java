@@ -33,6 +33,7 @@ class CsvExportTest {
                     "''",
                     "a;'b",
                     "NULL",
+                    "nan",
                     "\\N",
                     "7.0",
                     "user",
@@ -56,6 +57,7 @@ class CsvExportTest {
         DumpReading dump = new DumpReading(dir);
 
         assertThat(dump.lines(dump.file(export(new CsvExport(escapes)), UTF_8))).isEqualTo(LINES);
+        assertThat(dump.findings.warnings()).isEmpty();
     }
 
     @Test

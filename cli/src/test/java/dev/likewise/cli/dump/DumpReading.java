@@ -12,8 +12,6 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 
 /** Reads dumps with the options that a test sets, and keeps the result of the last read. */
@@ -24,12 +22,7 @@ final class DumpReading {
     Map<String, String> roles = Map.of();
     List<String> where = List.of();
     List<String> ignored = List.of();
-    List<String> header = List.of();
-    List<String> prefixes = List.of();
-    Optional<String> post = Optional.empty();
-    Optional<Character> delimiter = Optional.empty();
-    Charset encoding = StandardCharsets.UTF_8;
-    Set<Suspicion> allowed = Set.of();
+    boolean trustsIds;
 
     /** Each with its line number in front. */
     final List<String> rejected = new ArrayList<>();
@@ -45,18 +38,7 @@ final class DumpReading {
 
     List<DumpLine> lines(Path file) {
         long dumped = Dates.parse(DUMPED, BERLIN);
-        Dump.Options options = new Dump.Options(
-                new Columns(roles, where, ignored),
-                header,
-                post,
-                delimiter,
-                encoding,
-                allowed,
-                prefixes,
-                BERLIN,
-                Optional.empty(),
-                dumped,
-                dumped);
+        Dump.Options options = new Dump.Options(new Columns(roles, where, ignored), trustsIds, BERLIN, dumped, dumped);
         rejected.clear();
         List<DumpLine> lines = new ArrayList<>();
         try (Dump dump = Dump.open(

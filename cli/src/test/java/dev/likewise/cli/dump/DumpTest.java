@@ -1,7 +1,6 @@
 package dev.likewise.cli.dump;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,33 +39,51 @@ class DumpTest {
         dump = new DumpReading(dir);
     }
 
+    @Test
+    void postgresCsvIsReadAndPgDumpIsRefusedWithARecipe() {
+        dump.ignored = List.of("id", "note");
+
+        assertThat(dump.read(REAL.resolve("postgres.csv"))).containsExactly(ANN, ZOE, ODD);
+        assertThat(dump.rejected).isEmpty();
+        assertThatThrownBy(() -> dump.read(REAL.resolve("postgres.sql"))).hasMessageEndingWith(Format.RECIPES);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"postgres.csv", "postgres.sql", "postgres.copy"})
-    void allFormsOfPostgresGiveTheSameLikes(String name) {
-        dump.header = name.endsWith(".copy") ? List.of("post", "user", "date") : List.of();
-        dump.ignored = name.endsWith(".copy") ? List.of() : List.of("id", "note");
+    @ValueSource(strings = {"post,user\n7,ann", "post,user\r\n7,\"ann\"", "post\tuser\n7\tann"})
+    void aMissingFinalLineBreakOnlyCausesAWarning(String text) throws IOException {
+        assertThat(dump.read(text)).containsExactly("7 ann");
+        assertThat(dump.findings.warnings()).singleElement().asString().contains("no line break");
+    }
 
-        assertThat(dump.read(REAL.resolve(name))).containsExactly(ANN, ZOE, ODD);
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "post,user\r7,ann\r",
+                "\n\"post\";\"user\"\n7;ann\n \n",
+                " {\"post\":7,\"user\":\"ann\"}",
+                "\"SMEMBERS 7\"\r\n\"ann\"\r\n\"SMEMBERS 8\"\r\n\r\n\"GET 8\"\r\nNULL\r\n"
+            })
+    void lineBreaksAndBlankLinesDoNotMatter(String text) throws IOException {
+        assertThat(dump.read(text)).containsExactly("7 ann");
         assertThat(dump.rejected).isEmpty();
+        assertThat(dump.findings.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"post,user\n", "post,user\n7,\"", "{", "\"SMEMBERS 7\"\n\""})
+    void anOverlongRowIsRefused(String start) {
+        assertThatThrownBy(() -> dump.read(start + "x,".repeat(TextFile.ROW_CHARS_MAX)))
+                .isInstanceOf(Failure.class)
+                .hasMessageMatching(".*(more than|too long).*");
     }
 
     @Test
-    void theFooterOfPsqlIsCheckedAndSkipped() throws IOException {
-        assertThat(dump.read("post_id|user_id\n7|ann\n7|bob\n(2 rows)\n")).containsExactly("7 ann", "7 bob");
-        assertThat(dump.rejected).isEmpty();
-        assertThatThrownBy(() -> dump.read("post_id|user_id\n7|ann\n(2 rows)\n"))
-                .hasMessageContaining("line 3 says (2 rows), but the file has 1 row");
-    }
-
-    @Test
-    void mysqlEscapesTabsAndLineBreaksAndWritesZeroDates() throws IOException {
-        dump.header = List.of("post", "note", "user", "date");
-        dump.ignored = List.of("note");
-
-        assertThat(dump.read("7\ta\\\tb\\\nc\tCORP\\\\ann\t0000-00-00 00:00:00\n7\t\\N\tb\\0b\t\\N\n7\t\t\\N\t\\N\n"))
-                .containsExactly("7 CORP\\ann");
-        assertThat(dump.rejected).containsExactly("3 user: contains a control character at index 1", "4 user: missing");
-        assertThat(dump.findings.warnings()).singleElement().asString().startsWith("line 1: the date is missing");
+    void escapesOfMysqlAreRejectedAndItsZeroDateIsMissing() throws IOException {
+        assertThat(dump.read("post\tuser\tdate\n7\tann\t0000-00-00 00:00:00\n7\ta\\\\b\t\\N\n7\t\\N\t\\N\n"))
+                .containsExactly("7 ann");
+        assertThat(dump.rejected)
+                .containsExactly("3 user: 'a\\\\b' still has quotes or escapes", "4 user: '\\N' is SQL's null value");
+        assertThat(dump.findings.warnings()).singleElement().asString().startsWith("line 2: the date is missing");
     }
 
     @Test
@@ -78,14 +94,8 @@ class DumpTest {
     }
 
     @Test
-    void aBackslashThatIsNoEscapeIsNotDropped() throws IOException {
-        String text = "post\tuser\n7\tCORP\\joe\n";
-
-        assertThat(dump.read(text)).isEmpty();
-        assertThat(dump.findings.remedies()).singleElement().asString().endsWith("--delimiter tab");
-
-        dump.delimiter = Optional.of('\t');
-        assertThat(dump.read(text)).containsExactly("7 CORP\\joe");
+    void tsvHasQuotesAndNoEscapes() throws IOException {
+        assertThat(dump.read("post\tuser\n7\tCORP\\nick\n7\t\"a\"\"b\"\n")).containsExactly("7 CORP\\nick", "7 a\"b");
     }
 
     @Test
@@ -97,18 +107,9 @@ class DumpTest {
     }
 
     @Test
-    void excelDeclaresItsDelimiterAndAppendsEmptyRows() throws IOException {
-        assertThat(dump.read("\uFEFFsep=;\r\npost;user\r\n1,5;ann\r\n;\r\n;\r\n"))
-                .containsExactly("1,5 ann");
+    void excelWritesSemicolonsAndAppendsEmptyRows() throws IOException {
+        assertThat(dump.read("\uFEFFpost;user\r\n1,5;ann\r\n;\r\n;\r\n")).containsExactly("1,5 ann");
         assertThat(dump.rejected).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
-    void excelsUnicodeTextHasTabsAndQuotes(String charset) throws IOException {
-        Path file = dump.file("\uFEFFpost\tuser\r\n7\t\"zoë,\\n\"\r\n", Charset.forName(charset));
-
-        assertThat(dump.read(file)).containsExactly("7 zoë,\\n");
     }
 
     @Test
@@ -116,11 +117,13 @@ class DumpTest {
         Path file = dump.file("post,user\np,zoë\np,ann\n", ISO_8859_1);
 
         assertThat(dump.read(file)).containsExactly("p ann");
-        assertThat(dump.rejected).containsExactly("2 user: has bytes that are not valid in the file's encoding");
+        assertThat(dump.rejected).containsExactly("2 user: has bytes that are not UTF-8");
+        assertThat(dump.findings.remedies()).singleElement().asString().contains("iconv");
 
-        dump.encoding = Charset.forName("windows-1252");
-        assertThat(dump.read(file)).containsExactly("p zoë", "p ann");
-        assertThat(dump.read("post,user\np,zoë\n")).isEmpty();
+        assertThat(dump.read("\"SMEMBERS p\"\n\"zo\\xeb\"\n")).isEmpty();
+        assertThat(dump.rejected).containsExactly("2 user: has bytes that are not UTF-8");
+
+        assertThat(dump.read("post,user\np,zoÃ«\n")).isEmpty();
         assertThat(dump.rejected).containsExactly("2 user: 'zoÃ«' was decoded with the wrong character set");
     }
 
@@ -140,8 +143,6 @@ class DumpTest {
 
     @Test
     void redisGivesSetsAndCountersAndItsErrorsAreBadLines() {
-        dump.prefixes = List.of("likes:", "count:");
-
         assertThat(dump.read(REAL.resolve("redis-sets.txt")))
                 .containsExactly("42 ann", ODD, "42 zoë", "my \"post\" bob", "42 +7", "my \"post\" +0");
         assertThat(dump.rejected)
@@ -151,39 +152,24 @@ class DumpTest {
     }
 
     @Test
-    void missingPrefixOptionIsReported() {
-        dump.read(REAL.resolve("redis-sets.txt"));
-        assertThat(dump.findings.warnings()).singleElement().asString().contains("--strip-prefix");
-
-        dump.prefixes = List.of("likes:");
-        assertThat(dump.read(REAL.resolve("redis-sets.txt"))).noneMatch(line -> line.startsWith("count:"));
-        assertThat(dump.rejected).contains("8 post: 'count:42' has none of the prefixes");
-    }
-
-    @Test
     void theScoresOfASortedSetAreDates() {
-        dump.prefixes = List.of("dated:");
-
         assertThat(dump.read(REAL.resolve("redis-sorted-sets.txt")))
                 .containsExactly(ANN, "42 zoë 2020-09-13T12:26:40.123000Z");
     }
 
-    @Test
-    void theMembersOfOneSetNeedOnlyTheirPost() throws IOException {
-        dump.post = Optional.of("42");
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "\"SMEMBERS q | 3",
+                "\"SMEMBERS q\"/ | 4",
+                "\"SMEMBERS q\"/\"bob\" | 4",
+                "\"ZRANGE q\"/\"bob\"/ | 4"
+            })
+    void truncatedRedisOutputIsRejectedWithItsLineNumber(String end, String line) throws IOException {
+        dump.read("\"SMEMBERS p\"\n\"ann\"\n" + end.replace('/', '\n'));
 
-        assertThat(dump.read(REAL.resolve("redis-members.txt"))).containsExactly("42 ann", ODD, "42 zoë");
-        assertThat(dump.read("user_id\nann\n(1 row)\n1) \"bob\"\nNOAUTH Authentication required.\n"))
-                .containsExactly("42 ann");
-        assertThat(dump.rejected).hasSize(4);
-    }
-
-    @Test
-    void aTruncatedEchoIsRejectedWithItsOwnLineNumber() throws IOException {
-        Path file = dump.file("\"SMEMBERS p\"\n\"ann\"\n\"SMEMBERS q", UTF_8);
-
-        assertThatThrownBy(() -> dump.lines(file)).hasMessageContaining("line 3");
-        assertThat(dump.rejected).singleElement().asString().startsWith("3");
+        assertThat(dump.rejected).singleElement().asString().startsWith(line);
     }
 
     @Test
@@ -202,14 +188,12 @@ class DumpTest {
                 p;;2020-01-01
                 p;b
 
-                p;"c"x;2020-01-01
+                p;NULL;2020-01-01
                 p;d;yesterday
                 p;e;2025-01-02
                 p;\uDBFF\uDFFF;
                 p;"f;g";
                 p;j;;
-                p;"h;
-                p;i;
                 """;
 
         assertThat(dump.read("\uFEFF" + text)).containsExactly("p a 2019-12-31T23:00:00.000000Z", "p f;g");
@@ -218,12 +202,11 @@ class DumpTest {
                 .containsExactly(
                         "3 user: missing",
                         "4 2 fields",
-                        "6 a quote is not closed properly",
+                        "6 user: 'NULL' is SQL's null value",
                         "7 date: 'yesterday'",
                         "8 date: '2025-01-02' is in the future",
                         "9 user: U+10FFFF is reserved",
-                        "11 4 fields",
-                        "12 a quote is not closed properly; skipped up to line 14");
+                        "11 4 fields");
     }
 
     @Test
@@ -295,20 +278,21 @@ class DumpTest {
 
     @ParameterizedTest
     @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
-            42,ann,2020-01-01\\n                                => --header NAME,NAME,NAME
-            [{"post":1}]\\n                                     => jq -c
-            -- INSERT\\n                                        => without --inserts
-            -- MySQL dump 10.13\\n                              => mysql --batch
-            COPY likes (post, user) FROM stdin;\\n              => ends in the middle
-            post\\tuser\\n1\\ta\\n\\.\\n2\\tb\\n                => continues after the end marker
-            ` post | user \\n------+------\\n    7 | ann\\n`    => psql --csv
-            +------+------+\\n| post | user |\\n                => mysql --batch
-            post,user\\r7,ann\\r                                => tr '
-            post,user\\n7,ann\\n7,bo                            => line 3 has no line break at its end
+            42,ann,2020-01-01\\n                                => If the file has no header
+            [{"post":1,"user":2}]\\n                            => To convert it
+            -- MySQL dump 10.13, for Linux\\n                   => To convert it
+            ` post | user \\n------+------\\n    7 | ann\\n`    => To convert it
+            +------+------+\\n| post | user |\\n                => To convert it
+            post|user\\n7|ann\\n(1 row)\\n                      => To convert it
+            sep=;\\npost;user\\n                                => To convert it
+            ann\\nbob\\n                                        => To convert it
+            PGDMP\\n                                            => To convert it
+            post,user\\n7,"a"x\\n7,b\\n                         => line 2: a quote is not closed
+            post,user\\n7,a\\n7,"b\\n7,c\\n                     => line 3: a quote is not closed
+            "SMEMBERS p"\\n"ann","bo                            => line 2: a value is truncated
             post,user\\n                                        => has no likes
             ``                                                  => has no likes
-            PK\3\4x                                             => Excel workbook
-            PGDMP\\n                                            => pg_restore
+            PK\3\4\0x                                           => a workbook
             """)
     void anUnusableFileIsRefusedAsAWhole(String text, String remedy) {
         assertThatThrownBy(() ->
@@ -317,12 +301,11 @@ class DumpTest {
                 .hasMessageContaining(remedy);
     }
 
-    @Test
-    void utf16WithoutAByteOrderMarkNeedsItsEncoding() throws IOException {
-        Path file = dump.file("post,user\n7,ann\n", UTF_16LE);
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE"})
+    void utf16IsRefusedWithARecipe(String charset) throws IOException {
+        Path file = dump.file("post,user\n7,ann\n", Charset.forName(charset));
 
-        assertThatThrownBy(() -> dump.read(file)).hasMessageContaining("--encoding UTF-16LE");
-        dump.encoding = UTF_16LE;
-        assertThat(dump.read(file)).containsExactly("7 ann");
+        assertThatThrownBy(() -> dump.read(file)).hasMessageContainingAll("UTF-16", Format.RECIPES);
     }
 }

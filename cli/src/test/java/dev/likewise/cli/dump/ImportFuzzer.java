@@ -1,7 +1,5 @@
 package dev.likewise.cli.dump;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.shell.Failure;
@@ -16,7 +14,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -30,10 +27,7 @@ public final class ImportFuzzer {
     /** Opening the store for rows that depend on each other takes a hundred times longer than the rest. */
     private static final char WITH_STORE = 's';
 
-    private static final char LIST_OF_USERS = 'u';
-    private static final char WITHOUT_HEADER = 'h';
-    private static final char DAY_FIRST = 'd';
-    private static final char LATIN_1 = 'l';
+    private static final char TRUST_IDS = 't';
     private static final char DEFAULTS = '-';
 
     /** Ends an input that needs the store, but lacks the option for it. */
@@ -95,17 +89,7 @@ public final class ImportFuzzer {
 
     private static Dump open(Path file, char option, boolean withStore) {
         Dump.Options options = new Dump.Options(
-                new Columns(Map.of(), List.of(), List.of()),
-                option == WITHOUT_HEADER ? List.of("post", "user", "date") : List.of(),
-                option == LIST_OF_USERS ? Optional.of("p") : Optional.empty(),
-                Optional.empty(),
-                option == LATIN_1 ? ISO_8859_1 : UTF_8,
-                Set.of(),
-                List.of(),
-                ZONE,
-                option == DAY_FIRST ? Optional.of(Dates.DateOrder.DMY) : Optional.empty(),
-                DUMPED_MICROS,
-                DUMPED_MICROS);
+                new Columns(Map.of(), List.of(), List.of()), option == TRUST_IDS, ZONE, DUMPED_MICROS, DUMPED_MICROS);
         return Dump.open(
                 file,
                 options,

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,11 +34,8 @@ class SuspiciousRowsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             NULL          | NULL
             \\N           | NULL
-            nan           | PLACEHOLDER
-            None          | PLACEHOLDER
-            <NA>          | PLACEHOLDER
-            `#N/A`        | PLACEHOLDER
-            undefined     | PLACEHOLDER
+            <NA>          | ERROR
+            `#N/A`        | ERROR
             7.0           | DECIMAL
             1,234         | DECIMAL
             1.23457E+11   | ROUNDED
@@ -52,15 +48,15 @@ class SuspiciousRowsTest {
             CORP\\\\ann   | QUOTES
             zo\uFFFD      | ENCODING
             """)
-    void aDamagedIdIsRejectedUnlessItsKindIsAllowed(String id, Suspicion kind) throws IOException {
+    void aDamagedIdIsRejectedUnlessIdsAreTrusted(String id, IdDamage kind) throws IOException {
         String quoted = '"' + id.replace("\"", "\"\"") + '"';
         String text = "post,user\np," + quoted + "\n" + quoted + ",ann\n";
 
         assertThat(dump.read(text)).isEmpty();
         assertThat(dump.rejected).containsExactly("2 " + kind.reason("user", id), "3 " + kind.reason("post", id));
-        assertThat(dump.findings.remedies()).singleElement().asString().endsWith("--allow " + kind.label());
+        assertThat(dump.findings.remedies()).singleElement().asString().endsWith("--trust-ids");
 
-        dump.allowed = Set.of(kind);
+        dump.trustsIds = true;
         assertThat(dump.read(text)).containsExactly("p " + id, id + " ann");
     }
 
@@ -74,7 +70,7 @@ class SuspiciousRowsTest {
     void longIdsThatAllEndInZerosWereRounded() throws IOException {
         String rounded = "post,user\np,ann\np,1234567890123450000\np,1234567890123460000\n";
 
-        assertThatThrownBy(() -> dump.read(rounded)).hasMessageContainingAll("user id", "line 3", "--allow rounded");
+        assertThatThrownBy(() -> dump.read(rounded)).hasMessageContainingAll("user id", "line 3", "--trust-ids");
         assertThat(dump.read(rounded + "p,1234567890123456789\n")).hasSize(4);
     }
 
@@ -84,10 +80,6 @@ class SuspiciousRowsTest {
                 .containsExactly("7 ann", "7 bob");
         assertThat(dump.findings.warnings()).containsExactly("line 3: the header is repeated and was skipped");
         assertThat(dump.rejected).containsExactly("5 row: 'user_id,post_id' looks like a header");
-
-        dump.header = List.of("post", "user");
-        assertThat(dump.read("post_id,user_id\n7,ann\n")).containsExactly("7 ann");
-        assertThat(dump.rejected).hasSize(1);
     }
 
     @Test
@@ -113,7 +105,7 @@ class SuspiciousRowsTest {
                 "{\"post\":7,\"user\":\"ann\"}\n{\"post\":7,\"user\":\"bob\",\"deleted\":true}\n"
             })
     void noColumnIsSkippedOrGuessedSilently(String text) {
-        assertThatThrownBy(() -> dump.read(text)).isInstanceOf(ColumnAdvice.UnresolvedColumnsException.class);
+        assertThatThrownBy(() -> dump.read(text)).isInstanceOf(Columns.MismatchException.class);
     }
 
     @Test
@@ -146,7 +138,7 @@ class SuspiciousRowsTest {
 
         dump.where = List.of("type!=comment");
         assertThat(dump.read(text)).containsExactly("7 ann");
-        assertThat(dump.rejected).containsExactly("3 type: 'Comment' almost matches 'comment' of --where");
+        assertThat(dump.rejected).containsExactly("3 'Comment' almost matches --where type!=comment");
     }
 
     @Test
@@ -199,11 +191,11 @@ class SuspiciousRowsTest {
     void conditionThatCannotExcludeAnythingIsReported() throws IOException {
         dump.where = List.of("deleted!=true");
         dump.read("post,user,deleted\np,ann,f\np,bob,t\n");
-        assertThat(dump.rejected).containsExactly("3 deleted: 't' almost matches 'true' of --where");
+        assertThat(dump.rejected).containsExactly("3 't' almost matches --where deleted!=true");
 
         dump.where = List.of("state!=removd");
         dump.read("post,user,state\np,ann,ok\np,bob,gone\n");
-        assertThat(dump.findings.warnings()).containsExactly("--where state!=removd excluded no rows: check its value");
+        assertThat(dump.findings.warnings()).containsExactly("--where state!=removd matches no row: check its value");
     }
 
     @Test
@@ -221,14 +213,47 @@ class SuspiciousRowsTest {
         assertThat(dump.findings.warnings()).singleElement().asString().startsWith("line 4: a quoted field contains");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"nan", "None", "NA", "undefined"})
+    void aNameThatResemblesAMissingValueIsImportedWithAWarning(String user) throws IOException {
+        dump.where = List.of("user!=");
+
+        assertThat(dump.read("post,user\np," + user + "\np,NULL\n")).containsExactly("p " + user);
+        assertThat(dump.findings.warnings())
+                .containsExactly("line 2: user: '" + user + "' is read as an id, but may be a missing value");
+    }
+
     @Test
-    void adviceOffersTheRowsThatLackAMember() {
-        assertThatThrownBy(() ->
-                        dump.read("{\"post\":\"p\",\"user\":\"a\"}\n{\"post\":\"p\",\"user\":\"b\",\"flag\":\"x\"}\n"))
-                .isInstanceOfSatisfying(
-                        ColumnAdvice.UnresolvedColumnsException.class,
-                        needed -> assertThat(needed.getMessage() + needed.details())
-                                .contains("--where flag=;"));
+    void eachValueThatMatchesNoRowCausesAWarning() throws IOException {
+        dump.where = List.of("rating=4", "rating=4.5", "rating=5", "rating=6", "rating=");
+
+        assertThat(dump.read("post,user,rating\np,a,4.0\np,b,4.5\np,c,5.0\n")).containsExactly("p b");
+        assertThat(dump.findings.warnings())
+                .containsExactly(
+                        "--where rating=4 matches no row: the file has the spelling '4.0'",
+                        "--where rating=5 matches no row: the file has the spelling '5.0'",
+                        "--where rating=6 matches no row: check its value",
+                        "--where rating= matches no row: check its value");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4,4.0", "Post,post", "t,true"})
+    void aValueThatMatchesOnlyOneSpellingCausesAWarning(String value, String other) throws IOException {
+        dump.where = List.of("x=" + value);
+
+        assertThat(dump.read("post,user,x\np,a," + value + "\np,b," + other + "\n"))
+                .containsExactly("p a");
+        assertThat(dump.findings.warnings()).singleElement().asString().contains("misses some rows", other);
+    }
+
+    @Test
+    void filtersDoNotDecideBetweenTwoCandidatesForARole() throws IOException {
+        String text = "account_id,post_id,user_id\n5,p,ann\n";
+        dump.where = List.of("account_id=5", "user_id!=");
+        assertThatThrownBy(() -> dump.read(text)).hasMessageContaining("the user could be any of account_id, user_id");
+
+        dump.roles = Map.of("user_id", "user");
+        assertThat(dump.read(text)).containsExactly("p ann");
     }
 
     @Test

@@ -118,7 +118,7 @@ class EraseCommandTest {
             strings = {
                 "erase --user nobody --dry-run",
                 "erase --users FILE --dry-run",
-                "import FILE --post p --dry-run",
+                "import FILE --dry-run",
                 "cluster retire no/such/replica --yes",
                 "cluster audit p --repair",
                 "fault eu --heal",

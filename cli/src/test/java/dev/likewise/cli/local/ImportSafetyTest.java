@@ -19,8 +19,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -35,7 +33,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Slow
 class ImportSafetyTest {
     private static final String COMMENTS = "post,user,date,record_type,record_key,record_value\n";
-    private static final Pattern OPTION = Pattern.compile("(--[a-z-]+) ('[^']*'|[^\\s,;]+)");
 
     @TempDir
     static Path dir;
@@ -61,69 +58,40 @@ class ImportSafetyTest {
         post = "p" + tests;
     }
 
-    /** Copies the options that follow {@code cue} in the error output, up to the next alternative. */
     @ParameterizedTest
-    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
-            votable_type,votable_id,voter_id,vote_flag / Post,POST,1,t / Post,POST,2,f / Comment,POST,3,t => again with => 1
-            id,votable_type,votable_id,voter_type,voter_id,vote_flag,vote_scope,vote_weight,created_at,updated_at \
-            / 1,Post,POST,User,1,t,,1,2020-01-01,2020-01-01 / 2,Post,POST,User,2,f,,1,2020-01-01,2020-01-01 => again with => 1
-            likeable_type,likeable_id,user_id / App\\Models\\Post,POST,1 / App\\Models\\Comment,POST,2 => again with => 1
-            record_type,record_id,user_id,created_at / Post,POST,1,2020-01-01 / Comment,POST,2,2020-01-01 => again with => 1
-            id,record_type,record_id,user_id / 1,post,POST,1 / 2,comment,POST,2             => again with => 1
-            parent_type,parent_id,user_id / Post,POST,1 / Comment,POST,2                    => again with => 1
-            post_id,user_id,score / POST,1,1 / POST,2,-1 / POST,3,-1                        => again with => 1
-            post_id,user_id,status / POST,1,like / POST,2,like / POST,2,unlike              => again with => 1
-            post_id,user_id,status / POST,1,active / POST,2,deleted                         => again with => 1
-            post_id,user_id,deleted_at / POST,1,NULL / POST,2,2020-01-01                    => again with => 1
-            post_id,user_id,deleted_at / POST,1,0000-00-00 00:00:00 / POST,2,2020-01-01     => again with => 1
-            post_id,user_id,Is Deleted / POST,1,False / POST,2,True / POST,3,               => again with => 1 3
-            ,post_id,user_id / 0,POST,1 / 1,POST,2                                          => again with => 1 2
-            post_id,user_id,state / POST,1,0 / POST,2,1                                     => them with  => 1
-            post_id,user_id,source / POST,1,web / POST,2,ios                                => not matter => 1 2
-            post_id,comment_id,user_id / POST,,1 / POST,9,2                                 => them with  => 1
-            post_id,user_id,user_id / POST,1,2                                              => instead of => 2
-            post_id,user_id,stamp / POST,1,2020-01-01                                       => of the like => 1
-            post_id,user_id,count / POST,1,2 / POST,2,2                                     => of likes   => 1 2
-            thing,user_id / POST,1                                                          => one with   => 1
-            post,user,event / POST,1,like / POST,2,page view                                => a like,    => 1
-            post,user,date / POST,1,31.01.2024 09:30                                        => hint:      => 1
-            post,user / POST,nan                                                            => as it is   => nan
-            post,user / POST,zoë                                                            => Americas   => zoë
-            post\tuser / POST\ta\\c                                                         => hint:      => a\\c
+    @CsvSource(delimiterString = "=>", textBlock = """
+            votable_type,votable_id,voter_id,vote_flag / Post,POST,1,t / Post,POST,2,f / Comment,POST,3,t \
+            => --where votable_type=Post --where vote_flag=t => 1
+            likeable_type,likeable_id,user_id / App\\Post,POST,1 / App\\Comment,POST,2 => --where likeable_type=App\\Post => 1
+            record_type,record_id,user_id / post,POST,1 / comment,POST,2 => --where record_type=post --column record_id=post => 1
+            post_id,user_id,score / POST,1,1 / POST,2,-1 / POST,3,-1                    => --where score=1        => 1
+            post_id,user_id,status / POST,1,like / POST,2,like / POST,2,unlike          => --column status=action => 1
+            post_id,user_id,deleted_at / POST,1,NULL / POST,2,2020-01-01                => --where deleted_at=    => 1
+            post_id,user_id,deleted_at / POST,1,0000-00-00 00:00:00 / POST,2,2020-01-01 => --where deleted_at=    => 1
+            post_id,user_id,gone / POST,1,False / POST,2,True / POST,3,                 => --where gone!=True     => 1 3
+            ,post_id,user_id / 0,POST,1 / 1,POST,2                                      => --ignore column1       => 1 2
+            post_id,comment_id,user_id / POST,,1 / POST,9,2                             => --where comment_id=    => 1
+            post_id,user_id,user_id / POST,1,2                        => --column user_id.2=user --ignore user_id => 2
+            post_id,user_id,stamp / POST,1,2020-01-01                                   => --column stamp=date    => 1
+            post_id,user_id,count / POST,1,2 / POST,2,2                                 => --column count=total   => 1 2
+            thing,user_id / POST,1                                                      => --column thing=post    => 1
+            post,user,event / POST,1,like / POST,2,view                                 => --where event!=view    => 1
+            post,user / POST,7.0                                                        => --trust-ids            => 7.0
             """)
-    void copiedAdviceGivesTheRightLikes(String rows, String cue, String likers) throws IOException {
+    void aMisleadingFileIsRefusedUntilOptionsExplainIt(String rows, String options, String likers) throws IOException {
         Path file = Files.writeString(
                 dir.resolve(post), rows.replace(" / ", "\n").replace("POST", post) + "\n", StandardCharsets.ISO_8859_1);
 
         CommandRun refused = forum.run("import", file.toString());
 
         assertThat(refused.exitCode()).as(refused.toString()).isIn(ExitCode.USAGE, ExitCode.NO);
-        assertThat(refused.err()).contains(cue);
+        assertThat(refused.err()).contains(options.split(" ", 2)[0]);
         assertThat(likers()).isEmpty();
 
-        String advice = refused.err().substring(refused.err().indexOf(cue)).split("\n|;| or |\\. ", -1)[0];
         List<String> arguments = new ArrayList<>(List.of(file.toString()));
-        for (Matcher option = OPTION.matcher(advice); option.find(); ) {
-            arguments.addAll(List.of(option.group(1), option.group(2).replace("'", "")));
-        }
+        arguments.addAll(List.of(options.split(" ")));
         forum.ok("import", arguments.toArray(String[]::new));
         assertThat(String.join(" ", likers())).isEqualTo(likers);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiterString = "=>", textBlock = """
-            record_type,record_id,user_id / Post,7,1 / Comment,7,2    => again with --where record_type=Post --column record_id=post
-            record_type,record_id,user_id / Article,7,1 / Comment,7,2 => --where record_type=Article or --where record_type=Comment
-            record_type,record_id,owner_id / Post,7,1                 => the user. Choose one with --column owner_id=user.
-            owner_type,owner_id,user_id / Team,7,1                    => no column is recognized as the post
-            """)
-    void adviceForAPolymorphicAssociationNeverFiltersOrIgnoresItsId(String rows, String advice) throws IOException {
-        Path file = Files.writeString(dir.resolve(post), rows.replace(" / ", "\n") + "\n");
-
-        CommandRun refused = forum.run("import", file.toString());
-
-        assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(ExitCode.USAGE);
-        assertThat(refused.err()).contains(advice).doesNotContainPattern("--(where|ignore) \\w+_id");
     }
 
     @Test
@@ -144,12 +112,13 @@ class ImportSafetyTest {
     @ParameterizedTest
     @CsvSource({"state,0,1", "rating,1,5", "votable_type,Article,Comment", "vote_flag,f,f", "dislike,t,f", "is_spam,1,1"
     })
-    void ambiguousColumnsGetNoRecommendation(String column, String first, String second) throws IOException {
+    void anUnknownColumnIsShownWithItsValues(String column, String first, String second) throws IOException {
         CommandRun run =
                 forum.run("import", file("post,user," + column + "\nPOST,1," + first + "\nPOST,2," + second + "\n"));
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).contains("if only some of its values").doesNotContain("again with");
+        assertThat(run.err()).contains("1 unknown column: " + column, "--where", "--column", "--ignore");
+        assertThat(run.out()).containsPattern(column + " +\\? +" + first);
     }
 
     @Test
@@ -174,12 +143,12 @@ class ImportSafetyTest {
                 forum.ok("import", file, "--dry-run", "--ignore", "id", "--where", "type=Post", "--zone", "+02:00");
 
         assertThat(run.out()).startsWith("""
-                COLUMN      READ AS    VALUES
-                id          ignored    1, 2
-                type        only Post  Post, Comment
-                item_id     post       a, b
-                member      user       ann, bob
-                created_at  date       2020-01-01 10:00, (empty)
+                COLUMN      READ AS  VALUES
+                id          ignored  1, 2
+                type        = Post   Post, Comment
+                item_id     post     a, b
+                member      user     ann, bob
+                created_at  date     2020-01-01 10:00, (empty)
 
                 LINE  POST  USER  DATE                         READ AS
                    2  a     ann   2020-01-01T08:00:00.000000Z  like
@@ -267,7 +236,7 @@ class ImportSafetyTest {
 
     @Test
     void exportsOfFormulasAndSuspiciousIdsImportUnchanged() throws IOException {
-        forum.ok("import", file("post,user\n\"=HYPERLINK(\"\"x\"\")\",NULL\n"), "--allow", "null");
+        forum.ok("import", file("post,user\n\"=HYPERLINK(\"\"x\"\")\",NULL\n"), "--trust-ids");
         String escaped = dir.resolve("escaped.csv").toString();
         String ndjson = dir.resolve("all.ndjson").toString();
 

@@ -114,7 +114,7 @@ class MovingTest {
     }
 
     @Test
-    void anExportForAConsumerIsFollowedByItsChangesAndGoesIntoAnImport() throws IOException {
+    void anExportForAConsumerIsFollowedByItsChangesAndOnlyItsCountsCanBeImported() throws IOException {
         Node from = start(config("us"));
         Node to = start(config("eu"));
         String text = EXPORT_HEADER + "p,ann,DATE,,,3,,\np,,DATE,40,,,,\n".replace("DATE", OLD);
@@ -130,18 +130,16 @@ class MovingTest {
         ok(run(from, "like", "p", "--user", "cy"));
         List<String> changes = ok(run(from, "changes", "--of", "likes", "--after", exported.text("cursor")))
                 .lines();
-        ok(run(to, "import", likes.toString(), "--strict"));
 
         assertThat(exported.number("lines")).isEqualTo(3);
         assertThat(counts).hasContent("{\"post\":\"p\",\"count\":41}");
         assertThat(changes).hasSize(2);
         assertThat(changes.get(0)).contains("\"user\":\"cy\",\"liked\":true");
         assertThat(changes.get(1)).startsWith("{\"cursor\":");
-        assertThat(ok(run(to, "export")).lines())
-                .containsExactlyInAnyOrderElementsOf(text.lines().toList());
-        assertThat(run(to, "import", file(changes.get(0))).err()).contains("not a like from an export");
+        assertThat(run(to, "import", likes.toString()).err()).contains("unknown columns");
+        assertThat(run(to, "import", file(changes.get(0))).err()).contains("unknown columns");
 
-        ok(run(to, "import", file(Files.readString(counts).replace("\"p\"", "\"q\""))));
+        ok(run(to, "import", file(Files.readString(counts).replace("\"p\"", "\"q\"")), "--column", "count=total"));
         assertThat(count(to, "q")).isEqualTo(41);
     }
 

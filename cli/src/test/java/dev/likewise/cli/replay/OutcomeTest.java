@@ -7,7 +7,6 @@ import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class OutcomeTest {
@@ -26,7 +25,7 @@ class OutcomeTest {
     void recordedTracesMatchTheirPublishedTotals() {
         Path file = Prerequisites.trace("polis-likes.csv");
 
-        Trace trace = Trace.read(file, Set.of());
+        Trace trace = Trace.read(file, false);
         Outcome outcome = Outcome.of(trace);
 
         assertThat(trace.taps()).isEqualTo(88_160);

@@ -3,14 +3,12 @@ package dev.likewise.cli.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.likewise.cli.dump.Suspicion;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,12 +61,10 @@ class TraceReaderTest {
     }
 
     @Test
-    void aDamagedIdIsRejectedUnlessItsKindIsAllowed() throws IOException {
-        assertThatThrownBy(() -> read("1,NULL,p1,like\n")).hasMessageContainingAll("line 1: user", "--allow null");
-        assertThatThrownBy(() -> read("1,u1,7.0,like\n")).hasMessageContainingAll("line 1: post", "--allow decimal");
-        assertThat(Trace.read(directory.resolve("t.csv"), Set.of(Suspicion.DECIMAL))
-                        .posts())
-                .containsExactly("7.0");
+    void aDamagedIdIsRejectedUnlessIdsAreTrusted() throws IOException {
+        assertThatThrownBy(() -> read("1,NULL,p1,like\n")).hasMessageContainingAll("line 1: user", "--trust-ids");
+        assertThatThrownBy(() -> read("1,u1,7.0,like\n")).hasMessageContainingAll("line 1: post", "--trust-ids");
+        assertThat(Trace.read(directory.resolve("t.csv"), true).posts()).containsExactly("7.0");
     }
 
     @Test
@@ -92,7 +88,7 @@ class TraceReaderTest {
     @Test
     void emptyAndMissingFilesAreReported() {
         assertThatThrownBy(() -> read("ts_ms,user,post,action\n")).hasMessageContaining("holds no taps");
-        assertThatThrownBy(() -> Trace.read(directory.resolve("nowhere.csv"), Set.of()))
+        assertThatThrownBy(() -> Trace.read(directory.resolve("nowhere.csv"), false))
                 .isInstanceOf(Failure.class)
                 .hasMessageContaining("cannot read");
     }
@@ -120,6 +116,6 @@ class TraceReaderTest {
     }
 
     private Trace read(byte[] bytes) throws IOException {
-        return Trace.read(Files.write(directory.resolve("t.csv"), bytes), Set.of());
+        return Trace.read(Files.write(directory.resolve("t.csv"), bytes), false);
     }
 }

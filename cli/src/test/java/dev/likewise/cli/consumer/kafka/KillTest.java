@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.Main;
+import dev.likewise.cli.Postgres;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;

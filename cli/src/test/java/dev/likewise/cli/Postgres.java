@@ -1,4 +1,4 @@
-package dev.likewise.cli.consumer.kafka;
+package dev.likewise.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** A real PostgreSQL. The test is skipped if none is installed. */
-final class Postgres implements AutoCloseable {
+public final class Postgres implements AutoCloseable {
     private static final boolean ROOT = System.getProperty("user.name").equals("root");
 
     private final Path programs;
@@ -30,7 +30,7 @@ final class Postgres implements AutoCloseable {
     private final int port = FreePorts.next();
 
     /** @param temporary a directory of the test, directly in the system's temporary directory */
-    Postgres(Path temporary) throws IOException {
+    public Postgres(Path temporary) throws IOException {
         programs = programs();
         data = Files.createDirectory(temporary.resolve("postgres"));
         if (ROOT) {
@@ -70,11 +70,15 @@ final class Postgres implements AutoCloseable {
         assertThat(process.onExit().join().exitValue()).as(output).isZero();
     }
 
-    String url() {
+    public int port() {
+        return port;
+    }
+
+    public String url() {
         return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres";
     }
 
-    void execute(String sql) throws SQLException {
+    public void execute(String sql) throws SQLException {
         try (Connection connection = DriverManager.getConnection(url());
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
@@ -82,7 +86,7 @@ final class Postgres implements AutoCloseable {
     }
 
     /** Returns the rows of a query that selects a string and a number. */
-    Map<String, Long> numbers(String sql) throws SQLException {
+    public Map<String, Long> numbers(String sql) throws SQLException {
         try (Connection connection = DriverManager.getConnection(url());
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {

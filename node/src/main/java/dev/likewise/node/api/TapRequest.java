@@ -14,6 +14,7 @@ import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.TapOutcome;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A tap as plain data. It contains everything that the engine needs to build the tap's {@link IdempotencyRecord}.
@@ -61,6 +62,11 @@ public record TapRequest(
         public static Age now() {
             long now = System.nanoTime();
             return new Age(0, now, now);
+        }
+
+        /** Returns a copy with the age that the client has reported. */
+        public Age withMillis(long millis) {
+            return new Age(TimeUnit.MILLISECONDS.toMicros(millis), arrivedAfter, readAt);
         }
     }
 

@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -81,6 +82,30 @@ class AbandonedRequestTest {
         }
         assertThat(running.node.register("given-up", "u").present()).isFalse();
         assertThat(running.node.register("by-half", "u").present()).isTrue();
+    }
+
+    /** Otherwise an upload of a few seconds would look like a pause of the node, and its taps would be rejected. */
+    @Test
+    void waitForABodyIsMeasuredFromTheHead() {
+        AtomicLong readAt = new AtomicLong();
+        running.node.deliverBy((pending, completion) -> {
+            readAt.set(pending.request().age().readAt());
+            pending.executor().execute(completion);
+        });
+        String line = "{\"user\":\"u\",\"post\":\"p\",\"action\":\"like\"}";
+        try (RawClient client = running.raw()) {
+            client.request(
+                    "POST",
+                    "/v1/likes:batch",
+                    "Expect: 100-continue",
+                    "Content-Type: application/x-ndjson",
+                    "Content-Length: " + line.length());
+            assertThat(client.headResponse().status()).isEqualTo(100);
+            long beforeBody = System.nanoTime();
+
+            assertThat(client.send(line).response().status()).isEqualTo(200);
+            assertThat(readAt.get() - beforeBody).isNegative();
+        }
     }
 
     @Test

@@ -84,7 +84,7 @@ final class BatchRoute implements Route {
         }
         Batch batch = new Batch(responder);
         try {
-            services.pool().run(responder, () -> batch.start(request.body(), request.readAfter()));
+            services.pool().run(responder, () -> batch.start(request.body(), request.arrival()));
         } catch (ServiceException shed) {
             running.decrementAndGet();
             throw shed;
@@ -151,16 +151,15 @@ final class BatchRoute implements Route {
         /**
          * Parses the lines and starts to submit them. Blocks on disk I/O.
          *
-         * @param arrivedAfter see {@link TapRequest.Age}
          * @throws ServiceException 413 if there are too many lines
          */
-        void start(byte[] body, long arrivedAfter) {
+        void start(byte[] body, TapRequest.Age arrival) {
             try {
                 int number = 0;
                 for (byte[] text : JsonFields.lines(body, LINES_MAX)) {
                     number++;
                     if (text.length > 0) {
-                        read(number, text, arrivedAfter);
+                        read(number, text, arrival);
                     }
                 }
             } catch (RuntimeException e) {
@@ -171,10 +170,10 @@ final class BatchRoute implements Route {
             responder.executor().execute(this::submitMore);
         }
 
-        private void read(int number, byte[] text, long arrivedAfter) {
+        private void read(int number, byte[] text, TapRequest.Age arrival) {
             Line line;
             try {
-                line = new Line(number, tap(JsonFields.read(text), arrivedAfter), null);
+                line = new Line(number, tap(JsonFields.read(text), arrival), null);
             } catch (ServiceException problem) {
                 rejected.put(number, problem.getMessage());
                 return;
@@ -184,13 +183,13 @@ final class BatchRoute implements Route {
             }
         }
 
-        private TapRequest tap(JsonFields json, long arrivedAfter) {
+        private TapRequest tap(JsonFields json, TapRequest.Age arrival) {
             json.requireOnly(FIELDS);
             String user = Query.checkedAccountOrVisitor("user", json.text("user"));
             String post = Query.checkedId("post", json.text("post"));
             json.require("action");
             boolean like = json.oneOf("action", "", "like", "unlike").equals("like");
-            TapRequest.Age age = likes.ages().age(json, arrivedAfter);
+            TapRequest.Age age = likes.ages().age(json, arrival);
             Optional<IdempotencyKey> key =
                     json.has("key") ? Optional.of(IdempotencyKeys.parse("key", json.text("key"))) : Optional.empty();
             return new TapRequest(RegisterKey.like(post, user), like, false, null, age, key)

@@ -66,8 +66,8 @@ public final class RegisterWriter {
      */
     public void write(
             Request request, Requester requester, List<RegisterUpdate> writes, Consumer<WriteResult> onDurable) {
-        Age age = new Age(0, request.readAfter(), System.nanoTime());
-        admission.admitWrites(request, writes, requester, () -> submit(age, requester, writes, onDurable));
+        admission.admitWrites(
+                request, writes, requester, () -> submit(request.arrival(), requester, writes, onDurable));
     }
 
     /**

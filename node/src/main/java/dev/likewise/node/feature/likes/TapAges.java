@@ -5,7 +5,6 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.http.server.JsonFields;
 import java.time.Clock;
-import java.util.concurrent.TimeUnit;
 
 /** Validates the age that a client reports for a delayed tap, for example one that it queued while offline. */
 public final class TapAges {
@@ -30,20 +29,19 @@ public final class TapAges {
     /**
      * Returns the age of a tap that arrived as a JSON object.
      *
-     * @param arrivedAfter see {@link Age}
      * @throws ServiceException 400 if the age or time is invalid
      */
-    public Age age(JsonFields fields, long arrivedAfter) {
+    public Age age(JsonFields fields, Age arrival) {
         long millis = fields.integer(AGE_FIELD, 0);
         requireValidAge(AGE_FIELD, millis);
         return fields.has(TIME_FIELD)
-                ? ageByTime(TIME_FIELD, fields.integer(TIME_FIELD, 0), millis, arrivedAfter)
-                : new Age(TimeUnit.MILLISECONDS.toMicros(millis), arrivedAfter, System.nanoTime());
+                ? ageByTime(TIME_FIELD, fields.integer(TIME_FIELD, 0), millis, arrival)
+                : arrival.withMillis(millis);
     }
 
     /** Returns the age of a tap that states its time. Such an age already includes network and socket delays. */
-    Age ageByTime(String name, long tappedAt, long ageMillis, long arrivedAfter) {
-        long readAt = System.nanoTime();
+    Age ageByTime(String name, long tappedAt, long ageMillis, Age arrival) {
+        Age now = Age.now();
         long limit = view.tapAgeLimitMillis();
         long elapsed = clock.millis() - tappedAt;
         if (tappedAt < 0 || elapsed > limit) {
@@ -51,9 +49,7 @@ public final class TapAges {
             throw ServiceException.field(
                     name, name + ": " + reason + " (expected: milliseconds since 1970, within the last " + limit + ")");
         }
-        return elapsed > ageMillis + CLOCK_TOLERANCE_MILLIS
-                ? new Age(TimeUnit.MILLISECONDS.toMicros(elapsed), readAt, readAt)
-                : new Age(TimeUnit.MILLISECONDS.toMicros(ageMillis), arrivedAfter, readAt);
+        return elapsed > ageMillis + CLOCK_TOLERANCE_MILLIS ? now.withMillis(elapsed) : arrival.withMillis(ageMillis);
     }
 
     void requireValidAge(String name, long millis) {

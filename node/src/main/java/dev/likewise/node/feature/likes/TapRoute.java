@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -216,8 +215,8 @@ public final class TapRoute implements Route {
         String time = request.onlyHeader(HeaderNames.TAP_TIME, TIME_HEADER);
         ages.requireValidAge(AGE_HEADER, millis);
         return time == null
-                ? new Age(TimeUnit.MILLISECONDS.toMicros(millis), request.readAfter(), System.nanoTime())
-                : ages.ageByTime(TIME_HEADER, parseNumber(time), millis, request.readAfter());
+                ? request.arrival().withMillis(millis)
+                : ages.ageByTime(TIME_HEADER, parseNumber(time), millis, request.arrival());
     }
 
     /** Parses a numeric header. Returns 0 if it is absent, and -1 if it is not a number. */

@@ -306,7 +306,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         String user = credentials.requireUser(request);
         String post = Query.checkedId("post", message.text("post"));
         String id = message.text("id");
-        Age age = likes.ages().age(message, socket.readAfter());
+        Age age = likes.ages().age(message, new Age(0, socket.readAfter(), System.nanoTime()));
         int reaction = likes.reactions().parseKind(message, like);
         tapsInFlight++;
         updateReading();
@@ -337,7 +337,8 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     }
 
     /**
-     * Called from any thread when the user likes or unlikes a post, on any connection or node; see {@link LiveClient#ownLikeChanged}.
+     * Called from any thread when the user likes or unlikes a post, on any connection or node; see {@link
+     * LiveClient#ownLikeChanged}.
      */
     void ownLikeChanged(LiveHub.LiveTopic topic, boolean liked, boolean countIsCurrent) {
         executor().execute(() -> client.ownLikeChanged(topic, liked, countIsCurrent));

@@ -2,6 +2,7 @@ package dev.likewise.node.http.server;
 
 import com.google.protobuf.ByteString;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.budget.Client;
 import dev.likewise.replication.proto.ForwardedRead;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
@@ -36,7 +37,7 @@ public final class Request {
     private final HttpHeaders headers;
     private final InetAddress client;
     private final HttpServer server;
-    private final long readAfter;
+    private final Age arrival;
     private volatile Client chargedTo;
     private Caller caller = Caller.ANONYMOUS;
     private byte[] body = NO_BODY;
@@ -59,7 +60,7 @@ public final class Request {
         this.headers = head.headers();
         this.client = client;
         this.server = server;
-        this.readAfter = readAfter;
+        this.arrival = new Age(0, readAfter, begun);
         this.chargedTo = client == null ? Client.TRUSTED : server.budgets().clientOf(client);
     }
 
@@ -277,11 +278,11 @@ public final class Request {
     }
 
     /**
-     * Returns a {@link System#nanoTime} before the request arrived, which is long ago if the node was paused (ADR
-     * 0015).
+     * Returns when the head arrived. Any later wait, for the body or for earlier requests, is measured from there, and
+     * so is not mistaken for a pause of the node (ADR 0015).
      */
-    public long readAfter() {
-        return readAfter;
+    public Age arrival() {
+        return arrival;
     }
 
     Router.Resource resource() {

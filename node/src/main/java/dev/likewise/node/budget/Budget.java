@@ -26,7 +26,7 @@ public final class Budget {
     /** Evicted leases are released asynchronously. Meanwhile, the limit may be exceeded by this fraction. */
     private static final int OVERDRAFT_DIVISOR = 8;
 
-    /** A network that holds no more than this fraction of the limit has not caused the scarcity. */
+    /** A network that wants no more than this fraction of the limit has not caused the scarcity. */
     private static final int BYSTANDER_DIVISOR = 100;
 
     private final long limit;
@@ -61,7 +61,9 @@ public final class Budget {
 
     /** Tests whether a client could acquire an amount now, without acquiring it. A rejection is counted. */
     public synchronized Optional<Rejection> check(Client client, long amount) {
-        return fits(client, amount, used) || !victimsFor(client, amount).isEmpty() ? Optional.empty() : reject(client);
+        return fits(client, amount, used) || !victimsFor(client, amount).isEmpty()
+                ? Optional.empty()
+                : reject(client, amount);
     }
 
     private Optional<Rejection> makeRoom(Client client, long amount, long usedBefore) {
@@ -70,7 +72,7 @@ public final class Budget {
         }
         List<Lease> victims = victimsFor(client, amount);
         victims.forEach(Lease::evict);
-        return victims.isEmpty() ? reject(client) : Optional.empty();
+        return victims.isEmpty() ? reject(client, amount) : Optional.empty();
     }
 
     private boolean fits(Client client, long amount, long usedBefore) {
@@ -89,8 +91,9 @@ public final class Budget {
         return used > limit + limit / OVERDRAFT_DIVISOR ? List.of() : holdings.victimsFor(client, amount);
     }
 
-    private Optional<Rejection> reject(Client client) {
-        boolean isBystander = holdings.ofNetwork(client) <= limit / BYSTANDER_DIVISOR;
+    private Optional<Rejection> reject(Client client, long amount) {
+        boolean isBystander =
+                !hasShare(client) || holdings.ofNetwork(client) + amount <= Math.max(1, limit / BYSTANDER_DIVISOR);
         return rejections.add(client, isBystander ? RejectionCause.LIMIT : RejectionCause.SHARE);
     }
 
@@ -194,7 +197,7 @@ public final class Budget {
 
         /** The amount stays in use until the owner releases it, but no longer counts against the client. */
         private void evict() {
-            Optional<Rejection> reason = reject(client);
+            Optional<Rejection> reason = reject(client, 0);
             attribute(amount, 0);
             eviction = reason;
             owner.evict();

@@ -94,7 +94,11 @@ public final class FeatureHost implements AutoCloseable {
                 new Cors(settings.ports().corsOrigins().stream()
                         .map(CorsOrigin::text)
                         .toList()),
-                new ReadPool(settings.serving().readThreads(), budgets.of(Resource.QUEUED_READS), supervisor),
+                new ReadPool(
+                        settings.serving().readThreads(),
+                        budgets.of(Resource.QUEUED_READS),
+                        backend.nanos(),
+                        supervisor),
                 budgets,
                 counters,
                 backend.clock(),

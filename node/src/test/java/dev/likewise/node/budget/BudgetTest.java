@@ -49,7 +49,7 @@ class BudgetTest {
         IntStream.range(0, 256).forEach(host -> takeAll(client("198.51.100." + host)));
 
         assertThat(budget.used()).isBetween(8_000L, 8_016L);
-        assertThat(budget.lease(ANN).grow(1_000)).map(Rejection::cause).contains(RejectionCause.LIMIT);
+        assertThat(budget.lease(ANN).grow(1_000)).map(Rejection::cause).contains(RejectionCause.SHARE);
         assertThat(budget.lease(ANN).grow(400)).isEmpty();
     }
 

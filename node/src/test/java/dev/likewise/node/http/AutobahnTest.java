@@ -105,7 +105,7 @@ class AutobahnTest {
                 Authenticator.OPERATOR,
                 Cors.NONE,
                 Limits.DEFAULT,
-                new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), new Supervisor()),
+                new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), System::nanoTime, new Supervisor()),
                 Mount.NONE,
                 RequestObserver.NONE);
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

@@ -52,7 +52,8 @@ class RequestAccountingTest {
     private final CompletableFuture<Boolean> hadTimeAfterRoute = new CompletableFuture<>();
     private final CompletableFuture<Request> received = new CompletableFuture<>();
     private final Supervisor supervisor = new Supervisor();
-    private final ReadPool pool = new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), supervisor);
+    private final ReadPool pool =
+            new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), System::nanoTime, supervisor);
     private final EventLoops loops = new EventLoops(1, supervisor);
     private final List<String> messages = new CopyOnWriteArrayList<>();
     private HttpServer server;

@@ -11,6 +11,7 @@ import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.host.Services;
+import dev.likewise.node.http.server.Dispatcher;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
@@ -278,7 +279,10 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
 
     private void send(CallReply.Builder reply) {
         CallReply complete = reply.setId(call.getId()).build();
-        link.reserve(complete.getSerializedSize())
+        // A 429 would tell the client of a write that it had no effect.
+        boolean isRead = call.getRequest().getRead().getMethod().equals("GET")
+                || call.getRequest().getRead().getTarget().startsWith(Dispatcher.FOR_GATEWAYS);
+        link.reserve(isRead ? chargedTo() : Client.TRUSTED, complete.getSerializedSize())
                 .ifPresentOrElse(rejection -> refuse(ServiceException.of(rejection)), () -> link.send(complete));
     }
 

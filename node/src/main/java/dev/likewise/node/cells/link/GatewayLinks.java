@@ -200,8 +200,7 @@ public final class GatewayLinks implements Feature, CountWatch {
         private final Queue<CallReply> replies = new ConcurrentLinkedQueue<>();
         private final Queue<Push> pushes = new ConcurrentLinkedQueue<>();
         private final AtomicBoolean flushScheduled = new AtomicBoolean();
-        private final Lease unsent =
-                services.budgets().of(Resource.RESPONSE_BYTES).lease(Client.TRUSTED);
+        private final Queue<Lease> unsent = new ConcurrentLinkedQueue<>();
         private final Map<Watched, Set<String>> subscriptions = Map.of(
                 Watched.POST, ConcurrentHashMap.newKeySet(),
                 Watched.USER, ConcurrentHashMap.newKeySet(),
@@ -285,9 +284,23 @@ public final class GatewayLinks implements Feature, CountWatch {
             return socket.loop();
         }
 
-        /** Charges a large reply to the budget for responses, until the gateway has caught up. Thread-safe. */
-        Optional<Rejection> reserve(int bytes) {
-            return bytes <= SMALL_REPLY_BYTES ? Optional.empty() : unsent.growIfNotExhausted(bytes);
+        /** Charges a large reply to the client that has asked for it, until the gateway has caught up. Thread-safe. */
+        Optional<Rejection> reserve(Client client, int bytes) {
+            if (bytes <= SMALL_REPLY_BYTES) {
+                return Optional.empty();
+            }
+            Lease lease = services.budgets().of(Resource.RESPONSE_BYTES).lease(client);
+            Optional<Rejection> rejection = lease.growIfNotExhausted(bytes);
+            if (rejection.isEmpty()) {
+                unsent.add(lease);
+            }
+            return rejection;
+        }
+
+        private void releaseUnsent() {
+            for (Lease lease = unsent.poll(); lease != null; lease = unsent.poll()) {
+                lease.release();
+            }
         }
 
         /** Queues a reply. Thread-safe. */
@@ -479,7 +492,7 @@ public final class GatewayLinks implements Feature, CountWatch {
             } while (!replies.isEmpty() || !pushes.isEmpty());
             socket.flush();
             if (ended || socket.isWritable()) {
-                unsent.release();
+                releaseUnsent();
             }
         }
 
@@ -528,7 +541,7 @@ public final class GatewayLinks implements Feature, CountWatch {
         @Override
         public void ended() {
             ended = true;
-            unsent.release();
+            releaseUnsent();
             subscribers.remove(this);
             timers.forEach(timer -> timer.cancel(false));
             unsubscribeAll();

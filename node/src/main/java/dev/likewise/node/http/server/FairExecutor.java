@@ -54,6 +54,12 @@ public final class FairExecutor implements AutoCloseable {
         return rejection;
     }
 
+    /** Whether a client has a share, and a new task would wait behind earlier ones of its own. */
+    synchronized boolean hasBacklog(Client client) {
+        Lane lane = lanes.get(client);
+        return lane != null && !lane.tasks.isEmpty() && queued.hasShare(client);
+    }
+
     /** One client's tasks. A lane has at most one place in the threads' queue, which makes that queue a round robin. */
     private final class Lane {
         private final Client client;

@@ -5,35 +5,54 @@ import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.work.Supervisor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** The threads that block on disk reads, so that event loops do not have to. Reads that overflow the queue are shed. */
 public final class ReadPool implements AutoCloseable {
     private static final int RETRY_SECONDS = 1;
+
+    /** An address could otherwise queue minutes of work, and a gateway would take the silence for a broken node. */
+    private static final int WAIT_SECONDS_MAX = 5;
 
     private static final int BULK_THREADS = 2;
     private static final int BULK_QUEUE_MAX = 8;
 
     private final FairExecutor threads;
     private final FairExecutor bulk;
+    private final LongSupplier nanos;
 
     /**
      * @param size how many threads, at least 1
      * @param queued counts the reads that wait for one
+     * @param nanos a monotonic clock
      */
-    public ReadPool(int size, Budget queued, Supervisor supervisor) {
+    public ReadPool(int size, Budget queued, LongSupplier nanos, Supervisor supervisor) {
+        this.nanos = nanos;
         threads = new FairExecutor(supervisor, "read", size, queued);
         bulk = new FairExecutor(supervisor, "bulk", BULK_THREADS, new Budget(Resource.QUEUED_READS, BULK_QUEUE_MAX, 0));
     }
 
     /**
-     * Queues a read that responds to a client. An exception results in a problem response.
+     * Queues a read that responds to a client. An exception or an excessive wait results in a problem response.
      *
      * @throws ServiceException 429 or 503 if the queue is full
      */
     public void run(Requester requester, Runnable task) {
-        ServiceException.throwIfPresent(threads.offer(requester.chargedTo(), () -> requester.guard(task)));
+        Client client = requester.chargedTo();
+        boolean waitsForItself = threads.hasBacklog(client);
+        long deadline = nanos.getAsLong() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
+        ServiceException.throwIfPresent(threads.offer(client, () -> {
+            if (waitsForItself && nanos.getAsLong() - deadline > 0) {
+                requester.refuse(
+                        ServiceException.of(new Rejection(Resource.QUEUED_READS, Rejection.RejectionCause.SHARE)));
+            } else {
+                requester.guard(task);
+            }
+        }));
     }
 
     /**

@@ -509,7 +509,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
                 release();
             } else if (connection.isAbandoned()) {
                 refuse(new ServiceException(
-                        ErrorCode.OVERLOADED, "the client disconnected before the node processed this request"));
+                        ErrorCode.REQUEST_TIMEOUT, "the client disconnected before the node processed this request"));
             } else {
                 run();
             }

@@ -11,8 +11,13 @@ import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.work.Supervisor;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ReadPoolTest {
@@ -37,7 +42,8 @@ class ReadPoolTest {
     void readIsShedWhenTheQueueIsFull() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);
-        try (ReadPool pool = new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), new Supervisor())) {
+        try (ReadPool pool =
+                new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), System::nanoTime, new Supervisor())) {
             pool.run(NOBODY, () -> {
                 begun.countDown();
                 await(released);
@@ -51,6 +57,33 @@ class ReadPoolTest {
                         assertThat(problem.shed()).isEqualTo(ShedReason.BUDGET);
                     });
             released.countDown();
+        }
+    }
+
+    @Test
+    void readThatWaitsTooLongBehindItsOwnAddressIsRateLimited() {
+        record Reader(Client chargedTo, Executor executor, CompletableFuture<String> outcome) implements Requester {
+            @Override
+            public void refuse(ServiceException problem) {
+                outcome.complete(problem.code().name());
+            }
+        }
+        AtomicLong nanos = new AtomicLong();
+        CountDownLatch released = new CountDownLatch(1);
+        List<Reader> readers = Stream.of(1, 1, 2)
+                .map(host -> new Reader(new Client(4, host), Runnable::run, new CompletableFuture<>()))
+                .toList();
+        try (ReadPool pool =
+                new ReadPool(1, new Budget(Resource.QUEUED_READS, 100, 25), nanos::get, new Supervisor())) {
+            pool.run(NOBODY, () -> await(released));
+            readers.forEach(reader -> pool.run(reader, () -> reader.outcome().complete("served")));
+
+            nanos.set(TimeUnit.SECONDS.toNanos(6));
+            released.countDown();
+
+            assertThat(readers)
+                    .map(reader -> reader.outcome().join())
+                    .containsExactly("served", "TOO_MANY_REQUESTS", "served");
         }
     }
 

@@ -4,6 +4,7 @@ import dev.likewise.simulations.bench.Generator.Load;
 import dev.likewise.simulations.bench.Generator.Sample;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,15 +26,17 @@ final class FairShare {
 
     private FairShare() {}
 
-    static void addContenders(Testbed testbed, BenchOptions options, Comparison comparison) throws IOException {
+    /** @param secret for tokens, without which a node would trust every client */
+    static void addContenders(Testbed testbed, BenchOptions options, Comparison comparison, Path secret)
+            throws IOException {
         Generator generator = testbed.generator();
         // The default burst would flatter a short turn.
-        for (Nodes nodes : testbed.nodes(RATE, limitedTo(RATE_ADDRESS, RATE_ADDRESS / 20, options))) {
+        for (Nodes nodes : testbed.nodes(RATE, limitedTo(RATE_ADDRESS, RATE_ADDRESS / 20, options, secret))) {
             Load load = pings(nodes, CONNECTIONS).withRate(EXCESS * RATE_ADDRESS);
             testbed.warmUp(nodes, load);
             comparison.addTurn(nodes.name(), () -> metrics(generator.run(load, options.turnSeconds()), RATE_ADDRESS));
         }
-        for (Nodes nodes : testbed.nodes(CPU, limitedTo(1_000_000, 1_000_000, options))) {
+        for (Nodes nodes : testbed.nodes(CPU, limitedTo(1_000_000, 1_000_000, options, secret))) {
             Load load = pings(nodes, CONNECTIONS);
             generator.run(load, options.warmUpSeconds());
             comparison.addTurn(nodes.name(), () -> {
@@ -55,11 +58,15 @@ final class FairShare {
         }
     }
 
-    private static Nodes.Topology limitedTo(int rate, int burst, BenchOptions options) {
+    private static Nodes.Topology limitedTo(int rate, int burst, BenchOptions options, Path secret) {
         return Nodes.Topology.region(
                 1,
                 options.settingsAnd(
-                        "auth=visitor", "event-loops=1", "rate-address=" + rate, "rate-address-burst=" + burst));
+                        "auth=jwt",
+                        "jwt-secret-file=" + secret,
+                        "event-loops=1",
+                        "rate-address=" + rate,
+                        "rate-address-burst=" + burst));
     }
 
     private static Load pings(Nodes nodes, int connections) {

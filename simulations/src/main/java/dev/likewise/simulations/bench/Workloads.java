@@ -87,7 +87,7 @@ final class Workloads {
             case RAMP -> ramp();
             case OVERLOAD -> overload();
             case MIXED -> taps(() -> Traffic.mixed(MIXED_POSTS), options.connections);
-            case FAIR_SHARE -> FairShare.addContenders(testbed, options, comparison);
+            case FAIR_SHARE -> FairShare.addContenders(testbed, options, comparison, newSecret());
             case IDLE -> idle();
             case FEED -> stores.feed();
             case SOAK -> stores.soak();
@@ -253,9 +253,13 @@ final class Workloads {
         }
     }
 
-    private void deployed() throws IOException {
-        Path secret = Files.writeString(
+    private Path newSecret() throws IOException {
+        return Files.writeString(
                 testbed.directory("tokens").resolve("secret"), UUID.randomUUID().toString());
+    }
+
+    private void deployed() throws IOException {
+        Path secret = newSecret();
         // All users share the generator's address, so its limits are as high as possible or off. Those of a user apply.
         List<String> settings = options.settingsAnd(
                 "auth=jwt",

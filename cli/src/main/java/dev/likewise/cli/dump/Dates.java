@@ -23,9 +23,15 @@ public final class Dates {
     private static final Pattern TIMESTAMP = Pattern.compile("(\\d{4})-(\\d\\d)-(\\d\\d)"
             + "(?:[T ](\\d\\d?):(\\d\\d)(?::(\\d\\d)(?:\\.(?<fraction>\\d{1,9}))?)? ?(?<zone>Z|UTC|[+-][\\d:]+)?)?");
 
-    /** Fewer digits are a rank or a day like 20240131. Redis writes large scores with e+, whereas E+ is a spreadsheet's rounding. */
+    /**
+     * Fewer digits are a rank or a day like 20240131. Redis writes large scores with e+, whereas E+ is a spreadsheet's
+     * rounding.
+     */
     private static final Pattern UNIX_TIME =
             Pattern.compile("[1-9][0-9]{8,18}(\\.[0-9]{1,20})?|[1-9](\\.[0-9]{1,20})?e\\+(0?9|1[0-8])");
+
+    /** A timestamp like 202401310930, which as Unix time would be in 1976. */
+    private static final Pattern COMPACT = Pattern.compile("(19|20)[0-9]{10}([0-9]{2}|[0-9]{5})?");
 
     private Dates() {}
 
@@ -36,7 +42,7 @@ public final class Dates {
      * @throws IllegalArgumentException with a message for the user
      */
     public static long parse(String text, ZoneId zone) {
-        if (UNIX_TIME.matcher(text).matches()) {
+        if (UNIX_TIME.matcher(text).matches() && !COMPACT.matcher(text).matches()) {
             BigDecimal number = new BigDecimal(text);
             int digits = number.precision() - number.scale();
             return number.movePointRight(digits <= 11 ? 6 : digits <= 14 ? 3 : digits <= 17 ? 0 : -3)

@@ -70,7 +70,9 @@ final class JsonReader {
     private static void requireType(Column column, JsonToken token) {
         boolean takesBoolean = column.role().isEmpty() || column.is(Role.ACTION) || column.is(Role.FORMULAS_ESCAPED);
         if ((column.isUsed() && token.isStructStart()) || (token.isBoolean() && !takesBoolean)) {
-            throw new IllegalArgumentException(column.name() + ": neither a string nor a number");
+            throw new Rejection(
+                    column.name() + ": neither a string nor a number",
+                    "extract nested values with jq: " + Format.RECIPES);
         }
     }
 }

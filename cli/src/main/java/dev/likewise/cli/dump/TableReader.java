@@ -98,7 +98,9 @@ final class TableReader extends AbstractBaseCsvCallbackHandler<Row> {
             findings.warn(row.line(), "the header is repeated and was skipped");
         } else {
             if (!isExport && fields.stream().anyMatch(this::containsRow)) {
-                findings.warn(row.line(), "a quoted field contains lines that look like rows, so a quote may be stray");
+                findings.warn(
+                        row.line(),
+                        "a quoted field contains lines that look like rows, which are not imported: if its quote is stray, remove it");
             }
             rows.accept(row);
         }

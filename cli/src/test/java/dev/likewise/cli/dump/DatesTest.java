@@ -33,7 +33,17 @@ class DatesTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"20170714", "1", "-1500000000", "0000-00-00 00:00:00", "2017-02-30", "1e999999", "2017-07-14T02"
+            strings = {
+                "20170714",
+                "201707140240",
+                "20170714024000",
+                "20170714024000000",
+                "1",
+                "-1500000000",
+                "0000-00-00 00:00:00",
+                "2017-02-30",
+                "1e999999",
+                "2017-07-14T02"
             })
     void invalidDatesAreRejected(String date) {
         assertThatThrownBy(() -> Dates.parse(date, BERLIN)).hasMessageContaining("expected: like 2024");

@@ -44,7 +44,7 @@ final class SharedAddressWarning {
 
     /** Records that a setting has rejected a request. The caller is as in {@link #observe}. */
     void rejected(Client address, String setting, Object caller) {
-        limited.get(address, first -> new Limited(setting, ConcurrentHashMap.newKeySet()));
+        limited.asMap().computeIfAbsent(address, first -> new Limited(setting, ConcurrentHashMap.newKeySet()));
         observe(address, caller);
     }
 

@@ -223,7 +223,7 @@ class AbuseTest {
                 Map.entry(Attack.UNREAD_COMMENT_PAGES, "response_bytes"),
                 Map.entry(Attack.UNFINISHED_BODIES, "body_bytes"),
                 Map.entry(Attack.UNFINISHED_HEADS, "request_bytes"))) {
-            attack.getKey().run(newAttacker("127.68." + attack.getKey().ordinal() + ".1", URI.create(url)));
+            attack.getKey().run(newAttacker("127.68." + attackers.size() + ".1", URI.create(url)));
             await(attack.getValue())
                     .until(() -> budgetMetric(adminUrl, "rejections_total{cause=\"share\",", attack.getValue()) > 0);
         }

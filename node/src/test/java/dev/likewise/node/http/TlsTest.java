@@ -347,6 +347,21 @@ class TlsTest {
         await().until(() -> isTrusted(first));
     }
 
+    /** The leak check after each test detects a context that was not released. */
+    @Test
+    void closeDuringAReloadReleasesTheNewCertificate(@TempDir Path other) throws Exception {
+        TlsFiles paths = TestCertificate.files(other);
+        TlsFiles polled = new TlsFiles(paths.certificates(), paths.key(), 1);
+        for (int attempt = 0; attempt < 50; attempt++) {
+            first.write(polled);
+            try (Tls tls = Tls.open(polled, new Supervisor())) {
+                assertThat(tls.issue()).isEmpty();
+                second.write(polled);
+                Thread.sleep(attempt % 10);
+            }
+        }
+    }
+
     private boolean isTrusted(TestCertificate certificate) throws IOException {
         InetSocketAddress address = running.http.httpAddress();
         try (SSLSocket socket = connect(address, certificate.trusting(), List.of("TLSv1.3"))) {

@@ -125,11 +125,14 @@ public final class Tls implements AutoCloseable {
         return isNative ? SslProvider.OPENSSL_REFCNT : SslProvider.JDK;
     }
 
-    /** Stops watching the files. Open connections remain usable. */
+    /** Stops watching the files. Open connections remain usable. Blocks until a running reload has ended. */
     @Override
-    public synchronized void close() {
-        watch.cancel();
-        ReferenceCountUtil.release(active);
-        active = null;
+    public void close() {
+        // A reload that ended later would leave a context that nobody releases.
+        watch.close();
+        synchronized (this) {
+            ReferenceCountUtil.release(active);
+            active = null;
+        }
     }
 }

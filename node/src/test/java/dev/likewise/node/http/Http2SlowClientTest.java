@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class Http2SlowClientTest {
     private static final long SHORT = 200;
     private static final int NO_ERROR = 0;
+    private static final int CANCEL = 8;
     private static final int ENHANCE_YOUR_CALM = 11;
     private static final String LOOKUP = "/v1/likes:lookup";
     private static final String[] JSON = {"Content-Type", "application/json"};
@@ -166,6 +167,35 @@ class Http2SlowClientTest {
             client.untilEnd();
         }
         assertThat(running.get("/v1/ping").statusCode()).isEqualTo(204);
+    }
+
+    /** The largest stream window leaves the connection's window as the limit. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1_000, Integer.MAX_VALUE})
+    void halfCloseCancelsOnlyTheResponsesThatExceedTheWindow(int window) {
+        try (Http2Client client = with(TestSettings.TIMEOUTS).http2().withWindow(window)) {
+            int empty = client.request("GET", "/v1/ping");
+            int large = client.request("GET", "/openapi.yaml");
+            client.endOutput();
+
+            client.untilEnd();
+
+            assertThat(client.response(empty).status()).isEqualTo(204);
+            assertThat(client.resetOf(large)).isEqualTo(CANCEL);
+        }
+    }
+
+    @Test
+    void halfClosedClientGetsALargeResponseThatFitsItsWindow() throws InterruptedException {
+        with(TestSettings.TIMEOUTS);
+        try (Http2Client client = Http2Client.narrow(running.http.httpAddress()).withWindow(1 << 20)) {
+            int stream = client.window(0, 1 << 20).request("GET", "/openapi.yaml");
+            client.endOutput();
+            Thread.sleep(2 * TestSettings.TIMEOUTS.sweepMillis());
+
+            assertThat(client.response(stream).body())
+                    .isEqualTo(running.get("/openapi.yaml").body());
+        }
     }
 
     @Test

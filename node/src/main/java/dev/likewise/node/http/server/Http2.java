@@ -43,6 +43,7 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2ResetFrame;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
@@ -165,12 +166,34 @@ final class Http2 extends ChannelDuplexHandler {
         if (event == Connection.Event.INPUT_ENDED) {
             // The rest of a body can no longer arrive.
             notifyStreams(Connection.Event.REQUEST_TIMEOUT);
+            watchForStalledStreams();
         }
         if (event instanceof Connection.Event) {
             goAway(event == Connection.Event.REQUEST_TIMEOUT ? Http2Error.ENHANCE_YOUR_CALM : Http2Error.NO_ERROR);
         } else {
             ctx.fireUserEventTriggered(event);
         }
+    }
+
+    /**
+     * Cancels each response that runs out of window, because the client can no longer send a WINDOW_UPDATE. Otherwise a
+     * client that has left would hold its memory until the write timeout.
+     */
+    private void watchForStalledStreams() {
+        long millis = connection.server().timeouts().sweepMillis();
+        Future<?> watch = context.executor()
+                .scheduleWithFixedDelay(this::cancelStalledStreams, millis, millis, TimeUnit.MILLISECONDS);
+        context.channel().closeFuture().addListener(closed -> watch.cancel(false));
+    }
+
+    private void cancelStalledStreams() {
+        Http2RemoteFlowController flow = codec.encoder().flowController();
+        int sharedWindow = flow.windowSize(codec.connection().connectionStream());
+        Map.copyOf(streams).forEach((stream, channel) -> {
+            if (flow.hasFlowControlled(stream) && Math.min(sharedWindow, flow.windowSize(stream)) <= 0) {
+                channel.writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.CANCEL));
+            }
+        });
     }
 
     /** Stops accepting requests. The connection closes once the pending ones have responses. */

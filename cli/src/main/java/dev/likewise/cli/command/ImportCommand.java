@@ -354,6 +354,7 @@ public final class ImportCommand extends ClientCommand {
             lines.put("inconsistent between regions", report.found().differing());
         }
         if (strict) {
+            lines.put("inside a quoted field", report.dump().findings().enclosed());
             lines.put("with a different date", report.maxCount(ImportOutcome.OTHER_DATE));
             lines.put("superseded", report.maxCount(ImportOutcome.SUPERSEDED));
             lines.put("erased", report.maxCount(ImportOutcome.ERASED));

@@ -29,6 +29,7 @@ public final class Findings {
     private final Set<String> remedies = new LinkedHashSet<>();
     private final Map<String, Lines> warnings = new LinkedHashMap<>();
     private long rejected;
+    private long enclosed;
 
     /** @param listener receives the reason and the line number of each rejected row */
     Findings(ObjLongConsumer<String> listener) {
@@ -58,6 +59,19 @@ public final class Findings {
     /** Adds a warning that concerns the whole file. */
     void warn(String what) {
         warnings.putIfAbsent(what, new Lines());
+    }
+
+    /** Warns about lines that look like rows, but are inside a quoted field of the row that starts at this line. */
+    void warnEnclosed(long line, long lines) {
+        enclosed += lines;
+        warn(
+                line,
+                "a quoted field contains lines that look like rows, which are not imported: if its quote is stray, remove it");
+    }
+
+    /** The number of lines that look like rows, but were read as part of a quoted field. */
+    public long enclosed() {
+        return enclosed;
     }
 
     /** The number of rejected rows. */

@@ -97,10 +97,10 @@ final class TableReader extends AbstractBaseCsvCallbackHandler<Row> {
         } else if (repeatsHeader()) {
             findings.warn(row.line(), "the header is repeated and was skipped");
         } else {
-            if (!isExport && fields.stream().anyMatch(this::containsRow)) {
-                findings.warn(
-                        row.line(),
-                        "a quoted field contains lines that look like rows, which are not imported: if its quote is stray, remove it");
+            long enclosed =
+                    isExport ? 0 : fields.stream().mapToLong(this::rowsIn).sum();
+            if (enclosed > 0) {
+                findings.warnEnclosed(row.line(), enclosed);
             }
             rows.accept(row);
         }
@@ -114,11 +114,13 @@ final class TableReader extends AbstractBaseCsvCallbackHandler<Row> {
                         .equals(header.get(0));
     }
 
-    private boolean containsRow(String field) {
-        return field.contains("\n")
-                && field.lines()
-                        .skip(1)
-                        .anyMatch(
-                                line -> line.chars().filter(c -> c == delimiter).count() == header.size() - 1);
+    private long rowsIn(String field) {
+        if (!field.contains("\n")) {
+            return 0;
+        }
+        return field.lines()
+                .skip(1)
+                .filter(line -> line.chars().filter(c -> c == delimiter).count() == header.size() - 1)
+                .count();
     }
 }

@@ -95,6 +95,27 @@ class ImportSafetyTest {
     }
 
     @Test
+    void strictImportFailsIfStrayQuotesEncloseRows() throws IOException {
+        String file = file("post,user,note\nPOST,1,\"great\nPOST,2,ok\nPOST,3,size 12\"\n");
+
+        CommandRun run = forum.run("import", file, "--ignore", "note", "--strict");
+
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
+        assertThat(run.out()).contains("2 lines inside a quoted field");
+        assertThat(run.err()).contains("line 2:", "if its quote is stray, remove it");
+        forum.ok("import", file, "--ignore", "note");
+    }
+
+    @Test
+    void strictImportAcceptsAFieldWithSeveralLinesOfText() throws IOException {
+        String file = file("post,user,note\nPOST,1,\"Great.\nThanks, Ann\"\nPOST,2,ok\n");
+
+        forum.ok("import", file, "--ignore", "note", "--strict");
+
+        assertThat(likers()).containsExactly("1", "2");
+    }
+
+    @Test
     void anotherTotalWithTheSameDateIsAConflict() throws IOException {
         String dumped = Instant.now().toString();
         Path file = Files.writeString(dir.resolve(post), "post,total\n" + post + ",100\n");

@@ -3487,7 +3487,7 @@ components:
           schema:
             type: string
         Likewise-More:
-          description: Whether more changes are available now. Sent with every page.
+          description: Whether to read on now, because more changes are available or a 410 follows. Sent with every page.
           schema:
             type: string
             enum: ["true", "false"]

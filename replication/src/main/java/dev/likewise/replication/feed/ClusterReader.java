@@ -99,7 +99,8 @@ public final class ClusterReader {
      *
      * @param writes in the order of each log
      * @param subjects all subjects whose counts these deltas may have changed
-     * @param more whether this node has further deltas available
+     * @param more whether the consumer has not caught up with this node, which has further deltas or will require an
+     *     export
      */
     public record ChangeBatch(List<RegisterChange> writes, Set<Subject> subjects, ClusterPosition next, boolean more) {}
 
@@ -176,7 +177,8 @@ public final class ClusterReader {
                     "a cursor of data that this node does not have: of an older disk, or of another cluster");
         }
         List<ShardLog> unseen = unseen(after);
-        if (!after.hasClosedLogsOf(end()) && unseen.stream().noneMatch(log -> retired.contains(log.origin()))) {
+        boolean needsExport = !after.hasClosedLogsOf(end());
+        if (needsExport && unseen.stream().noneMatch(log -> retired.contains(log.origin()))) {
             throw new GoneException("a replica was retired, and may have lost changes that were read before");
         }
         PriorityQueue<ShardLog> byTime = new PriorityQueue<>(Comparator.comparing(ShardLog::committedAt));
@@ -203,7 +205,7 @@ public final class ClusterReader {
             }
         }
         writes.removeIf(write -> isSupersededByTombstone(write, after));
-        return new ChangeBatch(writes, subjects, at, !byTime.isEmpty());
+        return new ChangeBatch(writes, subjects, at, needsExport || !byTime.isEmpty());
     }
 
     /**

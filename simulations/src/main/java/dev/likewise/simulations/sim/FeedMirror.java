@@ -136,10 +136,14 @@ final class FeedMirror {
 
     private boolean follow(ClusterReader reader, int limit) {
         ClusterReader.ChangeBatch page = reader.page(at, limit);
+        boolean more = world.mutation.hasMore(page, reader.end());
+        if (!more) {
+            requireResumable(reader, page.next());
+        }
         if (ofCounts) {
             readCounts(page.subjects());
             at = world.mutation.afterCounts(page.next(), reader.end());
-            return page.more();
+            return more;
         }
         for (ClusterReader.RegisterChange write : page.writes()) {
             String id = write.position().id(write.register().stamp().replica());
@@ -147,7 +151,15 @@ final class FeedMirror {
             registers.merge(write.key(), write.register(), LwwRegister::merge);
         }
         at = page.next();
-        return page.more();
+        return more;
+    }
+
+    private void requireResumable(ClusterReader reader, ClusterPosition position) {
+        try {
+            reader.page(position, 1);
+        } catch (GoneException gone) {
+            require(false, "a consumer that has caught up needs no export", gone.getMessage());
+        }
     }
 
     private void readCounts(Collection<Subject> subjects) {

@@ -245,6 +245,13 @@ enum Mutation {
             return visible;
         }
     },
+    /** The page with the last deltas of a retired replica tells the consumer that it has caught up. */
+    FEED_ENDS_BEFORE_RETIREMENT(null, Mode.DISASTERS, 100, "") {
+        @Override
+        boolean hasMore(ChangeBatch page, ClusterPosition end) {
+            return page.more() && end.isAheadOf(page.next());
+        }
+    },
     /** A consumer of counts keeps a cursor that is ahead of the node from which it read the counts. */
     COUNTS_NOT_REPEATED(null) {
         @Override
@@ -521,6 +528,11 @@ enum Mutation {
     /** A page of the change feed. */
     ChangeBatch changes(ClusterReader reader, ClusterPosition after, int limit) {
         return reader.page(after, limit);
+    }
+
+    /** Returns whether a consumer must read on after a page from a node whose logs end at {@code end}. */
+    boolean hasMore(ChangeBatch page, ClusterPosition end) {
+        return page.more();
     }
 
     /** Returns the member table that consumers of the change feed see. */

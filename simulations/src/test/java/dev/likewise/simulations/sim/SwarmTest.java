@@ -38,6 +38,14 @@ class SwarmTest {
         assertThat(run.status()).as(run.out()).isZero();
     }
 
+    /** With this seed two replicas are retired at once, and a consumer holds a write that only one of them had. */
+    @Test
+    void consumerExportsAgainBeforeItHasCaughtUpWithARetirement() {
+        SimRun run = SimRun.of("--seed 581648203");
+
+        assertThat(run.status()).as(run.out()).isZero();
+    }
+
     @Test
     @Slow
     void sameSeedGivesTheSameSchedule() {

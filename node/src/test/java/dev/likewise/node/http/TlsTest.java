@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -347,18 +349,27 @@ class TlsTest {
         await().until(() -> isTrusted(first));
     }
 
-    /** The leak check after each test detects a context that was not released. */
+    /**
+     * When the first of several ports has reloaded the files, others are still doing so. The leak check after each test
+     * detects a context that was not released.
+     */
     @Test
-    void closeDuringAReloadReleasesTheNewCertificate(@TempDir Path other) throws Exception {
+    void closeDuringAReloadReleasesTheNewCertificate(@TempDir Path other) throws IOException {
         TlsFiles paths = TestCertificate.files(other);
         TlsFiles polled = new TlsFiles(paths.certificates(), paths.key(), 1);
-        for (int attempt = 0; attempt < 50; attempt++) {
+        ConditionFactory promptly = await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1));
+        for (int attempt = 0; attempt < 10; attempt++) {
             first.write(polled);
-            try (Tls tls = Tls.open(polled, new Supervisor())) {
-                assertThat(tls.issue()).isEmpty();
-                second.write(polled);
-                Thread.sleep(attempt % 10);
+            List<Tls> ports = new ArrayList<>();
+            while (ports.size() < 8) {
+                ports.add(Tls.open(polled, new Supervisor()));
             }
+            Files.delete(polled.key().path());
+            promptly.until(() -> ports.stream().allMatch(port -> port.issue().isPresent()));
+
+            second.write(polled);
+            promptly.until(() -> ports.stream().anyMatch(port -> port.issue().isEmpty()));
+            ports.forEach(Tls::close);
         }
     }
 

@@ -9,7 +9,9 @@ import dev.likewise.testkit.Slow;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -186,15 +188,21 @@ class Http2SlowClientTest {
     }
 
     @Test
-    void halfClosedClientGetsALargeResponseThatFitsItsWindow() throws InterruptedException {
+    void halfClosedClientGetsALateResponseThatFitsItsWindow() throws InterruptedException {
+        BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
         with(TestSettings.TIMEOUTS);
-        try (Http2Client client = Http2Client.narrow(running.http.httpAddress()).withWindow(1 << 20)) {
-            int stream = client.window(0, 1 << 20).request("GET", "/openapi.yaml");
+        running.node.deliverBy(
+                (pending, completion) -> waiting.add(() -> pending.executor().execute(completion)));
+        try (Http2Client client = running.http2().withWindow(1_000)) {
+            int late = client.request("POST", "/v1/posts/a/likes?user=u");
+            Runnable completion = waiting.take();
+            int large = client.request("GET", "/openapi.yaml");
             client.endOutput();
-            Thread.sleep(2 * TestSettings.TIMEOUTS.sweepMillis());
+            assertThat(client.resetOf(large)).isEqualTo(CANCEL);
 
-            assertThat(client.response(stream).body())
-                    .isEqualTo(running.get("/openapi.yaml").body());
+            completion.run();
+
+            assertThat(client.response(late).status()).isEqualTo(201);
         }
     }
 

@@ -80,6 +80,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final Buffers output;
     private final Sweeper sweeper;
     private ChannelHandlerContext context;
+    private Runnable protocolCheck = () -> {};
     private boolean inputEnded;
     private boolean abandoned;
 
@@ -257,7 +258,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
         socket.setReading(true);
     }
 
+    /** Runs the protocol's own check whenever the timeouts are checked, until the connection closes. */
+    void onEachSweep(Runnable check) {
+        protocolCheck = check;
+    }
+
     private void checkDeadlines() {
+        protocolCheck.run();
         // Large responses are charged as a whole. This covers what piles up until the channel becomes unwritable.
         output.resize(HttpServer.WATER_MARK.high() - channel.bytesBeforeUnwritable());
         Timeouts timeouts = server.timeouts();

@@ -166,7 +166,7 @@ final class Http2 extends ChannelDuplexHandler {
         if (event == Connection.Event.INPUT_ENDED) {
             // The rest of a body can no longer arrive.
             notifyStreams(Connection.Event.REQUEST_TIMEOUT);
-            watchForStalledStreams();
+            connection.onEachSweep(this::cancelStalledStreams);
         }
         if (event instanceof Connection.Event) {
             goAway(event == Connection.Event.REQUEST_TIMEOUT ? Http2Error.ENHANCE_YOUR_CALM : Http2Error.NO_ERROR);
@@ -179,13 +179,6 @@ final class Http2 extends ChannelDuplexHandler {
      * Cancels each response that runs out of window, because the client can no longer send a WINDOW_UPDATE. Otherwise a
      * client that has left would hold its memory until the write timeout.
      */
-    private void watchForStalledStreams() {
-        long millis = connection.server().timeouts().sweepMillis();
-        Future<?> watch = context.executor()
-                .scheduleWithFixedDelay(this::cancelStalledStreams, millis, millis, TimeUnit.MILLISECONDS);
-        context.channel().closeFuture().addListener(closed -> watch.cancel(false));
-    }
-
     private void cancelStalledStreams() {
         Http2RemoteFlowController flow = codec.encoder().flowController();
         int sharedWindow = flow.windowSize(codec.connection().connectionStream());

@@ -9,9 +9,10 @@ groups:
       - alert: LikewiseNodeDown
         # A dead node reports nothing, so this uses `up`, which Prometheus records for each scrape. A target counts as
         # a node if its job name contains "likewise", or if it has exported a node's metrics within the last day.
+        # That includes gateways. Consumers have their own alert, LikewiseConsumerDown.
         # Only a warning, because siblings take over. LikewiseRegionDown fires if no sibling is left.
         expr: |
-          up{job=~".*likewise.*"} == 0
+          up{job=~".*likewise.*",job!="likewise-consumers"} == 0
           or
           up == 0 and on (job, instance) last_over_time(likewise_build_info[1d])
         for: 1m
@@ -19,7 +20,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot be reached"
-          description: "Its likes are on its disk, and its siblings have all the likes that they acknowledged. Restart the node with the same data directory, or repair its network."
+          description: "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any. Restart the node with the same data directory, or repair its network."
           runbook_url: docs/how-to/operate/runbooks/nodes.md#likewisenodedown
       - alert: LikewiseRegionDown
         # The region had a node within the last day and has none now. Also works if service discovery drops the pods.

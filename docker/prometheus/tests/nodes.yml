@@ -28,7 +28,7 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 cannot be reached'
-              description: "Its likes are on its disk, and its siblings have all the likes that they acknowledged. Restart the node with the same data directory, or repair its network."
+              description: "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any. Restart the node with the same data directory, or repair its network."
               runbook_url: docs/how-to/operate/runbooks/nodes.md#likewisenodedown
           - exp_labels:
               job: 'likewise'
@@ -36,7 +36,7 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'eu-1 cannot be reached'
-              description: "Its likes are on its disk, and its siblings have all the likes that they acknowledged. Restart the node with the same data directory, or repair its network."
+              description: "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any. Restart the node with the same data directory, or repair its network."
               runbook_url: docs/how-to/operate/runbooks/nodes.md#likewisenodedown
       - eval_time: 4m30s
         alertname: LikewiseAllNodesDown
@@ -70,10 +70,18 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 cannot be reached'
-              description: "Its likes are on its disk, and its siblings have all the likes that they acknowledged. Restart the node with the same data directory, or repair its network."
+              description: "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any. Restart the node with the same data directory, or repair its network."
               runbook_url: docs/how-to/operate/runbooks/nodes.md#likewisenodedown
       - eval_time: 4m30s
         alertname: LikewiseAllNodesDown
+  - name: a consumer that exits is not a node
+    interval: 15s
+    input_series:
+      - series: 'up{job="likewise-consumers",instance="sink"}'
+        values: '1x8 0x20'
+    alert_rule_test:
+      - eval_time: 4m30s
+        alertname: LikewiseNodeDown
   - name: a node that restarts does not fire
     interval: 15s
     input_series:

@@ -32,7 +32,7 @@ public enum Alert {
             ofMinutes(1),
             "{} cannot be reached",
             SAFE,
-            "Its likes are on its disk, and its siblings have all the likes that they acknowledged.",
+            "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any.",
             "Restart the node with the same data directory, or repair its network."),
     REGION_DOWN(
             CRITICAL,

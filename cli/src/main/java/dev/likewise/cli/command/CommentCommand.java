@@ -41,8 +41,8 @@ import picocli.CommandLine.Parameters;
         description = "Writes a comment or a reply as a user. Also edits, deletes, likes, pins or reports one.",
         footer = {
             "",
-            "The command generates the comment's id, so the comment is stored only once even if",
-            "several nodes receive it. -q prints only the comment's id. Put -- before a text with a leading dash.",
+            "The command generates the comment's id, so the comment is stored only once even if"
+                    + " several nodes receive it. -q prints only the comment's id. Put -- before a text with a leading dash.",
             "",
             "Examples:",
             "  likewise comment p1 Wonderful! --user u1",

@@ -61,9 +61,9 @@ import picocli.CommandLine.Parameters;
                         + " as a file that import reads. Writes continue during the export.",
         footer = {
             "",
-            "Reads the admin port, and finds the other cells from there. With --url it reads a node or a",
-            "gateway instead, and a token needs the scope events:everything. --of reads --url unless",
-            "--admin is given.",
+            "Reads the admin port, and finds the other cells from there. With --url it reads a node or a"
+                    + " gateway instead, and a token needs the scope events:everything. --of reads --url unless"
+                    + " --admin is given.",
             "",
             "Examples:",
             "  likewise export likes.csv",

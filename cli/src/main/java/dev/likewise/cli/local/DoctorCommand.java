@@ -32,12 +32,12 @@ import picocli.CommandLine.Option;
                 + " remedies. Exits with status 1 if it finds a problem.",
         footer = {
             "",
-            "It changes nothing. To time syncs it writes and removes a small file. Without --data it uses the",
-            "temporary directory, where dev and demo keep their data.",
+            "It changes nothing. To time syncs it writes and removes a small file. Without --data it uses the"
+                    + " temporary directory, where dev and demo keep their data.",
             "",
             "Examples:",
             "  likewise doctor",
-            "  likewise doctor --data /var/lib/likewise --url http://127.0.0.1:8081",
+            "  likewise doctor --data /var/lib/likewise/data --url http://127.0.0.1:8081",
             "  likewise doctor --admin http://127.0.0.1:7080",
             "  likewise doctor --ports 8080,7080 --json"
         })

@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  likewise restore eu-2026-11-29 --backup-dir /var/backups --data /var/lib/likewise --dry-run",
-            "  likewise restore /mnt/copied/eu-2026-11-29 --data /var/lib/likewise --only-member --yes"
+            "  likewise restore eu-2026-11-29 --backup-dir /var/backups --data /var/lib/likewise/data --dry-run",
+            "  likewise restore /mnt/copied/eu-2026-11-29 --data /var/lib/likewise/data --only-member --yes"
         })
 public final class RestoreCommand extends BaseCommand {
     private static final String BACKUP_DIR_VARIABLE = "LIKEWISE_BACKUP_DIR";

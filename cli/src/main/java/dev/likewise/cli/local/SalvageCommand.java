@@ -29,9 +29,9 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  likewise salvage /var/lib/likewise",
-            "  likewise salvage /var/lib/likewise --json",
-            "  likewise salvage /var/lib/likewise --remove homq35v4xu1s4cjc1t34n3b --dry-run"
+            "  likewise salvage /var/lib/likewise/data",
+            "  likewise salvage /var/lib/likewise/data --json",
+            "  likewise salvage /var/lib/likewise/data --remove homq35v4xu1s4cjc1t34n3b --dry-run"
         })
 public final class SalvageCommand extends BaseCommand {
     @Parameters(paramLabel = "DIR", arity = "0..1", description = "The node's data directory.")

@@ -26,6 +26,9 @@ final class Tutorial {
             Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern TITLED = Pattern.compile("\\w+ title=\"(.+)\"");
 
+    /** A command in the prose, or in a block that is indented or fenced with tildes. */
+    private static final Pattern STRAY_COMMAND = Pattern.compile("(?m)(`|^ *)(\\$|\\./likewise|curl) .*");
+
     /** A line break, unless a backslash continues the command. */
     private static final String END_OF_COMMAND = "(?<!\\\\)\\n";
 
@@ -41,8 +44,12 @@ final class Tutorial {
 
     record InBrowser(String action, String argument) implements Step {}
 
-    /** @throws IllegalArgumentException if the page has a block that no step would check */
+    /** @throws IllegalArgumentException if the page has a block or a command that no step would check */
     static List<Step> steps(String markdown) {
+        Matcher stray = STRAY_COMMAND.matcher(ELEMENT.matcher(markdown).replaceAll(""));
+        if (stray.find()) {
+            throw new IllegalArgumentException("no test would run this command: " + stray.group());
+        }
         List<Step> steps = new ArrayList<>();
         Matcher element = ELEMENT.matcher(markdown);
         while (element.find()) {

@@ -46,6 +46,12 @@ class TutorialFormatTest {
         assertThatIllegalArgumentException().isThrownBy(() -> Tutorial.steps("```" + language + "\nls\n```\n"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Now run `./likewise status`.", "    curl localhost", "~~~console\n$ ls\n~~~"})
+    void commandOutsideABlockIsRejected(String markdown) {
+        assertThatIllegalArgumentException().isThrownBy(() -> Tutorial.steps(markdown));
+    }
+
     @Test
     void wildcardMatchesOnlyWithinALine() {
         assertThat(Tutorial.matches("{\"count\":1,\"at\":\"…\"}\n", "{\"count\":1,\"at\":\"noon\"}"))

@@ -7,7 +7,7 @@ import { ScenarioRun, Stopped } from "./scenario-run.js";
 import { SCENARIOS, TOUR } from "./scenarios.js";
 import { changed, choose, hasSiblings, model, places, snapshot } from "./state.js";
 
-const primary = h("button", { type: "button", id: "partition", className: "strong large", onclick: () => primaryAction(snapshot())[1]() });
+const primary = h("button", { type: "button", id: "partition", className: "strong large", onclick: onPrimaryClick });
 const more = h("button", { type: "button", id: "more", className: "large", text: "More scenarios", ariaExpanded: "false", onclick: () => showMenu(menu.hidden) });
 const menu = h("div", { className: "menu", hidden: true });
 const title = h("h2", { className: "push" });
@@ -18,7 +18,7 @@ const story = h("section", { className: "story", ariaLabel: "Scenario", hidden: 
 /** The run in progress. */
 let playing = null;
 
-const canPlay = (scenario) => (scenario.siblings ? hasSiblings() : !scenario.needsPartition || model.regions.length > 1);
+const canPlay = (scenario) => (scenario.siblings ? hasSiblings() : model.regions.length > 1);
 
 export function makePlayer() {
   menu.append(
@@ -34,11 +34,19 @@ export function makePlayer() {
   return { controls: h("div", {}, h("div", { className: "actions" }, primary, more), menu), story };
 }
 
+/** The first click changes what the button does, so the second half of a double click would undo it. */
+function onPrimaryClick(event) {
+  if (event.detail < 2) primaryAction(snapshot())[1]();
+}
+
+const hasPartition = (now) => model.partitions.size > 0 || partitionedNodes(now).length > 0;
+const healAll = () => Promise.allSettled(places().map(heal));
+
 /** Returns the label and the action of the main button. One element serves all states, so that it keeps the focus. */
 function primaryAction(now) {
   if (playing?.scenario === TOUR) return playing.healed ? ["Healing\u2026", () => {}] : ["Heal now", () => playing.hurry()];
   if (playing) return ["Stop the scenario", () => playing.stop()];
-  if (model.partitions.size || partitionedNodes(now).length) return ["Heal the partition", () => Promise.allSettled(places().map(heal))];
+  if (hasPartition(now)) return ["Heal the partition", healAll];
   return ["Partition a region", canPlay(TOUR) ? () => play(TOUR) : null];
 }
 
@@ -71,6 +79,7 @@ async function play(scenario) {
   text(title, scenario.title);
   choose({ post: run.post, from: "all" });
   await poll();
+  if (hasPartition(snapshot())) await healAll();
   const endCommandList = beginCommandList();
   try {
     await scenario.play(run);

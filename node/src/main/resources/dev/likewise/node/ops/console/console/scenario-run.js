@@ -77,6 +77,13 @@ export class ScenarioRun {
     return heal(this.last);
   }
 
+  /** Ends the run if its partition is gone, because the narration would no longer be true. */
+  async requirePartition() {
+    const { links } = await node[this.last].get("/v1/admin/links");
+    const isPartitioned = Object.values(links).flat().some((fault) => fault.state === "partitioned");
+    if (!isPartitioned) throw new Error("the partition was healed early, for example from another tab");
+  }
+
   watch(caption, ms) {
     return this.step(caption, () => this.pause(ms));
   }

@@ -11,10 +11,12 @@ const READING_MS = 3000;
 export const TOUR = {
   name: "partition",
   title: "A partition, step by step",
-  needsPartition: true,
   async play(s) {
     const others = model.regions.filter((region) => region !== s.last);
-    const counts = async () => `${s.first} counts ${await s.count(s.first)} and ${s.last} counts ${await s.count(s.last)}`;
+    const counts = async () => {
+      await s.requirePartition();
+      return `${s.first} counts ${await s.count(s.first)} and ${s.last} counts ${await s.count(s.last)}`;
+    };
     await s.step(`Region ${s.last} loses its connection`, async (explain) => {
       await Promise.all(Array.from({ length: 10 }, (_, i) => s.like(s.first, "early-" + i)));
       await s.converge(true);
@@ -60,7 +62,6 @@ export const SCENARIOS = [
     name: "double-tap",
     title: "Double tap",
     about: "One user taps on two phones, on both sides of a network partition. The user is counted twice during the partition, and once afterwards.",
-    needsPartition: true,
     async play(s) {
       await s.step(`Three users like the post, in ${s.first}`, () => s.likes(s.first, ["p1", "p2", "p3"]));
       await s.converge();
@@ -95,7 +96,6 @@ export const SCENARIOS = [
     name: "unlike-race",
     title: "Unlike race",
     about: "Both sides of a partition remove the same like. A simple counter would subtract it twice.",
-    needsPartition: true,
     async play(s) {
       await s.step(`ana, ben and cy like the post, in ${s.first}`, () => s.likes(s.first, ["ana", "ben", "cy"]));
       await s.converge();
@@ -117,7 +117,6 @@ export const SCENARIOS = [
     name: "load",
     title: "Partition under load",
     about: "Forty users like and unlike in all regions for eight seconds, on both sides of a partition.",
-    needsPartition: true,
     async play(s) {
       const load = s.load(40, 8000);
       await s.watch("Taps in all regions", 2000);

@@ -85,10 +85,14 @@ export const plural = (n, one, many = one + "s") => number(n) + "\u00a0" + (n ==
 /** Describes the durability of a tap. */
 export const disks = (durability) => (durability === "region" ? "two disks" : "one disk");
 
-/** Formats a duration: 38 ms, 1.2 s, 00:45. */
+/** Formats a duration: 38 ms, 1.2 s, 45 s, 2 min 2 s, 30 d 2 h. */
 export function duration(ms) {
   if (ms < 1000) return Math.round(ms) + "\u00a0ms";
-  return ms < 10000 ? (ms / 1000).toFixed(1) + "\u00a0s" : clock(ms);
+  if (ms < 10_000) return (ms / 1000).toFixed(1) + "\u00a0s";
+  const s = ms / 1000;
+  const parts = [[s / 86_400, "d"], [(s / 3600) % 24, "h"], [(s / 60) % 60, "min"], [s % 60, "s"]];
+  const first = parts.findIndex(([n]) => n >= 1);
+  return parts.slice(first, first + 2).flatMap(([n, unit]) => [Math.floor(n), unit]).join("\u00a0");
 }
 
 export function clock(ms) {

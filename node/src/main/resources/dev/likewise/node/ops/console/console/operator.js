@@ -1,5 +1,5 @@
 // The page on a node's admin port: first the health of the whole cluster, then the details of this node.
-import { clock, disks, fill, h, duration, masthead, number, plural, table, text } from "./dom.js";
+import { disks, fill, h, duration, masthead, number, plural, table, text } from "./dom.js";
 import { makeHealth } from "./health.js";
 import { makeHot } from "./hot.js";
 import { Metrics } from "./metrics.js";
@@ -110,7 +110,7 @@ function makeFacts() {
       fill(facts.body, [
         ["Replica", status.replica],
         ["Version", status.version],
-        ["Uptime", clock(status.uptime_ms)],
+        ["Uptime", duration(status.uptime_ms)],
         ["Write durability", `${disks(status.durability)} (acks ${status.acks})`],
         ["Has all writes up to", status.as_of.replace("T", " ").replace("Z", " UTC")],
         ["Local deltas not yet replicated", number(status.unsent_deltas)],

@@ -8,6 +8,8 @@ import { tapLogOf } from "./taps.js";
 const POLL_MS = 500;
 const QUICK_MS = 120;
 const KEPT_MS = 120_000;
+/** After a longer gap between polls, as in a hidden tab, the page cannot tell when a partition began. */
+const GAP_MS_MAX = 10_000;
 
 export async function start() {
   const origin = clientFor("");
@@ -71,8 +73,9 @@ async function pollLinks(name) {
   }
   const faults = {};
   for (const [peer, list] of Object.entries(links)) faults[peer.split("/")[1]] = list;
+  const wasWatching = at - (model.live[name].linksAt ?? 0) < GAP_MS_MAX;
   updateNode(name, { peers: now, faults, linksAt: at });
-  trackPartitions();
+  trackPartitions(wasWatching);
 }
 
 async function pollNode(name) {
@@ -112,13 +115,13 @@ function recordSample() {
   changed();
 }
 
-function trackPartitions() {
+function trackPartitions(wasWatching) {
   const now = snapshot();
   let healed = false;
   for (const { a, b, there, back } of links(now)) {
     for (const [from, to, state] of [[a, b, there], [b, a, back]]) {
       const key = from + ">" + to;
-      if (state.partitioned && !model.partitions.has(key)) model.partitions.set(key, now.at);
+      if (state.partitioned && !model.partitions.has(key)) model.partitions.set(key, wasWatching ? now.at : null);
       if (!state.partitioned && model.partitions.delete(key)) healed = true;
     }
   }

@@ -29,7 +29,7 @@ export const model = {
   live: {},
   /** The samples of the timeline, oldest first: { at, counts, plain, lag, partitions }. */
   history: [],
-  /** By direction, such as "us>eu": when its partition was first seen. */
+  /** By direction, such as "us>eu": when its partition began, or null if the page did not see that. */
   partitions: new Map(),
   /** The last healed partition: { at, converged }. */
   healed: null,

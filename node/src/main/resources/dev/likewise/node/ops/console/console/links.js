@@ -46,6 +46,7 @@ export function links(now) {
         partitioned: there.partitioned && back.partitioned,
         half: there.partitioned !== back.partitioned,
         down: down && Boolean(now.of[a]?.peers),
+        unknown: [a, b].flatMap(nodesOf).every((name) => now.of[name]?.down),
         since: since === Infinity ? null : since,
         /** How stale the two regions' data about each other is, in ms: the larger of the two ages. */
         lag: Math.max(there.age, back.age),

@@ -46,6 +46,7 @@ const healAll = () => Promise.allSettled(places().map(heal));
 function primaryAction(now) {
   if (playing?.scenario === TOUR) return playing.healed ? ["Healing\u2026", () => {}] : ["Heal now", () => playing.hurry()];
   if (playing) return ["Stop the scenario", () => playing.stop()];
+  if (places().every((place) => now.of[place].down)) return ["Partition a region", null];
   if (hasPartition(now)) return ["Heal the partition", healAll];
   return ["Partition a region", canPlay(TOUR) ? () => play(TOUR) : null];
 }

@@ -42,9 +42,11 @@ async function pollPost(name) {
   try {
     const vector = await node[name].get(`/v1/posts/${id(post)}/vector`);
     if (post !== model.post) return;
-    updateNode(name, { vector, at: Date.now(), fingerprint: fingerprintOf(vector), down: null });
+    updateNode(name, { vector, at: Date.now(), fingerprint: fingerprintOf(vector), down: null, invalid: false });
     trackConvergence();
   } catch (problem) {
+    // A browser removes the ids "." and ".." from the path, which results in a 404.
+    if ([400, 404, 414].includes(problem.status)) return updateNode(name, { invalid: post === model.post, down: null });
     updateNode(name, { down: before.down ?? { since: Date.now(), why: problem.message } });
     throw problem;
   }

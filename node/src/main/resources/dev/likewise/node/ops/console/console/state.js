@@ -105,7 +105,7 @@ export function applyFragment() {
 
 function resetPost() {
   model.history = [];
-  for (const name of allNodes()) updateNode(name, { vector: null, liked: {}, likers: null, audit: null, tapped: null, discussion: null });
+  for (const name of allNodes()) updateNode(name, { vector: null, invalid: false, liked: {}, likers: null, audit: null, tapped: null, discussion: null });
 }
 
 /** Merges new data about a node into the model. */

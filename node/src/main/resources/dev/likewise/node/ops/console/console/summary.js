@@ -26,7 +26,9 @@ function summarize(now) {
   const drifted = asked.find((place) => now.of[place].audit?.totals.drift_posts > 0 && now.of[place].audit.post === model.post);
   if (drifted) return ["critical", `An audit found a wrong count in ${drifted}`, now.of[drifted].audit.drift[0]?.detail || "The counter entries do not match the likes."];
   const silent = asked.find((place) => now.of[place].down);
+  if (allNodes().every((name) => now.of[name].down)) return ["critical", "The cluster is not responding", "Check that likewise dev is still running. This page shows the last known counts and keeps retrying."];
   if (silent) return ["critical", `${silent} is not responding`, `No response for ${clock(now.at - now.of[silent].down.since)}: ${now.of[silent].down.why}.`];
+  if (asked.some((place) => now.of[place].invalid)) return ["warning", "This post id is not valid", "Enter up to 128 bytes without control characters. Reserved ids, \u201c.\u201d and \u201c..\u201d do not work."];
   if (asked.some((place) => !now.of[place].at)) return ["", "Connecting\u2026", "Waiting for the first response from each region."];
   const refusing = asked.find((place) => now.of[place].status?.ready === false);
   if (refusing) return ["critical", `${refusing} is rejecting writes`, `Reason: ${now.of[refusing].status.reasons[0]}.`];

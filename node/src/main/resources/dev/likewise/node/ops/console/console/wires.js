@@ -40,6 +40,7 @@ export function showWire(link) {
 }
 
 export function describeLink(link) {
+  if (link.unknown) return "unknown";
   const since = link.since ? " " + clock(Date.now() - link.since) : "";
   const relayed = link.relay ? ` · via ${link.relay}` : "";
   if (link.partitioned) return `partitioned${since}${relayed}`;

@@ -2,7 +2,7 @@
 import { convergence, isDivided, largestLag, links } from "./links.js";
 import { pollLikers } from "./likers.js";
 import { clientFor, every, id } from "./net.js";
-import { allNodes, changed, setEntryNode, applyFragment, updateNode, model, snapshot, node, nodesOf, USERS } from "./state.js";
+import { allNodes, changed, choose, setEntryNode, applyFragment, updateNode, model, snapshot, node, nodesOf, USERS } from "./state.js";
 import { tapLogOf } from "./taps.js";
 
 const POLL_MS = 500;
@@ -22,6 +22,8 @@ export async function start() {
     model.live[each.node] = { liked: {} };
   }
   for (const region of model.regions) setEntryNode(nodesOf(region)[0]);
+  // A reader who comes from the quick start expects to see the like that they have just sent.
+  if (!location.hash && (await origin.get("/v1/posts/sunrise/vector").catch(() => ({}))).count) choose({ post: "sunrise" });
   applyFragment();
   addEventListener("hashchange", applyFragment);
   const { settings } = await node[model.regions[0]].get("/v1/admin/config");

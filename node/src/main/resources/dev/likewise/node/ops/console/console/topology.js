@@ -35,7 +35,7 @@ function makePostField() {
   post = h("input", { id: "post", spellcheck: false, autocomplete: "off", maxLength: 128, onchange: () => post.value.trim() && choose({ post: post.value.trim() }) });
   post.setAttribute("list", "posts");
   blurOnEnterOrEscape(post, () => model.post);
-  const posts = ["dev-sunrise", "dev-cats", "dev-release", "dev-lunch"].map((value) => h("option", { value }));
+  const posts = ["sunrise", "dev-sunrise", "dev-cats", "dev-release", "dev-lunch"].map((value) => h("option", { value }));
   return h("div", { className: "row" }, h("label", { htmlFor: "post", className: "muted", text: "Post" }), post, h("datalist", { id: "posts" }, ...posts));
 }
 

@@ -56,7 +56,8 @@ export function describeLink(link) {
 
 /** Adds dots in the sender's color for the traffic since the last poll. More traffic gives more dots. */
 function send(wire, link) {
-  if (reducedMotion.matches || document.visibilityState !== "visible") return;
+  // The phone layout has no lines, so nothing would move or remove the dots.
+  if (!wire.ends || reducedMotion.matches || document.visibilityState !== "visible") return;
   for (const [from, way, state] of [[link.a, 1, link.there], [link.b, -1, link.back]]) {
     const at = model.live[from]?.linksAt;
     if (!at || wire.sent[from] === at) continue;

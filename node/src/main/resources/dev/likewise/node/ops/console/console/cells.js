@@ -8,7 +8,7 @@ const ROOT = "/_dev/";
 const post = h("input", { id: "post", placeholder: "dev-sunrise" });
 const statusLine = h("p", { role: "status" });
 const counts = h("section", { className: "scroll" });
-const nodes = table("The cells, as this gateway sees them", ["cell", "users", "~node", "~link"]);
+const nodes = table("The cells, as this gateway sees them", ["Cell", "Users", "~Node", "~Link"]);
 const version = h("p", { className: "muted" });
 /** The gateways and nodes of this process. The first one of each region is its gateway. */
 let local;
@@ -26,6 +26,7 @@ export async function main() {
     h(
       "main",
       { className: "queue" },
+      h("h2", { className: "headline", text: "One post, counted across cells" }),
       h("p", { text: help }),
       h("div", { className: "row" }, h("label", { htmlFor: "post", text: "Post" }), post, ...buttons),
       statusLine,
@@ -63,7 +64,7 @@ async function poll() {
     const status = await clientFor(ROOT + regions()[0]).get("/v1/admin/status");
     const cells = status.cells.filter(({ share }) => share > 0);
     const rows = await Promise.all(regions().map((region) => Promise.all([region, count(region), ...cells.map((cell) => part(cell, region))])));
-    const heads = ["region", "gateway", ...cells.map(({ name }) => "cell " + name)];
+    const heads = ["Region", "Gateway", ...cells.map(({ name }) => "Cell " + name)];
     if (shown?.heads !== heads.join()) {
       shown = { heads: heads.join(), ...table("Likes of the post", heads) };
       counts.replaceChildren(shown.element);
@@ -85,5 +86,5 @@ const anchors = {};
 function row(cell, { url, node, up, issue }, first) {
   const anchor = (anchors[url + node] ??= h("a", { href: url, text: node || url }));
   const share = first ? Math.round(100 * cell.share) + "\u00a0%" : "";
-  return [first ? cell.name : "", share, { node: anchor, className: "words" }, { text: up ? "up" : issue, className: up ? "words" : "words bad" }];
+  return [cell.name, share, { node: anchor, className: "words" }, { text: up ? "up" : issue, className: up ? "words" : "words bad" }];
 }

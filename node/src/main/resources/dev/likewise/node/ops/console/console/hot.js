@@ -16,7 +16,7 @@ const perSecond = (rate) => (rate === undefined ? "\u2026" : number(Math.round(r
 export function makeHot() {
   const posts = table("Posts tapped most on this node", ["Post", "Taps per second", "Likes per minute, all regions"]);
   const taps = table("Outcomes of taps in the last minute", ["Per second", "Likes", "Unlikes"]);
-  const besides = table("Changes of counts in the last minute", ["~", "Per second"]);
+  const besides = table("Changes of counts in the last minute", ["~Change", "Per second"]);
   return {
     element: h("div", { className: "scroll" }, posts.element, taps.element, besides.element),
     show(trending, metrics) {

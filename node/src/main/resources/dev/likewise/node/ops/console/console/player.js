@@ -105,7 +105,7 @@ function showResult(run, { passed, expected, rows, plain, corrections }) {
   const error = (count) => (count === expected ? "exact" : `${number(Math.abs(count - expected))} too ${count > expected ? "many" : "few"}`);
   const tile = (kind, name, count, remark) => h("div", { className: "tile " + kind }, h("span", { text: name }), " ", h("b", { text: number(count) }), " ", h("span", { text: remark }));
   const { count } = rows.find((row) => row.count !== expected) ?? rows[0];
-  const checks = table("~The count and the list of users in each place", ["", "Count", "Error", "Wrong users"]);
+  const checks = table("~The count and the list of users in each place", ["Read from", "Count", "Error", "Wrong users"]);
   fill(checks.body, rows.map((row) => [row.place, number(row.count), signed(row.count - expected), number(row.wrong)]));
   const converged = run.convergedMs ? ` and converged ${duration(run.convergedMs)} after healing` : "";
   const method = `This page sent ${plural(run.tapLog.taps, "tap")} and kept its own list of them. The regions made ${plural(corrections, "correction")}${converged}.`;

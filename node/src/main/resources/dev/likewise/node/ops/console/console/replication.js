@@ -7,7 +7,7 @@ export function makeReplication() {
   const links = table("Links of this node", ["Peer", "~State", "Lag, deltas", "Lag", "Round trip", "In", "Out", "~Reason"]);
   const backlog = table("Deltas not yet replicated", ["Origin", "~Missing on", "Deltas", "Oldest"]);
   const regions = table("Data freshness by region", ["Region", "Writes included up to", "~Recent data"]);
-  const kept = table("Logs and snapshots", ["", "~Now"]);
+  const kept = table("Logs and snapshots", ["Item", "~Now"]);
   return {
     element: h("div", { className: "scroll" }, links.element, backlog.element, regions.element, kept.element),
     show(status, peers, metrics) {
@@ -18,7 +18,7 @@ export function makeReplication() {
         first(Object.entries(status.lag_ms), ([region]) => status.behind.includes(region)).map(([region, ms]) => [
           region,
           duration(ms) + " ago",
-          { text: status.behind.includes(region) ? "none from some nodes for 5 s" : "yes", className: status.behind.includes(region) ? "words bad" : "words" },
+          { text: status.behind.includes(region) ? "none from some nodes for over 5 s" : "yes", className: status.behind.includes(region) ? "words bad" : "words" },
         ]),
       );
       fill(kept.body, keptRows(status, metrics).map(([what, now]) => [what, { text: now, className: "words" }]));

@@ -14,7 +14,7 @@ export function stateOf({ replica, retired }, self, linked) {
 
 /** @param retire retires a replica; resolves to whether another member has stored that */
 export function makeMembers(retire) {
-  const members = table("Cluster members, as seen by this node", ["Replica", "~Region", "~HTTP", "~Gossip", "~State", ""]);
+  const members = table("Cluster members, as seen by this node", ["Replica", "~Region", "~HTTP", "~Gossip", "~State", "Action"]);
   const buttons = new Map();
   let linked = new Set();
   const button = (replica) => {

@@ -50,8 +50,8 @@ export const TOUR = {
     await s.step("The partition heals, and the counts converge", async (explain) => {
       await s.reconnect();
       await s.converge(true);
-      const { plain, corrections, rows } = await s.evaluate();
-      explain(`Merged, the counters add up to ${plain}. But the regions also exchange who likes the post, so they find and retract ${plural(corrections, "double count")}. After ${duration(s.convergedMs)}, they all count ${rows[0].count}.`);
+      const { plain, rows } = await s.evaluate();
+      explain(`Merged, the counters add up to ${plain}. But the regions also exchange who likes the post, so they find and retract ${plural(plain - rows[0].count, "double count")}. After ${duration(s.convergedMs)}, they all count ${rows[0].count}.`);
     });
   },
 };

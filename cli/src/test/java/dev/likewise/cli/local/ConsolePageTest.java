@@ -197,6 +197,123 @@ class ConsolePageTest {
     }
 
     @Test
+    void doubleClickOnHealDoesNotStartTheTour() {
+        open("#post=double");
+        changeLinksOfAp("--partition");
+        browser.awaitText("#partition", "Heal the partition");
+        browser.click("#partition");
+        browser.awaitText("#partition", "Partition a region");
+
+        browser.script("document.getElementById('partition').dispatchEvent(new MouseEvent('click', { detail: 2 }))");
+
+        assertThat(holds("document.querySelector('.story').hidden")).isTrue();
+    }
+
+    @Test
+    void tourStopsIfItsPartitionIsHealedElsewhere() {
+        open("");
+        // Holds the tour after it has partitioned ap.
+        browser.script("""
+                const send = fetch;
+                const resumed = new Promise((go) => globalThis.resume = go);
+                globalThis.fetch = (url, request) => request.headers['X-User-Id'] === 'late-0'
+                    ? resumed.then(() => send(url, { ...request, signal: null }))
+                    : send(url, request);""");
+        browser.click("#partition");
+        browser.awaitText(".sentence", "Region ap is partitioned");
+
+        changeLinksOfAp("--heal");
+        browser.script("resume()");
+
+        awaitOutcome();
+        assertThat(textOf(".outcome")).startsWith("No result: the partition was healed early");
+    }
+
+    @Test
+    void partitionFromBeforeThePageLoadedHasNoTimer() {
+        changeLinksOfAp("--partition");
+        try {
+            open("#post=reloaded");
+            browser.awaitText(".sentence", "Region ap is partitioned");
+
+            assertThat(textOf(".wire.bad")).endsWith("partitioned");
+        } finally {
+            changeLinksOfAp("--heal");
+        }
+    }
+
+    @Test
+    void scenarioHealsAnEarlierPartitionFirst() {
+        open("");
+        changeLinksOfAp("--partition");
+        browser.awaitText(".sentence", "Region ap is partitioned");
+
+        browser.click("#more");
+        browser.click("[data-scenario=unlike-race]");
+
+        awaitOutcome();
+        assertThat(textOf(".judgement")).startsWith("Verified: ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a%01b", ".."})
+    void invalidPostIdIsNotReportedAsAnOutage(String post) {
+        browser.expectError("status of 40[04]");
+        open("#post=" + post);
+        browser.awaitTrue("document.querySelector('.verdict').dataset.level");
+
+        assertThat(textOf(".sentence")).isEqualTo("This post id is not valid");
+
+        browser.script("location.hash = 'post=valid'");
+        browser.awaitText(".sentence", IN_SYNC);
+    }
+
+    @Test
+    void opensOnThePostOfTheQuickStartOnceItHasALike() {
+        open("");
+        assertThat((String) browser.script("return location.hash")).startsWith("#post=dev-sunrise&");
+
+        String us = nodes.get(0).text("http");
+        CommandRun.withNodes("like", "sunrise", "--user", "alice", "--url", us);
+        open("");
+
+        assertThat((String) browser.script("return location.hash")).startsWith("#post=sunrise&");
+    }
+
+    @Test
+    void singleRegionOffersNoScenarioThatNeedsASecond() {
+        try (RunningCommand one = new RunningCommand("dev --port 0 --regions us --quiet-start --json".split(" "))) {
+            browser.open(URI.create(one.json().list("nodes").get(0).text("http") + "/"));
+            browser.awaitText(".sentence", "One region is running");
+
+            assertThat(browser.all("[data-scenario]:enabled")).isEmpty();
+            browser.driver().get("about:blank");
+        }
+    }
+
+    @Test
+    void unreachableClusterIsReportedUntilItResponds() {
+        open("#post=stopped");
+        browser.awaitText(".sentence", IN_SYNC);
+
+        browser.script("globalThis.send = fetch; globalThis.fetch = () => Promise.reject(new TypeError())");
+
+        browser.awaitText(".sentence", "The cluster is not responding");
+        assertThat(textOf(".wire")).endsWith("unknown");
+        browser.script("globalThis.fetch = send");
+        browser.awaitText(".sentence", IN_SYNC);
+    }
+
+    @Test
+    void longDurationsHaveUnits() {
+        open("");
+
+        assertThat(browser.script("""
+                return import('/console/dom.js').then(({ duration }) =>
+                    [45, 122, 7500, 2600000].map((s) => duration(s * 1000)).join().replace(/\\s/g, ' '))""")).isEqualTo("45 s,2 min 2 s,2 h 5 min,30 d 2 h");
+    }
+
+    @Test
     void firstScreenOfAPhoneHasTheButtonsAndTheCounts() {
         size(390, 844);
         try {
@@ -207,6 +324,9 @@ class ConsolePageTest {
                             + ".every((each) => each.getBoundingClientRect().bottom < 600)"))
                     .isTrue();
             assertThat(browser.all("a[href='/docs']")).hasSize(1);
+
+            browser.awaitTrue("/[1-9][\\d.]*\\sk?B/.test(document.querySelector('.tools').textContent)");
+            assertThat(browser.all(".dot")).as("dots on the hidden links").isEmpty();
         } finally {
             command("Emulation.clearDeviceMetricsOverride", Map.of());
         }
@@ -566,6 +686,14 @@ class ConsolePageTest {
                     .isFalse();
         } finally {
             CommandRun.of("fault", "us", "--heal", "--admin", admin);
+        }
+    }
+
+    private static void changeLinksOfAp(String flag) {
+        String admin = nodes.get(2).text("admin");
+        for (String peer : List.of("us", "eu")) {
+            CommandRun run = CommandRun.withNodes("fault", peer, flag, "--admin", admin);
+            assertThat(run.exitCode()).as(run.toString()).isZero();
         }
     }
 

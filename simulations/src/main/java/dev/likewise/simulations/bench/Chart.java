@@ -47,7 +47,8 @@ final class Chart {
                 <svg xmlns="http://www.w3.org/2000/svg" width="%1$d" height="%2$d" viewBox="0 0 %1$d %2$d" role="img" \
                 font-family="system-ui, sans-serif" font-size="14" fill="#2b2523">
                 <title>Results of likewise bench</title>
-                <rect width="%1$d" height="%2$d" fill="#fffaf5"/>
+                <style>@media (prefers-color-scheme: dark) { text { fill: #f5eee8 } .page { fill: #1f1b19 } }</style>
+                <rect class="page" rx="16" width="%1$d" height="%2$d" fill="#fffaf5"/>
                 %3$s</svg>
                 """, WIDTH, chart.y + MARGIN, chart.shapes);
     }

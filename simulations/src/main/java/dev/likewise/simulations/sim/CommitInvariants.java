@@ -113,7 +113,8 @@ final class CommitInvariants {
                     "a log has no gaps", node, shard, "delta " + delta.seq() + " after " + log.length());
         }
         History.Entry entry = log.append(delta);
-        world.trace.log(node.index, shard, () -> "commits " + EventTrace.delta(delta.seq(), entry.decoded()));
+        world.trace.log(
+                node.index, shard, () -> "commits " + EventTrace.delta(delta.origin(), delta.seq(), entry.decoded()));
         entry.decoded().counterEntries().forEach((subject, owned) -> checkOwnEntries(node, shard, subject, owned));
         return entry;
     }

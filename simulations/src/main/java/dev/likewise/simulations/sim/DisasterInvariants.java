@@ -81,7 +81,7 @@ final class DisasterInvariants implements World.Checker {
                     .forEach(delta -> world.trace.log(
                             node.index,
                             shard,
-                            () -> "commits " + EventTrace.delta(delta.seq(), DeltaReader.read(delta))));
+                            () -> "commits " + EventTrace.delta(delta.origin(), delta.seq(), DeltaReader.read(delta))));
             world.counters.add(Counter.TRIMS, commit.trims().isEmpty() ? 0 : 1);
             Set<Subject> touched = new HashSet<>();
             for (RegisterWrite write : commit.registers()) {
@@ -103,7 +103,8 @@ final class DisasterInvariants implements World.Checker {
         int shard = outcome.view().shard();
         outcome.counts()
                 .forEach((subject, entries) -> CountInvariants.requireNotNegative(node, shard, subject, entries));
-        outcome.faults().forEach(fault -> world.trace.log(node.index, shard, () -> "reports " + fault));
+        outcome.faults()
+                .forEach(fault -> world.trace.log(node.index, shard, () -> "reports " + EventTrace.fault(fault)));
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.replica.StepOutcome.ReplicaFault;
 import dev.likewise.replication.store.Commit.StageWrite;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.DeltaReader.DecodedDelta;
@@ -147,6 +148,11 @@ final class EventTrace {
                 .collect(Collectors.joining(" ", "{", "}"));
     }
 
+    static String fault(ReplicaFault fault) {
+        return words(fault.kind()) + " in data of " + name(fault.origin()) + ", sent by " + name(fault.from()) + ": "
+                + fault.detail();
+    }
+
     static String key(RegisterKey key) {
         return key.subject().id() + "/" + key.element();
     }
@@ -156,8 +162,8 @@ final class EventTrace {
         return kind == 0 ? "" : " for kind " + kind;
     }
 
-    static String delta(long seq, DecodedDelta delta) {
-        StringBuilder text = new StringBuilder("delta #").append(seq);
+    static String delta(ReplicaId origin, long seq, DecodedDelta delta) {
+        StringBuilder text = new StringBuilder("delta #" + seq + " of " + name(origin));
         delta.registers().forEach(tap -> text.append(", " + key(tap.key()) + " " + register(tap.register())));
         delta.counterEntries()
                 .forEach((subject, owned) -> owned.forEach((id, entry) -> text.append(", counter entry of "

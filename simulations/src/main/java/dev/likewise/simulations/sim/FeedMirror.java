@@ -196,7 +196,7 @@ final class FeedMirror {
             require(
                     counts.equals(counted),
                     "after convergence a consumer has the counts of the cluster",
-                    counts + " and " + counted);
+                    "the feed consumer has " + counts + ", but the node has " + counted);
         } else {
             List.of(registers, present).forEach(all -> all.values().removeIf(register -> !register.present()));
             Set<RegisterKey> keys = new HashSet<>(registers.keySet());
@@ -207,7 +207,8 @@ final class FeedMirror {
                 require(
                         held.equals(expected),
                         "after convergence a consumer has the registers of the cluster",
-                        key + ": " + held + " and " + expected);
+                        EventTrace.key(key) + ": apart from tombstones, the feed consumer has "
+                                + EventTrace.register(held) + ", but the node has " + EventTrace.register(expected));
             }
         }
     }

@@ -108,6 +108,14 @@ class SimCommandTest {
     }
 
     @Test
+    void traceNamesTheOriginOfEachDelta() {
+        assertThat(SimRun.of("--seed 1 --trace").lines())
+                .filteredOn(line -> line.contains("commits delta"))
+                .isNotEmpty()
+                .allMatch(line -> line.matches(".* commits delta #\\d+ of [a-z]{2}.*"));
+    }
+
+    @Test
     void scenarioEndsWithAVerdict() {
         String scenario = "--scenario credited-tombstone-is-settled";
 

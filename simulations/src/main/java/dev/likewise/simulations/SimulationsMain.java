@@ -10,6 +10,7 @@ import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import org.awaitility.core.ConditionTimeoutException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -49,7 +50,7 @@ public final class SimulationsMain {
 
     /** Never returns status 1, which means that an invariant or a guarantee was violated. */
     private static int failed(Exception e, PrintWriter err) {
-        if (e instanceof IOException) {
+        if (e instanceof IOException || e instanceof ConditionTimeoutException) {
             err.println("likewise: " + e.getMessage());
         } else {
             e.printStackTrace(err);

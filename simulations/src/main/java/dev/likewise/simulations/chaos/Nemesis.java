@@ -10,6 +10,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Injects faults one at a time, with quiet periods between them. The order is random, and every fault occurs once
@@ -66,7 +67,8 @@ final class Nemesis implements Callable<Void> {
             } catch (InterruptedException e) {
                 throw e;
             } catch (Exception e) {
-                recorder.add(new HistoryEvent.Anomaly(fault.name() + ": " + e, recorder.now()));
+                String what = e instanceof ConditionTimeoutException ? e.getMessage() : e.toString();
+                recorder.add(new HistoryEvent.Anomaly(fault.name() + ": " + what, recorder.now()));
                 return null;
             } finally {
                 faultLock.unlock();

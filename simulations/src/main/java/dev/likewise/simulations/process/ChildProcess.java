@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** A child process whose output goes to a file. */
 public final class ChildProcess implements AutoCloseable {
@@ -69,10 +70,16 @@ public final class ChildProcess implements AutoCloseable {
 
     /** Waits until the output contains this line the given number of times. */
     void awaitLine(String line, int times) {
-        await(output.getFileName() + " has the line " + line)
-                .atMost(TIMEOUT)
-                .failFast(this::requireAlive)
-                .until(() -> output().lines().filter(line::equals).count() >= times);
+        try {
+            await().atMost(TIMEOUT)
+                    .failFast(this::requireAlive)
+                    .until(() -> output().lines().filter(line::equals).count() >= times);
+        } catch (ConditionTimeoutException late) {
+            throw new ConditionTimeoutException(
+                    "the process did not print '" + line + "' within " + TIMEOUT.toSeconds() + " s: see " + output
+                            + ", and check whether the machine is overloaded",
+                    late);
+        }
     }
 
     /** Waits until the output contains this string. */

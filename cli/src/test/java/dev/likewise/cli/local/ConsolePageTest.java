@@ -114,7 +114,9 @@ class ConsolePageTest {
         assertThat(controls).isPositive();
         // The browser also stops at elements that scroll.
         press(Keys.TAB.toString().repeat((int) controls + 2));
-        assertThat((List<?>) browser.script("return [...unreached].map((each) => each.outerHTML)"))
+        // A health issue can resolve in the meantime, which removes its controls.
+        String unreached = "return [...unreached].filter((each) => each.isConnected).map((each) => each.outerHTML)";
+        assertThat((List<?>) browser.script(unreached))
                 .as("controls of %s that the keyboard does not reach", name)
                 .isEmpty();
         browser.script("scrollTo(0, 0)");

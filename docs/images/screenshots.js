@@ -65,7 +65,7 @@ const SCENES = {
   async "chaos-report"() {
     const out = mkdtempSync(join(tmpdir(), "likewise-"));
     likewise("chaos", "--workload", "hot", "--faults", "isolate", "--duration", "25s", "--seed", "3", "--out", join(out, "run"));
-    await shoot("chaos-report", `file://${out}/run/report.html`, { ready: "canvas", height: 910 });
+    await shoot("chaos-report", `file://${out}/run/report.html`, { ready: "canvas", height: 930 });
     rmSync(out, { recursive: true });
   },
 };

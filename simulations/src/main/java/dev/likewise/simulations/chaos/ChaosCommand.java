@@ -2,6 +2,7 @@ package dev.likewise.simulations.chaos;
 
 import dev.likewise.cli.base.DurationConverter;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Text;
 import dev.likewise.simulations.chaos.ProcessCluster.Tool;
 import dev.likewise.simulations.chaos.Run.Plan;
 import dev.likewise.simulations.chaos.check.Check;
@@ -261,11 +262,15 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         Files.writeString(page, new ReportPage(observed, verdicts).html());
         long violated = verdicts.stream().filter(verdict -> !verdict.passed()).count();
+        long tested = verdicts.stream().filter(Verdict::tested).count();
+        String held = tested == verdicts.size()
+                ? "all guarantees held"
+                : Text.count(tested, "guarantee") + " held, " + (verdicts.size() - tested) + " untested";
         stdout.println();
         stdout.println("Report: " + page);
         stdout.println(
                 violated == 0
-                        ? "PASSED: all guarantees held"
+                        ? "PASSED: " + held
                         : "FAILED: " + violated + " of " + verdicts.size() + " checks found violations");
         // One dead node violates many guarantees, so the likely cause is printed last, where the reader looks first.
         observed.all(HistoryEvent.Anomaly.class).stream()

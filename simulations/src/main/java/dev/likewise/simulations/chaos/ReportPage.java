@@ -78,7 +78,8 @@ final class ReportPage {
 
     private String headline() {
         return switch (violated.size()) {
-            case 0 -> "All guarantees held";
+            case 0 ->
+                verdicts.stream().allMatch(Verdict::tested) ? "All guarantees held" : "All tested guarantees held";
             case 1 -> "A guarantee was violated";
             default -> violated.size() + " guarantees were violated";
         };
@@ -91,12 +92,14 @@ final class ReportPage {
                 .count();
         return String.format(
                 Locale.ROOT,
-                "%s in %s received %s under %s in %.0f seconds. The checker examined %s and found %s.",
+                "%s in %s received %s under %s in %.0f seconds. The checker tested %d of %d guarantees on %s and found %s.",
                 Text.count(history.nodes().size(), "node"),
                 Text.count(regions, "region"),
                 Text.count(taps.size(), "tap"),
                 Text.count(charts.faults().size(), "fault"),
                 charts.end(),
+                verdicts.stream().filter(Verdict::tested).count(),
+                verdicts.size(),
                 Text.count(verdicts.stream().mapToLong(Verdict::observations).sum(), "observation"),
                 violated.isEmpty()
                         ? "no violation"
@@ -135,7 +138,7 @@ final class ReportPage {
     private String checks() {
         StringBuilder rows = new StringBuilder();
         for (Verdict verdict : verdicts) {
-            String result = verdict.passed() ? verdict.observations() == 0 ? "untested" : "held" : "violated";
+            String result = verdict.passed() ? verdict.tested() ? "held" : "untested" : "violated";
             String skipped = verdict.skipped().isEmpty() ? "" : "<p>Note: " + escape(verdict.skipped()) + "</p>";
             rows.append("<tr><td><span class=\"badge " + result + "\">" + result + "</span><td>"
                     + escape(verdict.invariant()) + skipped + cell(verdict.observations()) + "\n");

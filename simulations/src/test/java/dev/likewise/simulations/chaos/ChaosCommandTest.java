@@ -77,9 +77,9 @@ class ChaosCommandTest {
         assertThat(printed.toString().contains((3 - injected) + " of the 3 enabled faults were never injected: "))
                 .isEqualTo(injected < 3);
         assertThat(Files.readString(out.resolve("report.html")))
-                .contains("All guarantees held")
+                .containsPattern("All (tested )?guarantees held")
                 .contains("<td>us<td", "<td>moderate<td", "<td>reacted: likes<td", ": counted comments<td");
-        assertThat(printed.toString()).endsWith("PASSED: all guarantees held\n");
+        assertThat(printed.toString()).containsPattern("PASSED: (all guarantees held|.* held, \\d+ untested)\n$");
         assertPlottedLinesEndAtTheCheckedCounts(new IndexedHistory(history));
     }
 

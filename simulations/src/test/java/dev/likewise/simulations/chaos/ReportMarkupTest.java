@@ -39,7 +39,17 @@ class ReportMarkupTest {
                 .contains("2 violations in 9 observations</p>");
     }
 
-    private static String html(List<HistoryEvent> events, Verdict verdict) throws IOException {
-        return new ReportPage(new IndexedHistory(events), List.of(verdict)).html();
+    @Test
+    void verdictDoesNotClaimThatUntestedGuaranteesHeld() throws IOException {
+        List<HistoryEvent> run = List.of(new HistoryEvent.RunStarted("", "", 1, 1, List.of("us"), List.of()));
+        Verdict held = new Verdict("exact", 9, "", List.of(), 0);
+        Verdict untested = new Verdict("ordered", 0, "", List.of(), 0);
+
+        assertThat(html(run, held, untested)).contains("All tested guarantees held", "tested 1 of 2 guarantees");
+        assertThat(html(run, held)).contains("All guarantees held");
+    }
+
+    private static String html(List<HistoryEvent> events, Verdict... verdicts) throws IOException {
+        return new ReportPage(new IndexedHistory(events), List.of(verdicts)).html();
     }
 }

@@ -38,7 +38,7 @@ class ReportPageTest {
     void linesOfAPassingRunDivergeAndEndAtTheSameValue() throws IOException {
         open(history(3));
 
-        browser.awaitText("h1", "All guarantees held");
+        browser.awaitText("h1", "All tested guarantees held");
         browser.awaitText("#counts-title", "Like count in each region");
         browser.awaitText("#ending", "The counts were up to 2 apart, and converged to 3.");
         assertThat(browser.script(PLOTTED_ENDS)).isEqualTo(List.of(3L, 3L));

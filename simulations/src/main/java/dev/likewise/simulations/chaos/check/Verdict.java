@@ -25,12 +25,17 @@ public record Verdict(
         return violationCount == 0;
     }
 
+    /** Whether the run produced anything for this check to examine. */
+    public boolean tested() {
+        return observations > 0;
+    }
+
     @Override
     public String toString() {
         return String.format(
                 Locale.ROOT,
                 "%-6s %s (%,d checked%s)",
-                passed() ? observations == 0 ? "-" : "ok" : "FAILED",
+                passed() ? tested() ? "ok" : "-" : "FAILED",
                 invariant,
                 observations,
                 skipped.isEmpty() ? "" : "; " + skipped);

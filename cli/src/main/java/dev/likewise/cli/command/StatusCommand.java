@@ -284,7 +284,7 @@ public final class StatusCommand extends ClientCommand {
                 }
             }
             health.nodes().stream()
-                    .filter(node -> node.node().equals(health.seenBy()))
+                    .filter(node -> node.reporting() && node.node().equals(health.seenBy()))
                     .findFirst()
                     .ifPresent(node -> lines.add("Runbook: " + node.admin() + "/console/runbooks#" + issue.runbook()));
             lines.stream().filter(line -> !line.isEmpty()).forEach(line -> output.line(Text.printable("  " + line)));

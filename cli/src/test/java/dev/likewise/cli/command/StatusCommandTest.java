@@ -169,6 +169,16 @@ public class StatusCommandTest {
     }
 
     @Test
+    void runbookLinkIgnoresAPreviousIncarnationOfTheNode() {
+        String previous = """
+                [{"node":"us/us-1","replica":"us/us-1/0b","level":"critical","state":"","reporting":false,"admin":""},
+                 {"node":""";
+        health = Reply.json(HEALTH.replace("[{\"node\":", previous));
+
+        assertThat(run("status").lines()).contains("  Runbook: http://h2:7080/console/runbooks#likewiseregiondown");
+    }
+
+    @Test
     void healthReportComesFirstAndEachCommandHasItsOwnLine() {
         health = Reply.json(HEALTH);
 

@@ -414,9 +414,10 @@ public record Settings(
 
             @Setting(
                     name = "anti-entropy-interval",
-                    value = "5min",
+                    value = "1h",
                     range = "1ms to 7d",
-                    help = "How often two nodes that have applied the same deltas compare their registers.")
+                    help = "How often each shard compares its registers with a peer. A comparison reads the whole"
+                            + " shard on both nodes.")
             long antiEntropyMillis,
 
             @Setting(

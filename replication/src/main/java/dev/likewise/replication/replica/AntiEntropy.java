@@ -6,11 +6,12 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.proto.DigestFrame.Phase;
 import dev.likewise.replication.replica.DigestScan.BucketRows;
 import dev.likewise.replication.replica.DigestScan.CounterEntryCheck;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import dev.likewise.replication.replica.StepOutcome.ReplicaFault;
-import dev.likewise.replication.store.ShardReadSnapshot;
+import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.wire.ChunkReader;
 import dev.likewise.replication.wire.ChunkReader.DecodedChunk;
 import dev.likewise.replication.wire.Message;
@@ -22,9 +23,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One anti-entropy session with a peer that has the same applied vector, and should therefore have the same registers.
- * Both sides first send a hash of each bucket of registers. If some hashes differ, both send the registers of a few of
- * those buckets, and each side merges what it lacks.
+ * One anti-entropy session, which compares the registers of two replicas while both keep accepting writes.
+ *
+ * <p>The replicas first agree on a cut through the delta logs (ADR 0044). The initiator opens a read snapshot and sends
+ * its applied vector. The responder waits until it has applied as much, opens its own read snapshot, and returns that
+ * vector as the cut, to which the initiator rolls its snapshot forward. Both sides then send a hash of each bucket of
+ * registers. If some hashes differ, both send the registers of a few of those buckets, and each merges what it lacks.
  *
  * <p>Both sides process the same buckets in the same order, starting with the smaller replica id. They alternate, so
  * that each chunk acknowledges the previous one and requests the next, until both sides have sent their last. At most
@@ -36,19 +40,30 @@ final class AntiEntropy implements AutoCloseable {
     /** The maximum number of buckets that one session exchanges. The next session handles the rest. */
     private static final int EXCHANGED_MAX = 4;
 
+    final long id;
     final ReplicaId partner;
     private final boolean leads;
     private final SnapshotSettings settings;
     private final Rules rules;
     private final Counting counting;
-    private final ShardReadSnapshot readSnapshot;
-    private final VersionVector applied;
-    private final DigestScan scan;
-    private final Optional<CounterEntryCheck> check;
+    private final ShardReader store;
+    private final boolean suspectsEntries;
     private final Findings findings = new Findings();
     private final long startedAt;
-    private long scannedAt;
+    private long scanMillis;
     private long lastProgressAt;
+    private boolean initiated;
+
+    /** The applied vector of the peer's read snapshot; {@code null} until the responder has accepted. */
+    private VersionVector peerApplied;
+
+    /** The local data; {@code null} while the responder catches up. */
+    private ShardAtCut shard;
+
+    /** {@code null} until the cut is known. */
+    private DigestScan scan;
+
+    private Optional<CounterEntryCheck> check = Optional.empty();
 
     /** The local hashes; {@code null} while the scan runs. */
     private List<ByteString> localHashes;
@@ -69,75 +84,128 @@ final class AntiEntropy implements AutoCloseable {
     private boolean peerFinished;
 
     /**
-     * @param checksEntries whether the peer's own counter entries are suspect and must be verified too
+     * Creates a session, which the caller starts with {@link #initiate} or {@link #respondTo}.
+     *
+     * @param suspectsEntries whether the peer's own counter entries must be verified too
      */
     AntiEntropy(
+            long id,
             ReplicaId self,
             ReplicaId partner,
             SnapshotSettings settings,
             Rules rules,
             Counting counting,
-            ShardReadSnapshot readSnapshot,
-            boolean checksEntries,
+            ShardReader store,
+            boolean suspectsEntries,
             long ticks) {
+        this.id = id;
         this.partner = partner;
         this.leads = self.compareTo(partner) < 0;
         this.settings = settings;
         this.rules = rules;
         this.counting = counting;
-        this.readSnapshot = readSnapshot;
-        this.applied = readSnapshot.state().applied();
-        this.check = checksEntries ? Optional.of(new CounterEntryCheck(readSnapshot, partner)) : Optional.empty();
-        this.scan = new DigestScan(readSnapshot, rules, check);
+        this.store = store;
+        this.suspectsEntries = suspectsEntries;
         this.startedAt = ticks;
         this.lastProgressAt = ticks;
     }
 
-    /** Returns the applied vector of the read snapshot that is being compared. */
-    VersionVector applied() {
-        return applied;
+    void initiate(StepState step) {
+        initiated = true;
+        shard = new ShardAtCut(store.readSnapshot(), rules);
+        step.send(partner, new Message.Digest(id, Phase.REQUEST, shard.start(), List.of()));
     }
 
-    /** Handles the peer's hashes. The list is empty if the peer is only requesting a session. */
-    void receiveHashes(StepState step, List<ByteString> hashes) {
+    void respondTo(Message.Digest request) {
+        peerApplied = request.applied();
+    }
+
+    boolean isInitiator() {
+        return initiated;
+    }
+
+    /** Whether this side has sent a request that the peer has not accepted yet. */
+    boolean awaitsAcceptance() {
+        return peerApplied == null;
+    }
+
+    /** Handles the peer's acceptance or its hashes, which also name the cut. */
+    void receive(StepState step, Message.Digest digest) {
         lastProgressAt = step.now.ticks();
-        if (peerHashes == null && hashes.size() == DigestScan.BUCKETS) {
-            peerHashes = hashes;
+        if (awaitsAcceptance()) {
+            peerApplied = digest.applied();
+            cutAt(peerApplied);
+        }
+        boolean sameCut = shard != null && cut().equals(digest.applied());
+        if (sameCut && peerHashes == null && digest.buckets().size() == DigestScan.BUCKETS) {
+            peerHashes = digest.buckets();
             compare();
         }
     }
 
-    /** Whether the peer's hashes have arrived. */
-    boolean hasPeerHashes() {
-        return peerHashes != null;
+    private void cutAt(VersionVector cut) {
+        shard.cutAt(cut);
+        if (suspectsEntries && rules.mayCheckEntries(cut, peerApplied)) {
+            check = Optional.of(new CounterEntryCheck(shard, partner));
+        }
+        scan = new DigestScan(shard, rules, check);
     }
 
-    /** Whether {@link #work} has something to do. If not, the session is waiting for the peer. */
-    boolean hasWork() {
-        return localHashes == null || mustSend || checksEntries();
+    private VersionVector cut() {
+        return shard.cut().orElseThrow();
+    }
+
+    /**
+     * Retains the deltas of a step that may be needed to reach the cut.
+     *
+     * @return false if there are too many, because one side lags too far behind
+     */
+    boolean retain(StepState step) {
+        if (initiated) {
+            shard.retain(step.deltas());
+        }
+        return !initiated || !shard.isOverLimit();
+    }
+
+    /** Whether {@link #work} has something to do at an applied vector. If not, the session waits for messages. */
+    boolean hasWork(VersionVector applied) {
+        if (shard == null) {
+            return rules.mayCutAt(applied, peerApplied);
+        }
+        return shard.isAtCut() ? localHashes == null || mustSend || checksEntries() : shard.canRollForward();
     }
 
     private boolean checksEntries() {
         return localHashes != null && check.isPresent() && !check.get().isComplete();
     }
 
-    /** Performs one increment of work. */
+    /** Performs one increment of work, if there is any. */
     void work(StepState step, int pieceRows) {
-        if (localHashes == null) {
+        // A read snapshot does not contain the changes of the current step.
+        if (!hasWork(step.state.applied())) {
+            return;
+        }
+        lastProgressAt = step.now.ticks();
+        if (shard == null) {
+            shard = new ShardAtCut(store.readSnapshot(), rules);
+            cutAt(shard.start());
+            step.send(partner, new Message.Digest(id, Phase.ACCEPT, cut(), List.of()));
+        } else if (!shard.isAtCut()) {
+            shard.rollForward();
+        } else if (localHashes == null) {
             scan(step, pieceRows);
         } else if (mustSend) {
             rows.step(pieceRows).ifPresent(chunk -> send(step, chunk));
-        } else if (checksEntries()) {
-            check.get().step(pieceRows);
+        } else {
+            check.orElseThrow().step(pieceRows);
         }
     }
 
     private void scan(StepState step, int pieceRows) {
         if (scan.step(pieceRows)) {
             localHashes = scan.hashes();
-            scannedAt = step.now.ticks();
-            lastProgressAt = scannedAt;
-            step.send(partner, new Message.Digest(applied, localHashes));
+            scanMillis = step.now.ticks() - startedAt;
+            step.send(partner, new Message.Digest(id, Phase.HASHES, cut(), localHashes));
             compare();
         }
     }
@@ -161,7 +229,7 @@ final class AntiEntropy implements AutoCloseable {
 
     private void beginBucket() {
         if (!differing.isEmpty()) {
-            rows = new BucketRows(readSnapshot, differing.peekFirst());
+            rows = new BucketRows(shard, differing.peekFirst());
             mustSend = leads;
             peerFinished = false;
         }
@@ -170,7 +238,7 @@ final class AntiEntropy implements AutoCloseable {
     private void send(StepState step, byte[] chunk) {
         int bucket = differing.peekFirst();
         mustSend = false;
-        step.send(partner, new Message.DigestRows(bucket, !peerFinished, rows.isEnded(), chunk));
+        step.send(partner, new Message.DigestRows(id, bucket, rows.isEnded(), chunk));
         endBucketIfDone();
     }
 
@@ -186,7 +254,7 @@ final class AntiEntropy implements AutoCloseable {
         lastProgressAt = step.now.ticks();
         try {
             DecodedChunk chunk = ChunkReader.read(message.content());
-            chunk.checkWriters(applied);
+            chunk.checkWriters(cut());
             merge(step, chunk.registers());
         } catch (IllegalArgumentException unreadable) {
             String detail = "bucket " + message.bucket() + ": " + unreadable.getMessage();
@@ -208,7 +276,7 @@ final class AntiEntropy implements AutoCloseable {
         step.load(registers.stream().map(DecodedChunk.Row::key).toList());
         for (DecodedChunk.Row row : registers) {
             LwwRegister local = step.register(row.key()).register();
-            if (rules.isMissed(row.register(), local) && counting.merge(step, row.key(), row.register(), applied)) {
+            if (rules.isMissed(row.register(), local) && counting.merge(step, row.key(), row.register(), cut())) {
                 findings.repaired.add(row.key());
             }
         }
@@ -227,15 +295,24 @@ final class AntiEntropy implements AutoCloseable {
         return compared && differing.isEmpty() && !checksEntries();
     }
 
+    /** Whether more buckets differ than this session exchanges. */
+    boolean leavesBuckets() {
+        return findings.left > 0;
+    }
+
+    /** Whether the peer's counter entries are suspect, but cannot be verified at this cut. */
+    boolean skipsEntries() {
+        return suspectsEntries && check.isEmpty();
+    }
+
     /** Whether the peer's counter entries equal its credits, as far as they have been checked. */
     boolean areEntriesConsistent() {
         return check.map(CounterEntryCheck::isConsistent).orElse(true);
     }
 
     /** Whether the peer has timed out. Its scan is allowed to take twice as long as the local one. */
-    boolean isTimedOut(long ticks) {
-        boolean waits = localHashes != null && !mustSend && !checksEntries();
-        return waits && ticks - lastProgressAt >= settings.timeoutMillis() + 2 * (scannedAt - startedAt);
+    boolean isTimedOut(StepState step) {
+        return !hasWork(step.applied) && step.now.ticks() - lastProgressAt >= settings.timeoutMillis() + 2 * scanMillis;
     }
 
     /** Summarizes all differences in one fault, which the caller reports at the end of the session. */
@@ -251,7 +328,9 @@ final class AntiEntropy implements AutoCloseable {
 
     @Override
     public void close() {
-        readSnapshot.close();
+        if (shard != null) {
+            shard.close();
+        }
     }
 
     /** Counts the differences and describes them in one sentence for the log. */

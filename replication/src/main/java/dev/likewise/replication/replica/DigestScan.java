@@ -8,7 +8,6 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
-import dev.likewise.replication.store.ShardReadSnapshot;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
 import dev.likewise.replication.store.ShardReadSnapshot.SubjectCounter;
 import dev.likewise.replication.wire.Chain;
@@ -21,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Computes the anti-entropy digest of all registers in a read snapshot, a few rows per step. Each register belongs to a
+ * Computes the anti-entropy digest of all registers of a shard at a cut, a few rows per step. Each register belongs to a
  * bucket, whose hash is SHA-256 over its keys and registers in key order, so that any difference changes the hash and
  * two differences cannot cancel out.
  */
@@ -31,7 +30,7 @@ final class DigestScan {
 
     private static final int BUCKET_SHIFT = Long.SIZE - 6;
 
-    private final ShardReadSnapshot readSnapshot;
+    private final ShardAtCut shard;
     private final Rules rules;
     private final Optional<CounterEntryCheck> check;
     private final List<MessageDigest> buckets = new ArrayList<>();
@@ -40,8 +39,8 @@ final class DigestScan {
     /**
      * @param check receives all registers, including those that are not compared
      */
-    DigestScan(ShardReadSnapshot readSnapshot, Rules rules, Optional<CounterEntryCheck> check) {
-        this.readSnapshot = readSnapshot;
+    DigestScan(ShardAtCut shard, Rules rules, Optional<CounterEntryCheck> check) {
+        this.shard = shard;
         this.rules = rules;
         this.check = check;
         for (int i = 0; i < BUCKETS; i++) {
@@ -64,7 +63,7 @@ final class DigestScan {
      * @return whether these were the last
      */
     boolean step(int rows) {
-        List<KeyedRegister> found = readSnapshot.registers(at, rows);
+        List<KeyedRegister> found = shard.registers(at, rows);
         for (KeyedRegister row : found) {
             if (rules.isCompared(row.stored().register())) {
                 MessageDigest bucket = buckets.get(bucketOf(row.key()));
@@ -87,11 +86,11 @@ final class DigestScan {
 
     /**
      * Verifies that each counter entry of one replica equals the sum of that replica's credits. This must hold here if
-     * the applied vector and the registers equal those of the replica itself. A lost branch of its log may have left a
+     * the cut was that replica's applied vector, and the registers match. A lost branch of its log may have left a
      * wrong entry behind, even though all registers of that branch have been replaced.
      */
     static final class CounterEntryCheck {
-        private final ShardReadSnapshot readSnapshot;
+        private final ShardAtCut shard;
         private final ReplicaId replica;
         private Subject at;
         private final Map<ReplicaId, Long> credits = new HashMap<>();
@@ -99,8 +98,8 @@ final class DigestScan {
         private boolean complete;
         private boolean consistent = true;
 
-        CounterEntryCheck(ShardReadSnapshot readSnapshot, ReplicaId replica) {
-            this.readSnapshot = readSnapshot;
+        CounterEntryCheck(ShardAtCut shard, ReplicaId replica) {
+            this.shard = shard;
             this.replica = replica;
         }
 
@@ -119,8 +118,7 @@ final class DigestScan {
 
         private void endSubject() {
             if (at != null) {
-                readSnapshot
-                        .counterEntries(at)
+                shard.counterEntries(at)
                         .ownedBy(replica)
                         .forEach((id, entry) -> credits.merge(id, -entry.net(), Long::sum));
                 consistent &= credits.values().stream().allMatch(difference -> difference == 0);
@@ -132,12 +130,11 @@ final class DigestScan {
         void step(int subjects) {
             endSubject();
             at = null;
-            List<SubjectCounter> found = readSnapshot.counterEntries(lastEntries, subjects);
+            List<SubjectCounter> found = shard.counterEntries(lastEntries, subjects);
             for (SubjectCounter row : found) {
                 boolean counted =
                         !row.counterEntries().ownedBy(replica).withNonZeroNet().isEmpty();
-                consistent &= !counted
-                        || !readSnapshot.registers(row.subject(), "", 1).isEmpty();
+                consistent &= !counted || shard.hasRegisters(row.subject());
                 lastEntries = Optional.of(row.subject());
             }
             complete = found.size() < subjects;
@@ -153,17 +150,17 @@ final class DigestScan {
         }
     }
 
-    /** Reads all registers of one bucket from a read snapshot, in chunks, a few rows per step. */
+    /** Reads all registers of one bucket, in chunks, a few rows per step. */
     static final class BucketRows {
-        private final ShardReadSnapshot readSnapshot;
+        private final ShardAtCut shard;
         private final int bucket;
         private Optional<RegisterKey> at = Optional.empty();
         private ChunkBuilder chunk = new ChunkBuilder();
         private int inChunk;
         private boolean ended;
 
-        BucketRows(ShardReadSnapshot readSnapshot, int bucket) {
-            this.readSnapshot = readSnapshot;
+        BucketRows(ShardAtCut shard, int bucket) {
+            this.shard = shard;
             this.bucket = bucket;
         }
 
@@ -173,7 +170,7 @@ final class DigestScan {
          * @return the next chunk if it is full or the last; after the last one, empty chunks
          */
         Optional<byte[]> step(int rows) {
-            List<KeyedRegister> found = ended ? List.of() : readSnapshot.registers(at, rows);
+            List<KeyedRegister> found = ended ? List.of() : shard.registers(at, rows);
             for (KeyedRegister row : found) {
                 at = Optional.of(row.key());
                 if (bucketOf(row.key()) == bucket) {

@@ -2,6 +2,7 @@ package dev.likewise.replication.replica;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.proto.DigestFrame.Phase;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.wire.Message;
 import java.util.HashSet;
@@ -11,20 +12,21 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Schedules anti-entropy: decides when to compare this shard with a peer, and with which one. Equal applied vectors
- * must imply equal registers, so a difference means that a disk has lost or corrupted data. Only one
+ * Schedules anti-entropy: decides when to compare this shard with a peer, and with which one. The same deltas must
+ * produce the same registers, so a difference means that a disk has lost or corrupted data. Only one
  * {@link AntiEntropy} session runs at a time, and a peer that requests another is declined and soon retries. No
  * tombstone is purged during a session, because it would look like a lost register.
  *
- * <p>A snapshot can hide a branch of a forked log; see {@link ForkDetector#beforeSkip}. The shard then compares itself with
- * each member as soon as their vectors are equal, and also verifies the counter entries when the partner is the log's
- * origin. If everything matches, there was no branch. A difference is treated as a fork. A faulty disk could also be
- * the cause, but the only cost is then that the origin re-bootstraps.
+ * <p>A snapshot can hide a branch of a forked log; see {@link ForkDetector#beforeSkip}. The shard then compares itself
+ * with each member as soon as possible, and also verifies the counter entries when the partner is the log's origin. If
+ * everything matches, there was no branch. A difference is treated as a fork. A faulty disk could also be the cause,
+ * but the only cost is then that the origin re-bootstraps.
  */
 final class Digests {
-    private static final Message DECLINE = new Message.Digest(VersionVector.EMPTY, List.of());
-
-    /** The first sessions of a node's shards are staggered over this many fractions of the interval. */
+    /**
+     * The first sessions of a node's shards are staggered over this many parts of the interval, and an unfinished
+     * session is repeated after one part.
+     */
     private static final int PARTS = 16;
 
     private static final long NEVER_SET = Long.MIN_VALUE;
@@ -49,9 +51,6 @@ final class Digests {
 
     /** The session in progress, or {@code null}. */
     private AntiEntropy session;
-
-    /** Whether this side initiated the session. */
-    private boolean initiated;
 
     Digests(
             ReplicaId self,
@@ -78,7 +77,7 @@ final class Digests {
     }
 
     /**
-     * Starts a session if one is due and a peer has the same applied vector, and ends one that has timed out.
+     * Starts a session if one is due, and ends one that has timed out.
      *
      * @param pending whether the shard is fetching or merging a snapshot, so that its registers are ahead of its vector
      */
@@ -87,16 +86,27 @@ final class Digests {
         if (dueAt == NEVER_SET) {
             dueAt = now + settings.digestMillis() * part / PARTS;
         }
-        if (isBusy() && (session.isTimedOut(now) || step.members.isRetired(session.partner))) {
-            end(step);
+        if (isBusy() && (session.isTimedOut(step) || step.members.isRetired(session.partner))) {
+            abort(step);
         }
         boolean proves = forks.isUnproven() && !markProvenIfAllMatch(step) && now >= proofDueAt;
-        if (!isBusy() && (proves || now >= dueAt) && !pending) {
-            partner(step, proves ? matching : Set.of()).ifPresent(partner -> {
-                begin(step, partner, true);
-                step.send(partner, new Message.Digest(step.state.applied(), List.of()));
-            });
+        if (isBusy() || pending) {
+            return;
         }
+        if (now >= dueAt && hasNothingToCompare(step)) {
+            step.compared = true;
+            dueAt = now + settings.digestMillis() / PARTS;
+        }
+        Optional<ReplicaId> partner = proves ? partner(step, matching) : Optional.empty();
+        if (partner.isEmpty() && now >= dueAt) {
+            partner = partner(step, Set.of());
+        }
+        partner.ifPresent(peer -> begin(step, peer, now).initiate(step));
+    }
+
+    private boolean hasNothingToCompare(StepState step) {
+        return step.applied.equals(VersionVector.EMPTY)
+                || step.members.active().stream().allMatch(self::equals);
     }
 
     private boolean markProvenIfAllMatch(StepState step) {
@@ -108,18 +118,23 @@ final class Digests {
         return all;
     }
 
-    /** Invalidates earlier results after a snapshot has been merged. */
-    void merged() {
+    /** Invalidates the session and earlier results after a snapshot has been merged. */
+    void merged(StepState step) {
+        if (isBusy()) {
+            abort(step);
+        }
         matching.clear();
     }
 
-    /** Returns the next connected peer, in round-robin order, whose last report has the same applied vector. */
+    /**
+     * Returns the next connected peer in round-robin order. The deltas in its last report must be applied here, because
+     * a shard that is working through a backlog would have to roll forward too far.
+     */
     private Optional<ReplicaId> partner(StepState step, Set<ReplicaId> without) {
-        VersionVector applied = step.state.applied();
         List<ReplicaId> eligible = peers.connected().stream()
                 .filter(peer -> step.members.isActive(peer.peer) && !without.contains(peer.peer))
-                .filter(peer -> !peer.view().pending() && !applied.equals(VersionVector.EMPTY))
-                .filter(peer -> rules.isComparable(applied, peer.view().applied()))
+                .filter(peer -> !peer.view().pending() && peer.view().forks().equals(step.state.forks()))
+                .filter(peer -> step.applied.covers(peer.view().applied()))
                 .map(peer -> peer.peer)
                 .toList();
         if (declined.filter(eligible::contains).isPresent()) {
@@ -132,88 +147,80 @@ final class Digests {
         return next.or(() -> eligible.stream().findFirst());
     }
 
-    private void begin(StepState step, ReplicaId partner, boolean initiating) {
+    private AntiEntropy begin(StepState step, ReplicaId partner, long id) {
         long now = step.now.ticks();
         session = new AntiEntropy(
-                self,
-                partner,
-                settings.snapshots(),
-                rules,
-                counting,
-                store.readSnapshot(),
-                forks.isUnproven(partner),
-                now);
-        initiated = initiating;
+                id, self, partner, settings.snapshots(), rules, counting, store, forks.isUnproven(partner), now);
         lastPartner = Optional.of(partner);
         declined = declined.filter(peer -> !peer.equals(partner));
-        dueAt = now + settings.digestMillis();
         proofDueAt = now + settings.snapshots().retryMillis();
+        return session;
     }
 
-    /** Handles a digest message, which carries hashes, requests a session, or declines one. */
+    /** Handles a request, or a later phase of the current session. */
     void receive(StepState step, ReplicaId from, Message.Digest digest, boolean pending) {
-        boolean ours = isWith(from);
-        if (digest.applied().equals(VersionVector.EMPTY)) {
-            if (ours) {
-                end(step);
-                dueAt = initiated ? step.now.ticks() + settings.digestMillis() / PARTS : dueAt;
+        if (digest.phase() == Phase.REQUEST) {
+            requested(step, from, digest, pending);
+        } else if (isCurrent(from, digest.session())) {
+            if (digest.phase() == Phase.ACCEPT || digest.phase() == Phase.HASHES) {
+                session.receive(step, digest);
+                endIfComplete(step);
+            } else {
+                conclude(step);
             }
-            return;
-        }
-        if (ours && !rules.isComparable(session.applied(), digest.applied())) {
-            // The peer has started a new session.
-            end(step);
-        }
-        if (yieldsTo(from, digest, step.now.ticks())) {
-            step.send(session.partner, DECLINE);
-            end(step);
-        }
-        // Only a request starts a session. Otherwise delayed hashes would trigger new hashes indefinitely.
-        boolean isRequest = digest.buckets().isEmpty();
-        if (!isBusy() && isRequest && !pending && rules.isComparable(step.state.applied(), digest.applied())) {
-            begin(step, from, false);
-        }
-        if (isWith(from)) {
-            session.receiveHashes(step, digest.buckets());
-            endIfComplete(step);
-        } else {
-            declined = Optional.of(from);
-            step.send(from, DECLINE);
         }
     }
 
-    /**
-     * Whether to abandon this side's unacknowledged request and accept another peer's. Without this, peers whose
-     * requests form a cycle would livelock. The choice is pseudo-random, because a fixed order would starve one peer.
-     */
-    private boolean yieldsTo(ReplicaId from, Message.Digest digest, long ticks) {
-        return isBusy()
-                && !isWith(from)
-                && initiated
-                && !session.hasPeerHashes()
-                && digest.buckets().isEmpty()
-                && new SplittableRandom(self.hashCode() + ticks).nextBoolean();
+    private void requested(StepState step, ReplicaId from, Message.Digest request, boolean pending) {
+        boolean waits = isBusy() && session.awaitsAcceptance();
+        if (waits && isWith(from)) {
+            // The requests have crossed, and that of the smaller replica id prevails.
+            if (self.compareTo(from) < 0) {
+                return;
+            }
+            close();
+        } else if (waits && new SplittableRandom(self.hashCode() + step.now.ticks()).nextBoolean()) {
+            // Peers whose requests form a cycle would livelock if none yielded, and a fixed order would starve one.
+            abort(step);
+        }
+        if (!isBusy() && !pending) {
+            begin(step, from, request.session()).respondTo(request);
+        } else if (!isCurrent(from, request.session())) {
+            declined = Optional.of(from);
+            step.send(from, Message.Digest.abort(request.session()));
+        }
     }
 
     private boolean isWith(ReplicaId peer) {
         return isBusy() && session.partner.equals(peer);
     }
 
+    private boolean isCurrent(ReplicaId peer, long id) {
+        return isWith(peer) && session.id == id;
+    }
+
+    /** Passes the deltas of a step to the session. Called when the step has sealed its last delta. */
+    void stepped(StepState step) {
+        if (isBusy() && !session.retain(step)) {
+            abort(step);
+        }
+    }
+
     /** Handles registers of a differing bucket. */
     void rows(StepState step, ReplicaId from, Message.DigestRows rows) {
-        if (!isWith(from)) {
+        if (!isCurrent(from, rows.session())) {
             return;
         }
         if (session.rows(step, rows)) {
             endIfComplete(step);
         } else {
-            end(step);
+            abort(step);
         }
     }
 
     /** Whether {@link #work} has something to do. */
-    boolean hasWork() {
-        return isBusy() && session.hasWork();
+    boolean hasWork(StepState step) {
+        return isBusy() && session.hasWork(step.applied);
     }
 
     /** Performs one increment of the session. */
@@ -222,8 +229,7 @@ final class Digests {
             return;
         }
         if (pending) {
-            step.send(session.partner, DECLINE);
-            end(step);
+            abort(step);
             return;
         }
         session.work(step, settings.snapshots().chunkRows());
@@ -232,25 +238,38 @@ final class Digests {
 
     private void endIfComplete(StepState step) {
         if (session.isComplete()) {
-            end(step);
+            conclude(step);
         }
     }
 
     /** Ends the session if its link is closed or replaced, because messages may have been lost. */
     void linkChanged(StepState step, ReplicaId peer) {
         if (isWith(peer)) {
-            end(step);
+            conclude(step);
         }
     }
 
-    private void end(StepState step) {
+    private void abort(StepState step) {
+        step.send(session.partner, Message.Digest.abort(session.id));
+        conclude(step);
+    }
+
+    /** Acts on the findings of a session, complete or not, and schedules the next one. */
+    private void conclude(StepState step) {
+        // The interval starts now, so that purging gets its turn even if a session takes longer than the interval.
+        if (session.isComplete() && !session.leavesBuckets()) {
+            step.compared = true;
+            dueAt = step.now.ticks() + settings.digestMillis();
+        } else if (session.isInitiator()) {
+            dueAt = step.now.ticks() + settings.digestMillis() / PARTS;
+        }
         Optional<StepOutcome.ReplicaFault> fault = session.fault();
         fault.ifPresent(step.faults::add);
         if (fault.isPresent()) {
             forks.registersDiffer(step, session.partner);
         } else if (session.isComplete() && !session.areEntriesConsistent()) {
             forks.entriesDiffer(step, session.partner);
-        } else if (session.isComplete()) {
+        } else if (session.isComplete() && !session.skipsEntries()) {
             matching.add(session.partner);
             proofDueAt = step.now.ticks();
         }

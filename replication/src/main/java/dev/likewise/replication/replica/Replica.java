@@ -189,10 +189,11 @@ public final class Replica implements Stepper {
         if (step.proceeds) {
             proceed(step);
         }
-        step.unfinished |=
-                purging.hasWork() || retired.hasWork() || source.hasWork() || sink.hasWork(step) || digests.hasWork();
+        step.unfinished |= purging.hasWork() || retired.hasWork() || source.hasWork() || sink.hasWork(step);
         log.seal(step);
         step.advance(self, log.end());
+        digests.stepped(step);
+        step.unfinished |= digests.hasWork(step);
         List<StoredDelta> own = step.deltasOf(self);
         own.forEach(added -> rollbacks.sealed(added.position()));
         peers.flush(step, own, log.end());
@@ -260,7 +261,7 @@ public final class Replica implements Stepper {
         }
         step.recount = true;
         forks.merged(step, head);
-        digests.merged();
+        digests.merged(step);
         donors.merged();
         peers.snapshotMerged(step, head.applied());
     }

@@ -30,7 +30,7 @@ public record ReplicaSettings(
         SnapshotSettings snapshots,
         CountLaneSettings lane,
         long digestMillis) {
-    private static final long DIGEST_MILLIS = 300_000;
+    private static final long DIGEST_MILLIS = 3_600_000;
 
     /** The production defaults. */
     public static final ReplicaSettings STANDARD =

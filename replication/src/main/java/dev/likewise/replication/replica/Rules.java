@@ -271,6 +271,19 @@ class Rules {
 
     // Anti-entropy
 
+    /** Whether the responder's applied vector can be the cut. The initiator can roll forward, but not back. */
+    boolean mayCutAt(VersionVector responder, VersionVector initiator) {
+        return responder.covers(initiator);
+    }
+
+    /**
+     * Whether a peer's counter entries must equal its credits at the cut. They do only at a vector that the peer has
+     * had, because it writes a correction only after it has applied the delta that causes it.
+     */
+    boolean mayCheckEntries(VersionVector cut, VersionVector peerApplied) {
+        return cut.equals(peerApplied);
+    }
+
     /** Whether two replicas must have the same registers, because they have applied the same deltas and chains. */
     boolean isComparable(VersionVector here, VersionVector there) {
         return here.equals(there);

@@ -49,10 +49,12 @@ public record StepOutcome(
      * @param abortedServing snapshots that the peer stopped fetching
      * @param merged snapshots that were completely merged
      * @param abortedFetching snapshots that this shard stopped fetching
+     * @param compared whether anti-entropy has completed, or was due and had no data or no member to compare with
      */
-    public record StepCounts(int corrections, int served, int abortedServing, int merged, int abortedFetching) {
+    public record StepCounts(
+            int corrections, int served, int abortedServing, int merged, int abortedFetching, boolean compared) {
         /** All zeros. */
-        public static final StepCounts NONE = new StepCounts(0, 0, 0, 0, 0);
+        public static final StepCounts NONE = new StepCounts(0, 0, 0, 0, 0, false);
     }
 
     /** The response to one write. */

@@ -83,6 +83,7 @@ final class StepState {
     int abortedServing;
     int merged;
     int abortedFetching;
+    boolean compared;
 
     /** Whether the tips of forked logs have changed, so that the shard's state must be written. */
     boolean forked;
@@ -121,9 +122,9 @@ final class StepState {
 
     StepOutcome.StepCounts tally() {
         boolean nothing = corrections == 0 && served == 0 && abortedServing == 0 && merged == 0 && abortedFetching == 0;
-        return nothing
+        return nothing && !compared
                 ? StepOutcome.StepCounts.NONE
-                : new StepOutcome.StepCounts(corrections, served, abortedServing, merged, abortedFetching);
+                : new StepOutcome.StepCounts(corrections, served, abortedServing, merged, abortedFetching, compared);
     }
 
     /** Reads the registers of some keys in one call, except those that are loaded already. */

@@ -122,6 +122,8 @@ public final class Frames {
                 DigestFrame.Builder digest = DigestFrame.newBuilder()
                         .setShard(shard)
                         .addAllApplied(positions(sent.applied()))
+                        .setSession(sent.session())
+                        .setPhase(sent.phase())
                         .addAllBuckets(sent.buckets());
                 return Frame.newBuilder().setDigest(digest).build();
             }
@@ -131,7 +133,7 @@ public final class Frames {
                 DigestRowsFrame.Builder rows = DigestRowsFrame.newBuilder()
                         .setShard(shard)
                         .setBucket(sent.bucket())
-                        .setWantsMore(sent.wants())
+                        .setSession(sent.session())
                         .setLast(sent.last())
                         .setContent(UnsafeByteOperations.unsafeWrap(sent.content()));
                 return Frame.newBuilder().setDigestRows(rows).build();
@@ -290,7 +292,11 @@ public final class Frames {
     }
 
     static Message.Digest message(DigestFrame frame) {
-        return new Message.Digest(vector(frame.getAppliedList()), List.copyOf(frame.getBucketsList()));
+        return new Message.Digest(
+                frame.getSession(),
+                frame.getPhase(),
+                vector(frame.getAppliedList()),
+                List.copyOf(frame.getBucketsList()));
     }
 
     static Message.DigestRows message(DigestRowsFrame frame) {
@@ -298,7 +304,7 @@ public final class Frames {
             throw new IllegalArgumentException("bucket " + frame.getBucket() + " (expected: >= 0)");
         }
         byte[] content = content(frame.getContent());
-        return new Message.DigestRows(frame.getBucket(), frame.getWantsMore(), frame.getLast(), content);
+        return new Message.DigestRows(frame.getSession(), frame.getBucket(), frame.getLast(), content);
     }
 
     /** Encodes a vector. */

@@ -6,6 +6,7 @@ import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.proto.DigestFrame.Phase;
 import dev.likewise.replication.store.StoredDelta;
 import java.util.List;
 import java.util.NavigableMap;
@@ -126,10 +127,18 @@ public sealed interface Message {
     }
 
     /**
-     * An anti-entropy digest, with one hash for each bucket of the registers at an applied vector. A digest without
-     * hashes requests a session, and a digest with an empty vector declines one.
+     * One phase of an anti-entropy session.
+     *
+     * @param session the id that the initiator has chosen
+     * @param applied the initiator's applied vector in a request, and afterwards the cut at which both sides compare
+     * @param buckets one hash for each bucket of registers in the phase {@code HASHES}, and otherwise empty
      */
-    record Digest(VersionVector applied, List<ByteString> buckets) implements Message {
+    record Digest(long session, Phase phase, VersionVector applied, List<ByteString> buckets) implements Message {
+        /** Declines or abandons a session. */
+        public static Digest abort(long session) {
+            return new Digest(session, Phase.ABORT, VersionVector.EMPTY, List.of());
+        }
+
         @Override
         public <R> R accept(MessageVisitor<R> visitor) {
             return visitor.digest(this);
@@ -138,7 +147,7 @@ public sealed interface Message {
 
     /** Registers of a bucket in which two peers differ. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record DigestRows(int bucket, boolean wants, boolean last, byte[] content) implements Message {
+    record DigestRows(long session, int bucket, boolean last, byte[] content) implements Message {
         @Override
         public <R> R accept(MessageVisitor<R> visitor) {
             return visitor.digestRows(this);

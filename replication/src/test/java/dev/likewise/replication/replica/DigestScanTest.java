@@ -14,7 +14,6 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.invariants.Property;
 import dev.likewise.crdt.invariants.Seeded;
 import dev.likewise.replication.store.CommitBuilder;
-import dev.likewise.replication.store.ShardReadSnapshot;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,8 +32,8 @@ class DigestScanTest {
         CommitBuilder draft = replica.draft();
         registers.forEach(draft::put);
         draft.commit();
-        try (ShardReadSnapshot readSnapshot = replica.reader().readSnapshot()) {
-            DigestScan scan = new DigestScan(readSnapshot, new Rules(), Optional.empty());
+        try (ShardAtCut shard = new ShardAtCut(replica.reader().readSnapshot(), new Rules())) {
+            DigestScan scan = new DigestScan(shard, new Rules(), Optional.empty());
             boolean ended = false;
             while (!ended) {
                 ended = scan.step(rows);
@@ -153,9 +152,9 @@ class DigestScanTest {
     }
 
     private static boolean entriesAreRight(TestReplica replica) {
-        try (ShardReadSnapshot readSnapshot = replica.reader().readSnapshot()) {
-            DigestScan.CounterEntryCheck check = new DigestScan.CounterEntryCheck(readSnapshot, replica.id);
-            new DigestScan(readSnapshot, new Rules(), Optional.of(check)).step(100);
+        try (ShardAtCut shard = new ShardAtCut(replica.reader().readSnapshot(), new Rules())) {
+            DigestScan.CounterEntryCheck check = new DigestScan.CounterEntryCheck(shard, replica.id);
+            new DigestScan(shard, new Rules(), Optional.of(check)).step(100);
             check.step(100);
             return check.isConsistent();
         }

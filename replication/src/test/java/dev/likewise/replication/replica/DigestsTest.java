@@ -16,13 +16,15 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
-import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.proto.DigestFrame;
+import dev.likewise.replication.proto.DigestFrame.Phase;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.ChunkBuilder;
+import dev.likewise.replication.wire.Frames;
 import dev.likewise.replication.wire.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,14 +166,14 @@ class DigestsTest implements TestCluster.Listener {
         digest();
 
         assertThat(sent(Frame.KindCase.DIGEST))
-                .as("two requests and two responses")
-                .isEqualTo(4);
+                .as("two requests that cross, one acceptance and two digests")
+                .isEqualTo(5);
         assertThat(sent(Frame.KindCase.DIGEST_ROWS)).isZero();
         assertThat(faults).isEmpty();
         passAndDeliver(5 * DIGEST_MILLIS);
         assertThat(sent(Frame.KindCase.DIGEST))
                 .as("one anti-entropy round per interval")
-                .isEqualTo(4 * 6);
+                .isEqualTo(5 * 6);
     }
 
     @Test
@@ -375,57 +377,102 @@ class DigestsTest implements TestCluster.Listener {
     }
 
     @Test
-    void atMostFourBucketsAreExchangedPerSession() {
+    void atMostFourBucketsAreExchangedPerSessionAndTheRestFollowSoon() {
         twoWithLikes();
         for (int user = 20; user < 40; user++) {
             lose(B, key(user));
         }
-        digest();
+        passAndDeliver(2_000);
         assertThat(found(B)).contains("left for the next session");
-        for (int i = 0; i < 5; i++) {
-            digest();
-        }
+        digest();
 
         assertSame();
         assertQuietAfterwards();
     }
 
     @Test
-    void peerWithADifferentVectorIsNotCompared() {
+    void responderAcceptsOnlyWhenItHasTheDeltasOfTheInitiator() {
         twoWithLikes();
-        lose(B, key(31));
-        assertThat(asked().frame().hasDigest()).isTrue();
-        cluster.step(B, notNow(A));
+        cluster.step(A, Steps.like("p1", "in flight"));
         cluster.step(B, Steps.like("p1", "news"));
-        StepOutcome response = cluster.step(
-                B,
-                new Input.Received(A, new Message.Digest(cluster.get(A).view().applied(), List.of())));
 
-        assertThat(response.sends()).hasSize(1);
-        assertThat(((Message.Digest) response.sends().get(0).message())
-                        .applied()
-                        .asMap())
-                .as("not yet")
-                .isEmpty();
-        assertThat(faults).isEmpty();
+        assertThat(cluster.step(B, request(A)).sends()).isEmpty();
+        cluster.deliverAll();
+        assertThat(last(B, Phase.ACCEPT))
+                .map(accept -> Frames.vector(accept.getAppliedList()))
+                .contains(cluster.get(B).view().applied());
     }
 
     @Test
     void declinedRequestIsRetriedSoon() {
         twoWithLikes();
-        assertThat(asked().frame().hasDigest()).isTrue();
-        cluster.step(A, notNow(B));
+        long declined = asked().frame().getDigest().getSession();
+        cluster.step(A, new Input.Received(B, Message.Digest.abort(declined)));
         cluster.take(B, A);
-        sent.clear();
         passAndDeliver(2_000);
 
-        assertThat(sent(Frame.KindCase.DIGEST))
-                .as("one request and both digests")
-                .isEqualTo(3);
+        assertThat(last(A, Phase.HASHES)).isPresent();
+        assertThat(last(B, Phase.HASHES)).isPresent();
     }
 
-    private static Input notNow(ReplicaId from) {
-        return new Input.Received(from, new Message.Digest(VersionVector.EMPTY, List.of()));
+    @Test
+    void lateAbortDoesNotEndAnotherSession() {
+        twoWithLikes();
+        lose(A, key(31));
+        TestCluster.Message request = asked();
+        cluster.step(A, new Input.Received(B, Message.Digest.abort(session() - 1)));
+        cluster.take(B, A);
+        cluster.deliver(request);
+        cluster.deliverAll();
+
+        assertSame();
+    }
+
+    @Test
+    void initiatorGivesUpInsteadOfRetainingDeltasWithoutLimit() {
+        twoWithLikes();
+        asked();
+        int bodyBytes = 4_000;
+        int writes = 0;
+        while (last(A, Phase.ABORT).isEmpty() && writes < 1_000) {
+            cluster.step(A, Steps.change(key(100 + writes++), CountingRule.put(0, Body.of(0, new byte[bodyBytes]))));
+        }
+
+        assertThat(writes * bodyBytes).isBetween(ShardAtCut.DELTA_BYTES_MAX * 9 / 10, ShardAtCut.DELTA_BYTES_MAX);
+    }
+
+    @Test
+    void repairDoesNotUndoAnUnlikeAfterTheCut() {
+        twoWithLikes();
+        lose(B, key(30));
+        TestCluster.Message rows = dropRows();
+        cluster.step(B, Steps.unlike("p0", "u30"));
+        cluster.deliver(rows);
+        cluster.deliverAll();
+
+        assertThat(found(B)).contains("nothing was missing or older here");
+        assertThat(cluster.get(B).register(key(30)).isTombstone()).isTrue();
+        assertSame();
+    }
+
+    private Input request(ReplicaId from) {
+        return new Input.Received(
+                from,
+                new Message.Digest(0, Phase.REQUEST, cluster.get(from).view().applied(), List.of()));
+    }
+
+    private Optional<DigestFrame> last(ReplicaId from, Phase phase) {
+        return sent.stream()
+                .filter(message ->
+                        message.from().equals(from) && message.frame().hasDigest())
+                .map(message -> message.frame().getDigest())
+                .filter(digest -> digest.getPhase() == phase)
+                .reduce((earlier, later) -> later);
+    }
+
+    /** Returns the id of the last session that a has requested. */
+    private long session() {
+        return last(A, Phase.REQUEST).orElseThrow().getSession();
     }
 
     @Test
@@ -434,23 +481,23 @@ class DigestsTest implements TestCluster.Listener {
         lose(B, key(31));
         dropRows();
         passAndDeliver(GIVE_UP_MILLIS + 4_000);
-        assertThat(found(A)).contains("aborted before completion");
-        faults.clear();
-        digest();
-        digest();
 
+        assertThat(faults)
+                .filteredOn(at -> at.replica().equals(A))
+                .extracting(at -> at.fault().detail().endsWith("aborted before completion"))
+                .containsExactly(true, false);
         assertThat(cluster.get(B).register(key(31)).present()).isTrue();
         assertQuietAfterwards();
     }
 
     /** Runs anti-entropy up to its first chunk, and drops that chunk. */
-    private void dropRows() {
+    private TestCluster.Message dropRows() {
         for (int i = 0; i < 1_000; i++) {
             for (ReplicaId from : List.of(A, B)) {
                 ReplicaId to = from.equals(A) ? B : A;
                 Optional<TestCluster.Message> next = cluster.take(from, to);
                 if (next.isPresent() && next.get().frame().hasDigestRows()) {
-                    return;
+                    return next.get();
                 }
                 next.ifPresent(cluster::deliver);
                 cluster.step(from);
@@ -483,7 +530,7 @@ class DigestsTest implements TestCluster.Listener {
         dropRows();
         int bucket = DigestScan.bucketOf(key(31));
         StepOutcome garbled = cluster.step(
-                B, new Input.Received(A, new Message.DigestRows(bucket, true, true, new byte[] {1, 2, 3})));
+                B, new Input.Received(A, new Message.DigestRows(session(), bucket, true, new byte[] {1, 2, 3})));
 
         assertThat(garbled.faults())
                 .extracting(StepOutcome.ReplicaFault::kind)
@@ -499,7 +546,7 @@ class DigestsTest implements TestCluster.Listener {
         rows.register(RegisterKey.like("p1", "forged"), register(A));
         int bucket = DigestScan.bucketOf(RegisterKey.like("p1", "forged"));
         StepOutcome outcome =
-                cluster.step(B, new Input.Received(A, new Message.DigestRows(bucket, true, true, rows.build())));
+                cluster.step(B, new Input.Received(A, new Message.DigestRows(0, bucket, true, rows.build())));
 
         assertThat(outcome.commit()).isEmpty();
         assertThat(outcome.sends()).isEmpty();
@@ -516,7 +563,8 @@ class DigestsTest implements TestCluster.Listener {
         rows.register(forged, register(A));
         StepOutcome outcome = cluster.step(
                 B,
-                new Input.Received(A, new Message.DigestRows(DigestScan.bucketOf(forged), true, true, rows.build())));
+                new Input.Received(
+                        A, new Message.DigestRows(session(), DigestScan.bucketOf(forged), true, rows.build())));
 
         assertThat(outcome.sends()).isEmpty();
         assertThat(cluster.get(B).register(forged).isNever()).isTrue();
@@ -528,15 +576,9 @@ class DigestsTest implements TestCluster.Listener {
         cluster.step(B, new Input.Received(A, new Message.Trimmed(C, 5)));
         assertThat(cluster.get(B).view().pending()).isTrue();
         sent.clear();
-        StepOutcome response = cluster.step(
-                B,
-                new Input.Received(A, new Message.Digest(cluster.get(B).view().applied(), List.of())));
+        StepOutcome response = cluster.step(B, request(A));
 
-        assertThat(response.sends()).hasSize(1);
-        assertThat(((Message.Digest) response.sends().get(0).message())
-                        .applied()
-                        .asMap())
-                .isEmpty();
+        assertThat(response.sends()).containsExactly(new StepOutcome.Send(A, Message.Digest.abort(0)));
     }
 
     @Test
@@ -694,19 +736,11 @@ class DigestsTest implements TestCluster.Listener {
 
     // ---- choice of partner ----
 
-    private StepOutcome asked(ReplicaId at, ReplicaId by) {
-        return cluster.get(at)
-                .step(
-                        cluster.now(at),
-                        new Input.Received(
-                                by, new Message.Digest(cluster.get(at).view().applied(), List.of())));
-    }
-
     private static boolean refuses(StepOutcome outcome, ReplicaId peer) {
         return outcome.sends().stream()
                 .anyMatch(send -> send.to().equals(peer)
                         && send.message() instanceof Message.Digest digest
-                        && digest.applied().equals(VersionVector.EMPTY));
+                        && digest.phase() == Phase.ABORT);
     }
 
     /** Each waits for the next. */
@@ -715,21 +749,20 @@ class DigestsTest implements TestCluster.Listener {
         start(A, B, C);
         someLikes();
         int refused = 0;
-        int letGo = 0;
-        while (refused + letGo < 40) {
+        for (int round = 0; round < 40; round++) {
             sent.clear();
-            while (sent(Frame.KindCase.DIGEST) < 3) {
+            for (int second = 0; second < 60 && last(B, Phase.REQUEST).isEmpty(); second++) {
                 cluster.pass(1_000);
             }
-            boolean bAsksA = sent.stream()
-                    .anyMatch(
-                            message -> message.from().equals(B) && message.to().equals(A));
-            if (bAsksA) {
-                StepOutcome atB = asked(B, C);
-                refused += refuses(atB, C) ? 1 : 0;
-                letGo += refuses(atB, A) ? 1 : 0;
-            }
-            cluster.deliverAll();
+            ReplicaId partner = sent.stream()
+                    .filter(message -> message.from().equals(B))
+                    .reduce((earlier, later) -> later)
+                    .orElseThrow()
+                    .to();
+            ReplicaId third = partner.equals(A) ? C : A;
+            StepOutcome atB = cluster.step(B, request(third));
+            assertThat(refuses(atB, third)).isNotEqualTo(refuses(atB, partner));
+            refused += refuses(atB, third) ? 1 : 0;
         }
 
         assertThat(refused).isBetween(8, 32);

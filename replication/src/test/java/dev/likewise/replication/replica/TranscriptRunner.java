@@ -292,10 +292,12 @@ final class TranscriptRunner implements TestCluster.Listener {
     }
 
     private static String describe(DigestFrame digest) {
-        if (digest.getAppliedCount() == 0) {
-            return "digest declined";
-        }
-        String what = digest.getBucketsCount() == 0 ? "requests a digest of" : "digest of";
+        String what = switch (digest.getPhase()) {
+            case REQUEST -> "requests a digest from";
+            case ACCEPT -> "accepts with the cut";
+            case HASHES -> "digest of";
+            default -> "digest aborted";
+        };
         return what + describe(Frames.vector(digest.getAppliedList()));
     }
 

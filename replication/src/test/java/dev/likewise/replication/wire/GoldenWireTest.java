@@ -22,6 +22,7 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.expect.ExpectedText;
+import dev.likewise.replication.proto.DigestFrame.Phase;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.ForwardResponseFrame;
 import dev.likewise.replication.proto.Frame;
@@ -276,8 +277,12 @@ class GoldenWireTest {
         entries.put(new Subject(Relation.of(2), "p1"), PnVector.of(A, new CounterEntry(1, 0)));
         frames.put("lane", Frames.of(5, new Message.CountLane(new LogPosition(9, -3), entries)));
         frames.put(
-                "digest", Frames.of(6, new Message.Digest(applied, List.of(ByteString.copyFromUtf8("a strong hash")))));
-        frames.put("digest rows", Frames.of(6, new Message.DigestRows(63, true, true, chunk())));
+                "digest",
+                Frames.of(
+                        6,
+                        new Message.Digest(
+                                7, Phase.HASHES, applied, List.of(ByteString.copyFromUtf8("a strong hash")))));
+        frames.put("digest rows", Frames.of(6, new Message.DigestRows(7, 63, true, chunk())));
         addFramesOfSiblings(frames, applied);
         frames.put("lane with kinds", Frames.of(5, new Message.CountLane(new LogPosition(9, -3), entriesOfKinds())));
         ChunkBuilder kinds = new ChunkBuilder();

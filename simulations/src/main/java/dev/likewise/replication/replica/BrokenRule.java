@@ -241,6 +241,18 @@ public enum BrokenRule {
             return true;
         }
     }),
+    DIGEST_ONLY_WHEN_IDLE(new Rules() {
+        @Override
+        boolean mayCutAt(VersionVector responder, VersionVector initiator) {
+            return responder.equals(initiator);
+        }
+    }),
+    ENTRIES_CHECKED_AT_ANY_CUT(new Rules() {
+        @Override
+        boolean mayCheckEntries(VersionVector cut, VersionVector peerApplied) {
+            return true;
+        }
+    }),
     /** Values of the count lane are written into the stored counter entries. */
     LANE_STORED(new Rules() {
         @Override

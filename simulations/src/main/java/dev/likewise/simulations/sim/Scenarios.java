@@ -156,6 +156,7 @@ final class Scenarios {
                     crashes().toList(),
                     PURGES,
                     FORKS,
+                    AntiEntropyScenarios.ALL,
                     RegionScenarios.ALL,
                     CommentScenarios.ALL)
             .flatMap(List::stream)

@@ -280,6 +280,15 @@ groups:
           summary: "{{ $labels.instance }} has not completed a full audit for {{ $value | humanizeDuration }}"
           description: "No damage is known, but damage would go unnoticed. Start an audit. If audits take too long, raise audit-rows-per-second."
           runbook_url: docs/how-to/operate/runbooks/integrity.md#likewiseauditoverdue
+      - alert: LikewiseAntiEntropyOverdue
+        expr: likewise_anti_entropy_age_seconds > 3 * likewise_anti_entropy_interval_seconds and likewise_anti_entropy_age_seconds > 600
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has not compared all its data with a peer for {{ $value | humanizeDuration }}"
+          description: "No damage is known, but lost likes would not be restored. Check that a peer is connected and that neither node lags behind."
+          runbook_url: docs/how-to/operate/runbooks/integrity.md#likewiseantientropyoverdue
       - alert: LikewiseSplitStuck
         expr: likewise_split_idle_seconds > 600
         for: 5m

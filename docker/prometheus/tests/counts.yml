@@ -67,6 +67,30 @@ tests:
               summary: 'us-1 has not completed a full audit for 2h 16m 40s'
               description: "No damage is known, but damage would go unnoticed. Start an audit. If audits take too long, raise audit-rows-per-second."
               runbook_url: docs/how-to/operate/runbooks/integrity.md#likewiseauditoverdue
+  - name: anti-entropy is overdue after three intervals, but not because it takes longer than a short interval
+    interval: 1m
+    input_series:
+      - series: 'likewise_anti_entropy_age_seconds{instance="us-1"}'
+        values: '10600+60x30'
+      - series: 'likewise_anti_entropy_interval_seconds{instance="us-1"}'
+        values: '3600x30'
+      - series: 'likewise_anti_entropy_age_seconds{instance="eu-1"}'
+        values: '90x30'
+      - series: 'likewise_anti_entropy_interval_seconds{instance="eu-1"}'
+        values: '10x30'
+    alert_rule_test:
+      - eval_time: 13m
+        alertname: LikewiseAntiEntropyOverdue
+      - eval_time: 20m
+        alertname: LikewiseAntiEntropyOverdue
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'us-1 has not compared all its data with a peer for 3h 16m 40s'
+              description: "No damage is known, but lost likes would not be restored. Check that a peer is connected and that neither node lags behind."
+              runbook_url: docs/how-to/operate/runbooks/integrity.md#likewiseantientropyoverdue
   - name: a split makes no progress
     interval: 1m
     input_series:

@@ -276,6 +276,7 @@ final class NodeInstance implements AutoCloseable {
                 auditor,
                 split,
                 config.settings().audit().intervalMillis(),
+                config.replica().digestMillis(),
                 () -> (RocksNodeStore) engine.store(),
                 home.files().dir(),
                 config.settings().node().diskFreePercentMin(),

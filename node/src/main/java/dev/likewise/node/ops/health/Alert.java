@@ -190,6 +190,13 @@ public enum Alert {
             SAFE,
             "No damage is known, but damage would go unnoticed.",
             "Start an audit. If audits take too long, raise audit-rows-per-second."),
+    ANTI_ENTROPY_OVERDUE(
+            WARNING,
+            ofMinutes(10),
+            "{} has not compared all its data with a peer for {}",
+            SAFE,
+            "No damage is known, but lost likes would not be restored.",
+            "Check that a peer is connected and that neither node lags behind."),
     SPLIT_STUCK(
             WARNING,
             ofMinutes(5),
@@ -298,6 +305,10 @@ public enum Alert {
         LOG_LAG_SECONDS(300, LOG_NEAR_LIMIT),
         /** The age of the last audit, as a multiple of {@code audit-interval}. */
         AUDIT_AGE_INTERVALS(2, AUDIT_OVERDUE),
+        /** The age of a shard's last comparison, as a multiple of {@code anti-entropy-interval}. */
+        ANTI_ENTROPY_AGE_INTERVALS(3, ANTI_ENTROPY_OVERDUE),
+        /** Applies in addition, because a comparison can take longer than a short interval. */
+        ANTI_ENTROPY_AGE_SECONDS(600, ANTI_ENTROPY_OVERDUE),
         SPLIT_IDLE_SECONDS(600, SPLIT_STUCK),
         CERTIFICATE_REMAINING_SECONDS(21 * 86_400, CERTIFICATE_EXPIRING),
         /** Applies in addition, because a short-lived certificate is renewed closer to its expiry. */

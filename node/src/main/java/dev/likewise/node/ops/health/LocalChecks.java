@@ -75,6 +75,7 @@ final class LocalChecks {
         facts.notReady().ifPresent(reason -> reportNotWritable(facts.notReadyCause(), reason));
         checkDisk();
         checkIntegrity(now);
+        checkAntiEntropy();
         checkStore(facts);
         checkSplit();
         checkSiblings(facts);
@@ -181,6 +182,17 @@ final class LocalChecks {
         double age = samples.value("likewise_audit_age_seconds").orElse(0);
         if (interval > 0 && age > Threshold.AUDIT_AGE_INTERVALS.value() * interval) {
             add(Alert.AUDIT_OVERDUE, "", List.of(audit), node, duration(age));
+        }
+    }
+
+    private void checkAntiEntropy() {
+        double interval =
+                samples.value("likewise_anti_entropy_interval_seconds").orElse(0);
+        double age = samples.value("likewise_anti_entropy_age_seconds").orElse(0);
+        if (age > Threshold.ANTI_ENTROPY_AGE_INTERVALS.value() * interval
+                && age > Threshold.ANTI_ENTROPY_AGE_SECONDS.value()) {
+            Step peers = machine.likewise("check its links:", "cluster peers");
+            add(Alert.ANTI_ENTROPY_OVERDUE, "", List.of(peers), node, duration(age));
         }
     }
 

@@ -34,6 +34,7 @@ final class MaintenanceMetrics {
     void write(MetricWriter out) {
         Instant now = sources.clock().instant();
         audits(out, now);
+        antiEntropy(out);
         out.gauge(
                         "likewise_split_idle_seconds",
                         "Time since any member made progress in this cell's split; 0 if no split is running.")
@@ -113,6 +114,17 @@ final class MaintenanceMetrics {
                 .is(seconds(summary.checkedAt().orElse(startedAt), now));
         out.gauge("likewise_audit_interval_seconds", "Interval between full audits, as set by audit-interval.")
                 .is(sources.auditIntervalMillis() / MILLIS);
+    }
+
+    private void antiEntropy(MetricWriter out) {
+        out.gauge(
+                        "likewise_anti_entropy_age_seconds",
+                        "Longest time for which a shard has not been compared with a peer, at most since startup.")
+                .is(sources.engine().counters().antiEntropyAge().toMillis() / MILLIS);
+        out.gauge(
+                        "likewise_anti_entropy_interval_seconds",
+                        "Interval between comparisons of a shard, as set by anti-entropy-interval.")
+                .is(sources.antiEntropyIntervalMillis() / MILLIS);
     }
 
     private void store(MetricWriter out) {

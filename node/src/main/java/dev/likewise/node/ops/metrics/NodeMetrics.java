@@ -137,6 +137,7 @@ public final class NodeMetrics extends ProcessMetrics {
             Audits audits,
             Splits splits,
             long auditIntervalMillis,
+            long antiEntropyIntervalMillis,
             Supplier<RocksNodeStore> store,
             Path dir,
             int diskFreePercentMin,

@@ -4,7 +4,11 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Counters of the engine, for metrics and for draining at shutdown. Thread-safe. */
@@ -25,9 +29,17 @@ public final class EngineCounters {
     private final LongAdder snapshotsMerged = new LongAdder();
     private final LongAdder snapshotsAbortedFetching = new LongAdder();
     private final LongAdder[] shardWrites;
+    private final LongSupplier nanos;
+
+    /** For each shard, the value of {@link #nanos} when anti-entropy last completed, or at startup. */
+    private final AtomicLongArray comparedAt;
+
     final StepObserver observer;
 
-    EngineCounters(int shards, StepObserver observer) {
+    EngineCounters(int shards, LongSupplier nanos, StepObserver observer) {
+        this.nanos = nanos;
+        comparedAt =
+                new AtomicLongArray(LongStream.generate(nanos).limit(shards).toArray());
         this.observer = observer;
         shardWrites = Stream.generate(LongAdder::new).limit(shards).toArray(LongAdder[]::new);
     }
@@ -47,6 +59,9 @@ public final class EngineCounters {
             snapshotsAbortedServing.add(counts.abortedServing());
             snapshotsMerged.add(counts.merged());
             snapshotsAbortedFetching.add(counts.abortedFetching());
+            if (counts.compared()) {
+                comparedAt.set(outcome.view().shard(), nanos.getAsLong());
+            }
         }
     }
 
@@ -118,6 +133,16 @@ public final class EngineCounters {
     /** Incoming snapshots that were aborted before they were complete. */
     public long snapshotsAbortedFetching() {
         return snapshotsAbortedFetching.sum();
+    }
+
+    /** The longest time for which any shard has not completed anti-entropy, at most since startup. */
+    public Duration antiEntropyAge() {
+        long now = nanos.getAsLong();
+        long longest = 0;
+        for (int shard = 0; shard < comparedAt.length(); shard++) {
+            longest = Math.max(longest, now - comparedAt.get(shard));
+        }
+        return Duration.ofNanos(longest);
     }
 
     /** Counter reads that were served from memory. */

@@ -183,11 +183,11 @@ export function defineCommentList(client: Likewise, options?: CommentListOptions
  */
 export function defineLikeButton(client: Likewise, options?: ButtonOptions): void;
 
-/** Writes a count into an element, and animates a change for `durationMs` (default: 400). */
+/** Writes a count into an element, and animates a jump for `durationMs` (default: 400). `onShow` gets each visible count. */
 export function showCount(
   element: Element,
   state: Pick<LikeState, 'count' | 'display'>,
-  options?: { durationMs?: number },
+  options?: { durationMs?: number; onShow?: (shown: Pick<LikeState, 'count' | 'display'>) => void },
 ): void;
 
 /** Formats a count, truncating rather than rounding. The default locale is the page's `lang`, or English. */

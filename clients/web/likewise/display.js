@@ -25,25 +25,32 @@ export function displayForm(count, locale = globalThis.document?.documentElement
   return short.format(count - (count % 10 ** (`${count}`.length - 3)));
 }
 
-const animations = new WeakMap(); // by element: {target, count, frame}
+const animations = new WeakMap(); // by element: {target, count, frame, onShow}
 
-/** Writes a state's count into an element. Animates a change, unless the user prefers reduced motion. */
-export function showCount(element, { count, display }, { durationMs = 400 } = {}) {
+/**
+ * Writes a state's count into an element. Animates a jump, unless the user prefers reduced motion. Calls `onShow` with
+ * the visible count, at once and in each frame.
+ */
+export function showCount(element, { count, display }, { durationMs = 400, onShow } = {}) {
   const before = animations.get(element);
-  if (before?.target === count) return;
+  if (before?.target === count) {
+    before.onShow = onShow;
+    onShow?.({ count: before.count, display: element.textContent });
+    return;
+  }
   cancelAnimationFrame(before?.frame);
-  const from = before?.count ?? null;
-  const animation = { target: count, count, frame: 0 };
+  const from = before?.count ?? count;
+  const animation = { target: count, count, frame: 0, onShow };
   animations.set(element, animation);
-  element.textContent = from === null || count === null ? display : displayForm(from);
   const start = performance.now();
   const step = (time) => {
     const remaining = 1 - Math.min(1, Math.max(0, time - start) / durationMs);
-    animation.count = Math.round(count + (from - count) * remaining ** 3);
+    animation.count = remaining > 0 ? Math.round(count + (from - count) * remaining ** 3) : count;
     element.textContent = remaining > 0 ? displayForm(animation.count) : display;
+    animation.onShow?.({ count: animation.count, display: element.textContent });
     if (remaining > 0) animation.frame = requestAnimationFrame(step);
   };
-  if (element.textContent === display) return;
-  if (document.hidden || matchMedia('(prefers-reduced-motion: reduce)').matches) step(Infinity);
-  else animation.frame = requestAnimationFrame(step);
+  const jumps = count !== null && Math.abs(count - from) > 1 && displayForm(from) !== display;
+  const mayMove = durationMs > 0 && !document.hidden && !matchMedia('(prefers-reduced-motion: reduce)').matches;
+  step(jumps && mayMove ? start : Infinity);
 }

@@ -132,8 +132,12 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
       const show = (state) => {
         const ownLabel = element.getAttribute('label');
         button.setAttribute('aria-pressed', state.liked);
-        button.setAttribute('aria-label', ownLabel ? [ownLabel, state.display].filter(Boolean).join(', ') : textOf('label', state));
-        showCount(count, state);
+        // The name must contain the visible text (WCAG 2.5.3), but a screen reader announces each change while focused.
+        const nameFor = (shown) => (ownLabel ? [ownLabel, shown.display].filter(Boolean).join(', ') : textOf('label', { ...state, ...shown }));
+        showCount(count, state, {
+          durationMs: root.activeElement === button ? 0 : undefined,
+          onShow: (shown) => button.setAttribute('aria-label', nameFor(shown)),
+        });
         for (const [what, part] of Object.entries({ likedBy, note })) {
           const text = textOf(what, state);
           // A screen reader would announce the note again on every write.

@@ -123,6 +123,26 @@ export const tests = {
     equal(all.host.shadowRoot.activeElement, all.button, 'focus is on the button');
   },
 
+  async accessibleNameHasTheVisibleCountDuringAnAnimation() {
+    const all = await button({ p: 100 });
+    const seen = [];
+    new MutationObserver(() => seen.push([all.button.textContent, label(all)[0]])).observe(all.button, { childList: true, subtree: true });
+    all.net.counts.p = 200;
+    all.button.click();
+    await all.clock.advance(300);
+    await until(() => all.button.textContent === '201');
+    equal(seen.filter(([text, name]) => name !== `Like, ${text} likes`), []);
+  },
+
+  async focusedButtonSkipsTheAnimation() {
+    const all = await button({ p: 100 });
+    all.host.focus();
+    all.net.counts.p = 200;
+    all.button.click();
+    await all.clock.advance(300);
+    equal([all.button.textContent, label(all)[0]], ['201', 'Like, 201 likes']);
+  },
+
   async buttonShowsNoHiddenCount() {
     const all = await button({});
     all.client.state('p');

@@ -25,8 +25,8 @@ final class AntiEntropyScenarios {
                     AntiEntropyScenarios::lostRow),
             new Scenario(
                     "snapshot-verified-under-load",
-                    "a region catches up by snapshot; anti-entropy rules out a fork while all regions keep writing",
-                    plan(3),
+                    "both sides of a partition catch up by snapshot; anti-entropy rules out a fork under load",
+                    plan(4),
                     AntiEntropyScenarios::verifiedSnapshot));
 
     private AntiEntropyScenarios() {}
@@ -52,17 +52,23 @@ final class AntiEntropyScenarios {
     }
 
     private static void verifiedSnapshot(Cluster cluster) {
-        cluster.like(0, "first");
-        cluster.await("node 2 has the like", INTERVAL_MILLIS, () -> cluster.count(2) == 1);
-        cluster.crash(2);
-        cluster.like(0, "trimmed");
+        cluster.like(0, "a");
+        cluster.like(2, "b");
+        cluster.run(INTERVAL_MILLIS);
+        for (int node : List.of(0, 1)) {
+            cluster.partition(node, 2);
+            cluster.partition(node, 3);
+        }
+        cluster.like(0, "c");
+        cluster.like(2, "d");
         cluster.run(5 * INTERVAL_MILLIS);
-        cluster.boot(2);
+        cluster.healLinks();
 
-        BooleanSupplier proven =
-                () -> cluster.shard(2).state().unproven().origins().isEmpty();
+        BooleanSupplier proven = () -> cluster.world.nodes.stream()
+                .allMatch(node ->
+                        cluster.shard(node.index).state().unproven().origins().isEmpty());
         writeUntil(cluster, "a snapshot skips a part of a log", 5, () -> !proven.getAsBoolean());
-        writeUntil(cluster, "anti-entropy rules out a fork under load", 5, proven);
+        writeUntil(cluster, "anti-entropy rules out a fork under load", 15, proven);
         cluster.converge();
     }
 

@@ -87,7 +87,7 @@ enum Mutation {
     DIGEST_WITH_TOMBSTONES(BrokenRule.DIGEST_WITH_TOMBSTONES),
     DIGEST_OF_ANY_VECTOR(BrokenRule.DIGEST_OF_ANY_VECTOR),
     DIGEST_ONLY_WHEN_IDLE(BrokenRule.DIGEST_ONLY_WHEN_IDLE, "row-lost-under-load"),
-    ENTRIES_CHECKED_AT_ANY_CUT(BrokenRule.ENTRIES_CHECKED_AT_ANY_CUT),
+    ENTRIES_CHECKED_AT_ANY_CUT(BrokenRule.ENTRIES_CHECKED_AT_ANY_CUT, "snapshot-verified-under-load"),
     LANE_STORED(BrokenRule.LANE_STORED),
     LANE_NEVER_DROPPED(BrokenRule.LANE_NEVER_DROPPED),
     KIND_NOT_CORRECTED(BrokenRule.KIND_NOT_CORRECTED),
@@ -426,7 +426,7 @@ enum Mutation {
 
     // The following mutations are detectable only in schedules with disasters.
 
-    OWN_LOG_NOT_COMPARED(BrokenRule.OWN_LOG_NOT_COMPARED, Mode.DISASTERS, 100, ""),
+    OWN_LOG_NOT_COMPARED(BrokenRule.OWN_LOG_NOT_COMPARED, "branch-shared-only-with-a-lost-disk"),
     RETIRED_ENTRY_ACCEPTED(BrokenRule.RETIRED_ENTRY_ACCEPTED, Mode.DISASTERS),
     RETIRED_ENTRY_NOT_UPDATED(BrokenRule.RETIRED_ENTRY_NOT_UPDATED, Mode.DISASTERS),
     RETIRED_ENTRY_NOT_DERIVED(BrokenRule.RETIRED_ENTRY_NOT_DERIVED, Mode.DISASTERS),

@@ -49,16 +49,18 @@ class ChangesRegionsTest {
         }
     }
 
+    private HttpResponse<String> get(Node node, String target) throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + node.httpAddress().getPort() + target);
+        return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+    }
+
     /** Reads one page from each node in turn. */
     private Read read(String target, String after, Node... nodes) throws IOException, InterruptedException {
         StringBuilder lines = new StringBuilder();
         String cursor = after;
         for (int page = 0; ; page++) {
-            URI uri = URI.create("http://127.0.0.1:"
-                    + nodes[page % nodes.length].httpAddress().getPort() + target
-                    + (cursor == null ? "" : "&after=" + cursor));
             HttpResponse<String> response =
-                    http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+                    get(nodes[page % nodes.length], target + (cursor == null ? "" : "&after=" + cursor));
             assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
             lines.append(response.body());
             cursor = response.headers().firstValue("Likewise-Cursor").orElseThrow();
@@ -132,6 +134,43 @@ class ChangesRegionsTest {
             assertThat(behind.counts()).isEqualTo(Map.of("p", 1L));
             assertThat(read("/v1/changes?of=counts", behind.cursor(), eu).counts())
                     .isEqualTo(Map.of("p", 2L));
+        }
+    }
+
+    /** No peer had the erased like, so no replica is retired, and the log never reaches the cursor again. */
+    @Test
+    void everyNodeRejectsTheCursorOfAnExportThatIncludedARolledBackLike() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            cluster.bootstrap("us");
+            Node eu = cluster.bootstrap("eu");
+            tap(eu, "a", "ann", true).get();
+            cluster.awaitConverged();
+            eu.faults().orElseThrow().putLinkFault("us", PARTITIONED);
+            cluster.stop("us");
+            cluster.saveDisk("us");
+            Node us = cluster.start(cluster.config("us"));
+            String begun = get(us, "/v1/export?of=counts&limit=1")
+                    .headers()
+                    .firstValue("Likewise-Cursor")
+                    .orElseThrow();
+            tap(us, "b", "erased", true).get();
+            Read export = read("/v1/export?of=counts", begun, us);
+            assertThat(export.counts()).isEqualTo(Map.of("b", 1L));
+            String changes = "/v1/changes?after=" + export.cursor();
+            assertThat(get(eu, changes).headers().firstValue("Likewise-Behind-Cursor"))
+                    .isPresent();
+
+            cluster.stop("us");
+            cluster.rollBack("us");
+            Node rolledBack = cluster.start(cluster.config("us"));
+            eu.faults().orElseThrow().healLink("us");
+
+            assertThat(get(rolledBack, changes).statusCode()).isEqualTo(410);
+            await().until(() -> get(eu, changes).statusCode() == 410);
+            assertThat(read("/v1/export?of=counts&not_before=" + export.cursor(), null, eu)
+                            .counts())
+                    .isEqualTo(Map.of("a", 1L));
+            assertThat(eu.view().members().retired()).isEmpty();
         }
     }
 

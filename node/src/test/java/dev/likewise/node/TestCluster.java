@@ -7,8 +7,11 @@ import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Writes.SubmitResult;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.runtime.disk.Trees;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.testkit.LenientSettings;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -101,6 +105,23 @@ public final class TestCluster implements AutoCloseable {
 
     public void stop(String region) {
         nodes.remove(region).close();
+    }
+
+    /** Copies the store of a stopped node for {@link #rollBack}. */
+    public void saveDisk(String region) throws IOException {
+        Path store = dir.resolve(region).resolve("db");
+        try (Stream<Path> files = Files.walk(store)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, dir.resolve(region + "-saved").resolve(store.relativize(file)));
+            }
+        }
+    }
+
+    /** Replaces the store of a stopped node with its saved copy, without the node's knowledge. */
+    public void rollBack(String region) throws IOException {
+        Path store = dir.resolve(region).resolve("db");
+        Trees.remove(store);
+        Files.move(dir.resolve(region + "-saved"), store);
     }
 
     public Node get(String region) {

@@ -18,13 +18,11 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
-import dev.likewise.node.runtime.disk.Trees;
 import dev.likewise.node.runtime.store.Tampering;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -267,15 +265,14 @@ class FollowerTest {
     void diskRollbackIsDetectedEvenAfterTheLogHasGrown() throws Exception {
         likes(cluster.bootstrap("us"), 0, 5);
         cluster.stop("us");
-        copy(dir.resolve("us"), dir.resolve("older"));
+        cluster.saveDisk("us");
         follow(cluster.bootstrap("us"));
         awaitSum(5);
         tap(cluster.get("us"), "p0", "lost", true).get();
         awaitSum(6);
         stopFollowing();
         cluster.stop("us");
-        Trees.remove(dir.resolve("us"));
-        Files.move(dir.resolve("older"), dir.resolve("us"));
+        cluster.rollBack("us");
         Node us = cluster.bootstrap("us");
         for (int user = 0; user < 3; user++) {
             tap(us, "p0", "new" + user, true).get();
@@ -285,14 +282,6 @@ class FollowerTest {
 
         await().until(() -> moves.size() == 10);
         awaitSum(8);
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
-        }
     }
 
     @Test

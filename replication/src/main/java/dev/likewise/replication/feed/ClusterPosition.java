@@ -28,8 +28,10 @@ import java.util.stream.IntStream;
  * @param open for each origin, the position in the log of each shard; a missing origin is at its start
  * @param closed the origins that were retired before the consumer's export, whose logs are not read
  * @param closedDigest a digest of the ends of the closed logs, at the node that served the export
+ * @param marks what the consumer may have read that only its origin is known to have
  */
-public record ClusterPosition(SortedMap<Long, List<OriginPosition>> open, SortedSet<Long> closed, long closedDigest) {
+public record ClusterPosition(
+        SortedMap<Long, List<OriginPosition>> open, SortedSet<Long> closed, long closedDigest, HighWaterMarks marks) {
     /** The position before the first delta of the cluster. */
     public static final ClusterPosition START = new ClusterPosition(new TreeMap<>(), new TreeSet<>(), 0);
 
@@ -49,6 +51,11 @@ public record ClusterPosition(SortedMap<Long, List<OriginPosition>> open, Sorted
     public ClusterPosition {
         open = Collections.unmodifiableSortedMap(new TreeMap<>(open));
         closed = Collections.unmodifiableSortedSet(new TreeSet<>(closed));
+    }
+
+    /** Creates a position without marks. */
+    public ClusterPosition(SortedMap<Long, List<OriginPosition>> open, SortedSet<Long> closed, long closedDigest) {
+        this(open, closed, closedDigest, HighWaterMarks.NONE);
     }
 
     static long hash(ReplicaId origin) {
@@ -72,10 +79,10 @@ public record ClusterPosition(SortedMap<Long, List<OriginPosition>> open, Sorted
         positions.set(shard, OriginPosition.of(delta.position()));
         SortedMap<Long, List<OriginPosition>> moved = new TreeMap<>(open);
         moved.put(origin, Collections.unmodifiableList(positions));
-        return new ClusterPosition(moved, closed, closedDigest);
+        return new ClusterPosition(moved, closed, closedDigest, marks);
     }
 
-    /** Returns the earlier of the two positions in each open log. */
+    /** Returns the earlier of the two positions in each open log, with the marks of this one. */
     public ClusterPosition notAfter(ClusterPosition end) {
         SortedMap<Long, List<OriginPosition>> earlier = new TreeMap<>(open);
         earlier.keySet().removeIf(origin -> !end.open.containsKey(origin) && !end.closed.contains(origin));
@@ -86,7 +93,7 @@ public record ClusterPosition(SortedMap<Long, List<OriginPosition>> open, Sorted
                             (ends.get(shard).seq() < positions.get(shard).seq() ? ends : positions).get(shard))
                     .toList();
         });
-        return new ClusterPosition(earlier, closed, closedDigest);
+        return new ClusterPosition(earlier, closed, closedDigest, marks);
     }
 
     /** Whether this position includes deltas that a node whose logs end at {@code end} lacks. */
@@ -103,7 +110,10 @@ public record ClusterPosition(SortedMap<Long, List<OriginPosition>> open, Sorted
         return closed.equals(end.closed) && closedDigest == end.closedDigest;
     }
 
-    /** Encodes the position for {@link #readFrom}: about five bytes for each open log, and eight for each origin. */
+    /**
+     * Encodes the position for {@link #readFrom}: about five bytes for each open log, eleven for each marked log, and
+     * eight for each origin.
+     */
     public byte[] toBytes() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);
@@ -121,6 +131,7 @@ public record ClusterPosition(SortedMap<Long, List<OriginPosition>> open, Sorted
                 out.writeFixed64NoTag(origin);
             }
             out.writeFixed64NoTag(closedDigest);
+            marks.writeTo(out);
             out.flush();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -149,7 +160,8 @@ public record ClusterPosition(SortedMap<Long, List<OriginPosition>> open, Sorted
             for (int left = in.readUInt32(); left > 0; left--) {
                 closed.add(in.readFixed64());
             }
-            ClusterPosition position = new ClusterPosition(open, closed, in.readFixed64());
+            ClusterPosition position =
+                    new ClusterPosition(open, closed, in.readFixed64(), HighWaterMarks.readFrom(in, shards));
             bytes.position(bytes.position() + in.getTotalBytesRead());
             return position;
         } catch (IOException e) {

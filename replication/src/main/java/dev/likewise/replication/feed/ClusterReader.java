@@ -34,7 +34,8 @@ import java.util.TreeSet;
  * which a consumer starts (ADR 0035). A consumer merges the writes like a replica, so it converges to the registers of
  * the cluster.
  *
- * <p>An instance serves one request. Methods block on disk I/O, and throw like those of {@link ShardReader}.
+ * <p>An instance serves one request, whose cursor must come from {@link #checkpoint}. Methods block on disk I/O,
+ * and throw like those of {@link ShardReader}.
  */
 public final class ClusterReader {
     /** A page of changes ends once its deltas reach this many bytes. */
@@ -53,6 +54,7 @@ public final class ClusterReader {
     private final MemberTable members;
     private final List<ShardReader> shards;
     private final List<ShardView> durable;
+    private final CursorVerifier verifier;
     private final Set<UnreadableRow> skipped = new HashSet<>();
 
     /** The retired replicas whose counter entries have been derived in all shards. */
@@ -67,6 +69,7 @@ public final class ClusterReader {
         this.members = members;
         this.shards = shards.stream().map(shard -> shard.skipping(skipped::add)).toList();
         this.durable = List.copyOf(durable);
+        verifier = new CursorVerifier(self, members, this.shards, this.durable);
         retired = new TreeSet<>(members.retired());
         retired.remove(self);
         for (int shard = 0; shard < shards.size() && !retired.isEmpty(); shard++) {
@@ -172,9 +175,11 @@ public final class ClusterReader {
      *     writes that were lost with that replica.
      */
     public ChangeBatch page(ClusterPosition after, int limit) {
-        if (refersToLostData(after)) {
-            throw new GoneException(
-                    "a cursor of data that this node does not have: of an older disk, or of another cluster");
+        if (verifier.hasLostPosition(after)) {
+            throw CursorVerifier.lostData();
+        }
+        if (after.marks().expired()) {
+            throw new GoneException("deltas that were written during the export are not kept any more");
         }
         List<ShardLog> unseen = unseen(after);
         boolean needsExport = !after.hasClosedLogsOf(end());
@@ -209,11 +214,28 @@ public final class ClusterReader {
     }
 
     /**
+     * Returns the cursor to give to a consumer that resumes at a position. It also records how far the response may
+     * reach into this node's own logs, so call this after everything in the response has been read.
+     *
+     * @throws GoneException if a disk rollback has erased writes that the consumer may have read earlier
+     */
+    public ClusterPosition checkpoint(ClusterPosition next) {
+        return new ClusterPosition(next.open(), next.closed(), next.closedDigest(), verifier.update(next.marks()));
+    }
+
+    /** Whether a consumer at this position may have read writes that this node has not received. */
+    public boolean lacksWritesOf(ClusterPosition position) {
+        return position.isAheadOf(end()) || verifier.awaits(position.marks());
+    }
+
+    /**
      * Whether this node has yet to receive deltas, or a retirement, that a consumer at this position has already read.
      * An export from this node would then temporarily revert likes.
      */
     public boolean isBehind(ClusterPosition position) {
-        return (position.isAheadOf(end()) || lacksRetirement(position)) && !refersToLostData(position);
+        return (position.isAheadOf(end()) || lacksRetirement(position))
+                && !verifier.hasLostPosition(position)
+                && !verifier.hasLostMark(position.marks());
     }
 
     private boolean lacksRetirement(ClusterPosition position) {
@@ -221,29 +243,6 @@ public final class ClusterReader {
                 .anyMatch(origin -> !origin.equals(self)
                         && !retired.contains(origin)
                         && position.closed().contains(ClusterPosition.hash(origin)));
-    }
-
-    /** Whether a position refers to a log that was lost in a disk rollback, or to an earlier cluster of this name. */
-    private boolean refersToLostData(ClusterPosition after) {
-        List<ReplicaId> known =
-                members.asMap().keySet().stream().filter(after::isOpen).toList();
-        return (known.isEmpty() && !after.open().isEmpty())
-                || known.stream()
-                        .anyMatch(origin -> durable.stream().anyMatch(view -> isReplaced(after, origin, view)));
-    }
-
-    /** Compares chains. A delta that is trimmed or has not arrived yet cannot be compared. */
-    private boolean isReplaced(ClusterPosition after, ReplicaId origin, ShardView view) {
-        OriginPosition seen = after.positionIn(origin, view.shard());
-        OriginPosition end = OriginPosition.of(view.applied().of(origin));
-        if (seen.seq() > end.seq()) {
-            return origin.equals(self);
-        }
-        if (seen.seq() == 0 || seen.seq() == end.seq()) {
-            return seen.seq() > 0 && !seen.equals(end);
-        }
-        return shards.get(view.shard()).deltas(origin, seen.seq() - 1, 1).stream()
-                .anyMatch(delta -> !OriginPosition.of(delta.position()).equals(seen));
     }
 
     private List<ShardLog> unseen(ClusterPosition after) {

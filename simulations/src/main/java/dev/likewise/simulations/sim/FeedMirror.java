@@ -10,6 +10,7 @@ import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.simulations.sim.Counters.Counter;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /**
  * A consumer of the cluster's change feed (ADR 0035). It requests each page from any node, and maintains either all
@@ -94,8 +96,28 @@ final class FeedMirror {
         return readerAt(world, candidate).isPresent();
     }
 
+    /** Sends the following requests to another node. */
+    void moveTo(SimNode other) {
+        node = other;
+    }
+
+    /** Reads the remaining pages of the current export, but no changes. */
+    void finishExport() {
+        while (exportShard < world.shards()) {
+            read(ALL);
+        }
+    }
+
+    /** Reads until the node has nothing more. */
+    void catchUp() {
+        boolean more = true;
+        while (more) {
+            more = read(ALL);
+        }
+    }
+
     /** Reads one page, and returns whether more is available. */
-    private boolean read(int limit) {
+    boolean read(int limit) {
         ClusterReader reader = readerAt(world, node).orElseThrow();
         try {
             if (exportShard < world.shards()) {
@@ -131,32 +153,41 @@ final class FeedMirror {
             lastKey = rows.stream().map(KeyedRegister::key).reduce((first, second) -> second);
             exportShard += rows.isEmpty() ? 1 : 0;
         }
+        at = checkpoint(reader, at);
         return true;
     }
 
     private boolean follow(ClusterReader reader, int limit) {
         ClusterReader.ChangeBatch page = reader.page(at, limit);
         boolean more = world.mutation.hasMore(page, reader.end());
-        if (!more) {
-            requireResumable(reader, page.next());
-        }
         if (ofCounts) {
             readCounts(page.subjects());
-            at = world.mutation.afterCounts(page.next(), reader.end());
-            return more;
+            at = checkpoint(reader, world.mutation.afterCounts(page.next(), reader.end()));
+        } else {
+            at = checkpoint(reader, page.next());
+            page.writes().forEach(this::merge);
         }
-        for (ClusterReader.RegisterChange write : page.writes()) {
-            String id = write.position().id(write.register().stamp().replica());
-            require(seen.add(id), "a change is delivered once, whichever nodes serve the feed", id);
-            registers.merge(write.key(), write.register(), LwwRegister::merge);
+        if (!more) {
+            requireResumable(reader, at);
         }
-        at = page.next();
         return more;
+    }
+
+    /** A real consumer keeps only the bytes of its cursor. */
+    private ClusterPosition checkpoint(ClusterReader reader, ClusterPosition next) {
+        byte[] cursor = world.mutation.checkpoint(reader, next).toBytes();
+        return ClusterPosition.readFrom(ByteBuffer.wrap(cursor), world.shards());
+    }
+
+    private void merge(ClusterReader.RegisterChange write) {
+        String id = write.position().id(write.register().stamp().replica());
+        require(seen.add(id), "a change is delivered once, whichever nodes serve the feed", id);
+        registers.merge(write.key(), write.register(), LwwRegister::merge);
     }
 
     private void requireResumable(ClusterReader reader, ClusterPosition position) {
         try {
-            reader.page(position, 1);
+            checkpoint(reader, reader.page(position, 1).next());
         } catch (GoneException gone) {
             require(false, "a consumer that has caught up needs no export", gone.getMessage());
         }
@@ -173,17 +204,29 @@ final class FeedMirror {
                 .sum();
     }
 
-    /** Reads to the end of the feed at one node of a converged cluster, and compares the result with that node. */
-    void finish() {
+    /**
+     * Reads to the end of the feed at one node of a converged cluster, and compares the result with that node. If the
+     * node reports that it is behind the cursor, the missing writes are lost, which it must discover in bounded time.
+     *
+     * @param runFor advances virtual time by some milliseconds
+     */
+    void finish(LongConsumer runFor) {
         node = canServe(node)
                 ? node
                 : world.nodes.stream().filter(this::canServe).findFirst().orElse(null);
         if (node == null) {
             return;
         }
-        boolean more = true;
-        while (more) {
-            more = read(ALL);
+        // The origin's clock may have been set back, and must first pass the time of the lost writes.
+        long deadline = world.time.millis()
+                + world.plan.healMillis(0)
+                + 2 * world.plan.faults().skewMicros() / 1_000;
+        while (!hasCaughtUpWithoutBeingAhead()) {
+            require(
+                    world.time.millis() < deadline,
+                    "a node does not stay behind the cursor of a consumer",
+                    "it neither receives the consumer's writes nor rejects the cursor");
+            runFor.accept(PAUSE_MAX_MICROS / 1_000);
         }
         Map<RegisterKey, LwwRegister> present = new TreeMap<>();
         Map<Subject, Long> counted = new TreeMap<>();
@@ -211,6 +254,14 @@ final class FeedMirror {
                                 + EventTrace.register(held) + ", but the node has " + EventTrace.register(expected));
             }
         }
+    }
+
+    private boolean hasCaughtUpWithoutBeingAhead() {
+        if (!canServe(node)) {
+            return false;
+        }
+        catchUp();
+        return !readerAt(world, node).orElseThrow().lacksWritesOf(at);
     }
 
     private void require(boolean holds, String invariant, String detail) {

@@ -50,8 +50,10 @@ final class FeedPageChecker {
     /** Reads one page, and returns whether more is available. */
     private boolean read(ClusterReader reader, int limit) {
         ChangeBatch page;
+        ClusterPosition next;
         try {
             page = world.mutation.changes(reader, at, limit);
+            next = reader.checkpoint(page.next());
         } catch (GoneException gone) {
             require(
                     lacksUnreadDeltas() || knowsNoOrigin(),
@@ -69,7 +71,7 @@ final class FeedPageChecker {
         }
         require(checked == page.writes().size(), "the feed delivers only writes that happened", page.writes());
         // A real consumer keeps only the bytes.
-        at = ClusterPosition.readFrom(ByteBuffer.wrap(page.next().toBytes()), world.shards());
+        at = ClusterPosition.readFrom(ByteBuffer.wrap(next.toBytes()), world.shards());
         return page.more();
     }
 

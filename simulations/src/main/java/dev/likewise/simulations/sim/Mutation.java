@@ -16,6 +16,7 @@ import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.ChangeBatch;
 import dev.likewise.replication.feed.ClusterReader.GoneException;
 import dev.likewise.replication.feed.ClusterReader.RegisterChange;
+import dev.likewise.replication.feed.HighWaterMarks;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
@@ -252,6 +253,36 @@ enum Mutation {
         @Override
         boolean hasMore(ChangeBatch page, ClusterPosition end) {
             return page.more() && end.isAheadOf(page.next());
+        }
+    },
+    /** A cursor records only where to resume, although exports and counts include later writes. */
+    FEED_WITHOUT_MARKS(null, "export-includes-rolled-back-write") {
+        @Override
+        ClusterPosition checkpoint(ClusterReader reader, ClusterPosition next) {
+            return next;
+        }
+    },
+    /** A node waits for the deltas in a cursor even after their origin has reported a later, shorter log. */
+    FEED_AWAITS_LOST_DELTAS(null, "consumer-leaves-rolled-back-node") {
+        @Override
+        ShardView viewForConsumers(ShardView published, ShardState written) {
+            return new ShardView(
+                    published.shard(),
+                    published.applied(),
+                    published.purged(),
+                    published.horizon(),
+                    published.includedUntil(),
+                    Map.of(),
+                    0);
+        }
+    },
+    /** A node discards a mark whose deltas it has trimmed, as if it had verified it. */
+    FEED_TRUSTS_TRIMMED_MARK(null, "rolled-back-log-trimmed-during-export") {
+        @Override
+        ClusterPosition checkpoint(ClusterReader reader, ClusterPosition next) {
+            HighWaterMarks marks =
+                    new HighWaterMarks(reader.checkpoint(next).marks().byOrigin(), false);
+            return new ClusterPosition(next.open(), next.closed(), next.closedDigest(), marks);
         }
     },
     /** A consumer of counts keeps a cursor that is ahead of the node from which it read the counts. */
@@ -535,6 +566,11 @@ enum Mutation {
     /** Returns whether a consumer must read on after a page from a node whose logs end at {@code end}. */
     boolean hasMore(ChangeBatch page, ClusterPosition end) {
         return page.more();
+    }
+
+    /** Returns the cursor that a node gives to a consumer that resumes at {@code next}. */
+    ClusterPosition checkpoint(ClusterReader reader, ClusterPosition next) {
+        return reader.checkpoint(next);
     }
 
     /** Returns the member table that consumers of the change feed see. */

@@ -157,6 +157,7 @@ final class Scenarios {
                     PURGES,
                     FORKS,
                     AntiEntropyScenarios.ALL,
+                    FeedScenarios.ALL,
                     RegionScenarios.ALL,
                     CommentScenarios.ALL)
             .flatMap(List::stream)
@@ -713,7 +714,7 @@ final class Scenarios {
         return new SnapshotSettings(rows, window, 300, 1_500, 2);
     }
 
-    private static Plan with(Plan plan, RetentionSettings retention, PurgeSettings purge, SnapshotSettings snapshots) {
+    static Plan with(Plan plan, RetentionSettings retention, PurgeSettings purge, SnapshotSettings snapshots) {
         ReplicaSettings now = plan.replicas();
         return plan.with(new ReplicaSettings(
                 now.maxClockDriftMicros(),

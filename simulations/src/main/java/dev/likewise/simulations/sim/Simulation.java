@@ -133,7 +133,7 @@ class Simulation {
         } while (gcOperations != world.invariants.gcOperations());
         convergence.check();
         pageCheckers.forEach(FeedPageChecker::finish);
-        mirrors.forEach(FeedMirror::finish);
+        mirrors.forEach(mirror -> mirror.finish(this::runFor));
         countEvents();
     }
 
@@ -314,7 +314,7 @@ class Simulation {
         void converge() {
             await(invariants::hasConverged, BOUND_FACTOR * world.plan.healMillis(invariants.commits()));
             invariants.checkConverged();
-            mirrors.forEach(FeedMirror::finish);
+            mirrors.forEach(mirror -> mirror.finish(this::runFor));
             awaitHomes();
             countEvents();
         }

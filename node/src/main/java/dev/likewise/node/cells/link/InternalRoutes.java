@@ -38,7 +38,7 @@ public final class InternalRoutes {
                 .setBody(ByteString.copyFromUtf8(JsonText.of(Map.of(POSTS, posts))));
     }
 
-    /** Parses the body of a response, which maps each post to a string. */
+    /** Parses the body of a response. */
     public static JsonObject json(ForwardedReadResponse response) {
         return JsonObject.read(response.getBody().toByteArray());
     }

@@ -42,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -94,15 +93,19 @@ public final class ChangesFeature implements Feature {
         return List.of(
                 InternalRoutes.route(
                         AUTHORS, services, request -> InternalRoutes.forEachPost(request, likes.reader()::author)),
-                InternalRoutes.route(
-                        COUNTS,
-                        services,
-                        request -> readNotBefore(request.query().text(AFTER), () -> countsOf(request, cell))));
+                InternalRoutes.route(COUNTS, services, request -> read(reader -> cellCounts(reader, request))));
     }
 
     /**
-     * Returns the target of an internal request for counts. The response has, for each post that a user in the range
-     * has ever liked, the count among those users.
+     * A cell's response to an internal request for counts.
+     *
+     * @param counts for each post that a user in the range has ever liked, the count among those users
+     * @param cursor replaces the cursor of the request, because the counts may include later writes
+     */
+    private record CellCounts(Map<String, String> counts, String cursor) {}
+
+    /**
+     * Returns the target of an internal request for counts, whose response is a {@link CellCounts}.
      *
      * @param cursor a cursor of the cell; the counts include all changes before it
      */
@@ -161,19 +164,19 @@ public final class ChangesFeature implements Feature {
     }
 
     /**
-     * Runs a read whose result must include all changes before a cursor. Blocks.
+     * Reads counts that include all changes before a cursor of the change feed or of a counts export.
      *
-     * @param cursor a cursor of the change feed or of a counts export
      * @throws ServiceException 503 if this node is missing some of these changes
      */
-    private <T> T readNotBefore(String cursor, Supplier<T> reading) {
-        ClusterPosition position = position(cursor)
-                .or(() -> exportCursor(FeedContent.COUNTS, cursor).map(ExportCursor::changes))
+    private CellCounts cellCounts(ClusterReader reader, Request request) {
+        String text = request.query().text(AFTER);
+        ExportCursor after = position(text)
+                .map(position -> new ExportCursor(position, shards, Optional.empty()))
+                .or(() -> exportCursor(FeedContent.COUNTS, text))
                 .orElseThrow(() -> FeedQuery.invalidChangesCursor(AFTER));
-        return read(reader -> {
-            requireNotBehind(reader, position);
-            return reading.get();
-        });
+        requireNotBehind(reader, after.changes());
+        Map<String, String> counts = countsOf(request, cell);
+        return new CellCounts(counts, cursor(reader, FeedContent.COUNTS, after));
     }
 
     private ChangesPage changes(ClusterReader reader, FeedContent of, ClusterPosition after, int limit) {
@@ -181,7 +184,11 @@ public final class ChangesFeature implements Feature {
         if (of == FeedContent.COUNTS) {
             // The counts exclude deltas that this node has not received, so the cursor must not move past them.
             return new ChangesPage(
-                    counts(page.subjects()), cursor(page.next().notAfter(reader.end())), page.more(), false, List.of());
+                    counts(page.subjects()),
+                    cursor(reader, page.next().notAfter(reader.end())),
+                    page.more(),
+                    false,
+                    List.of());
         }
         Map<String, String> authors = new HashMap<>();
         List<Change> changes = new ArrayList<>(page.writes().size());
@@ -193,7 +200,11 @@ public final class ChangesFeature implements Feature {
             }
         }
         return new ChangesPage(
-                Change.encode(changes), cursor(page.next()), page.more(), after.isAheadOf(reader.end()), List.of());
+                Change.encode(changes),
+                cursor(reader, page.next()),
+                page.more(),
+                reader.lacksWritesOf(after),
+                List.of());
     }
 
     /**
@@ -278,7 +289,7 @@ public final class ChangesFeature implements Feature {
         ExportCursor next = more
                 ? from.after(new RegisterKey(subjects.get(limit - 1), Relation.FLAG))
                 : new ExportCursor(from.changes(), shards, Optional.empty());
-        return exportPage(counts(subjects), FeedContent.COUNTS, next);
+        return exportPage(reader, counts(subjects), FeedContent.COUNTS, next);
     }
 
     private Response exportRegisters(ClusterReader reader, FeedContent of, ExportCursor from, int limit) {
@@ -301,13 +312,11 @@ public final class ChangesFeature implements Feature {
                     && (of == FeedContent.EVERYTHING || last.subject().relation() == Relation.LIKE);
             at = hasMore ? at.after(last) : new ExportCursor(at.changes(), at.shard() + 1, Optional.empty());
         }
-        return exportPage(Change.encode(changes), of, at);
+        return exportPage(reader, Change.encode(changes), of, at);
     }
 
-    private Response exportPage(byte[] body, FeedContent of, ExportCursor next) {
-        boolean more = next.shard() < shards;
-        return FeedQuery.page(
-                        body, more ? cursors.encode(exportFeedName(of), next.toBytes()) : cursor(next.changes()), more)
+    private Response exportPage(ClusterReader reader, byte[] body, FeedContent of, ExportCursor next) {
+        return FeedQuery.page(body, cursor(reader, of, next), next.shard() < shards)
                 .with(FeedQuery.REPLICAS, replicas());
     }
 
@@ -351,8 +360,18 @@ public final class ChangesFeature implements Feature {
         return json.toBytes();
     }
 
-    private String cursor(ClusterPosition position) {
-        return cursors.encode(CHANGES, position.toBytes());
+    /** Encodes a cursor of the change feed. Must be called after the rest of the response has been read. */
+    private String cursor(ClusterReader reader, ClusterPosition next) {
+        return cursors.encode(CHANGES, reader.checkpoint(next).toBytes());
+    }
+
+    /** Encodes the cursor of an export's next page, or that of the change feed if the export is complete. */
+    private String cursor(ClusterReader reader, FeedContent of, ExportCursor next) {
+        if (next.shard() == shards) {
+            return cursor(reader, next.changes());
+        }
+        ExportCursor marked = new ExportCursor(reader.checkpoint(next.changes()), next.shard(), next.after());
+        return cursors.encode(exportFeedName(of), marked.toBytes());
     }
 
     private static String exportFeedName(FeedContent of) {

@@ -93,6 +93,10 @@ public final class GatewayChanges implements Feature {
         }
     }
 
+    /** The lines of a page, and the cursor that follows them. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared or modified.
+    private record Lines(byte[] bytes, FeedCursor cursor) {}
+
     public GatewayChanges(Cells cells, Services services) {
         this.cells = cells;
         this.services = services;
@@ -182,10 +186,13 @@ public final class GatewayChanges implements Feature {
                     .min(Comparator.comparing(GatewayChanges::isGone))
                     .orElseThrow();
         }
-        byte[] lines = query.of() == FeedContent.COUNTS ? counts(map, cursor, pages, false) : changesOf(map, pages);
+        Lines lines = query.of() == FeedContent.COUNTS
+                ? counts(map, cursor, pages, false)
+                : new Lines(changesOf(map, pages), cursor);
         boolean isBehind = !missing.isEmpty()
                 || pages.stream().anyMatch(page -> page.header(FeedQuery.BEHIND).isPresent());
-        return new ChangesPage(lines, cursor.text(FeedQuery.CHANGES), more, isBehind, List.copyOf(missing.keySet()));
+        return new ChangesPage(
+                lines.bytes(), lines.cursor().text(FeedQuery.CHANGES), more, isBehind, List.copyOf(missing.keySet()));
     }
 
     private FeedCursor changesCursor(CellMap map, String after) {
@@ -288,23 +295,29 @@ public final class GatewayChanges implements Feature {
         for (Page page : pages) {
             next = next.with(page.cell().range().from(), (page.more() ? "" : COMPLETE) + page.cursor());
         }
-        NavigableMap<Long, String> parts = new TreeMap<>(next.parts());
-        parts.replaceAll((from, part) -> part.replace(COMPLETE, ""));
-        FeedCursor unmarked = new FeedCursor(parts);
         boolean more = pages.stream().anyMatch(Page::more);
-        byte[] lines = query.of() == FeedContent.COUNTS ? counts(map, unmarked, pages, true) : withAuthors(map, pages);
+        Lines lines = query.of() == FeedContent.COUNTS
+                ? counts(map, next, pages, true)
+                : new Lines(withAuthors(map, pages), next);
         String replicas = pages.stream()
                 .flatMap(page ->
                         Stream.of(page.header(FeedQuery.REPLICAS).orElseThrow().split(",")))
                 .distinct()
                 .collect(Collectors.joining(","));
-        Response response = FeedQuery.page(lines, more ? next.text(feed) : unmarked.text(FeedQuery.CHANGES), more)
-                .with(FeedQuery.REPLICAS, replicas);
+        String cursor =
+                more ? lines.cursor().text(feed) : unmarked(lines.cursor()).text(FeedQuery.CHANGES);
+        Response response = FeedQuery.page(lines.bytes(), cursor, more).with(FeedQuery.REPLICAS, replicas);
         long skipped = pages.stream()
                 .flatMap(page -> page.header(FeedQuery.UNREADABLE).stream())
                 .mapToLong(Long::parseLong)
                 .sum();
         return skipped == 0 ? response : response.with(FeedQuery.UNREADABLE, Long.toString(skipped));
+    }
+
+    private static FeedCursor unmarked(FeedCursor export) {
+        NavigableMap<Long, String> parts = new TreeMap<>(export.parts());
+        parts.replaceAll((from, part) -> part.replace(COMPLETE, ""));
+        return new FeedCursor(parts);
     }
 
     /**
@@ -324,29 +337,39 @@ public final class GatewayChanges implements Feature {
 
     /**
      * Encodes the total counts of the posts in some pages. Each cell's count includes all changes before its cursor,
-     * because the consumer will not receive those again.
+     * because the consumer will not receive those again. It may also include later ones, which the cell records in a
+     * new cursor.
      *
      * @param once whether to emit a post only for the first cell that has it, as an export requires
      */
-    private byte[] counts(CellMap map, FeedCursor cursor, List<Page> pages, boolean once) {
+    private Lines counts(CellMap map, FeedCursor cursor, List<Page> pages, boolean once) {
         Map<String, Set<Cell>> cellsByPost = new LinkedHashMap<>();
         pages.forEach(page -> page.posts()
                 .forEach(post -> cellsByPost
                         .computeIfAbsent(post, none -> new HashSet<>())
                         .add(page.cell())));
         if (cellsByPost.isEmpty()) {
-            return new byte[0];
+            return new Lines(new byte[0], cursor);
         }
-        List<JsonObject> cellCounts = CellResponses.await(CellResponses.all(map.cells().stream()
+        FeedCursor unmarked = unmarked(cursor);
+        List<JsonObject> responses = CellResponses.await(CellResponses.all(map.cells().stream()
                 .map(cell -> cells.request(
                                 cell,
                                 null,
                                 InternalRoutes.call(
-                                                ChangesFeature.countsTarget(cell.range(), part(cursor, cell)),
+                                                ChangesFeature.countsTarget(cell.range(), part(unmarked, cell)),
                                                 cellsByPost.keySet())
                                         .build())
                         .thenApply(InternalRoutes::json))
                 .toList()));
+        FeedCursor next = cursor;
+        for (int i = 0; i < responses.size(); i++) {
+            Cell cell = map.cells().get(i);
+            String marker = part(cursor, cell).startsWith(COMPLETE) ? COMPLETE : "";
+            next = next.with(cell.range().from(), marker + responses.get(i).text("cursor"));
+        }
+        List<JsonObject> cellCounts =
+                responses.stream().map(response -> response.object("counts")).toList();
         JsonBytes lines = new JsonBytes(USUAL_BYTES_PER_COUNT * cellsByPost.size());
         cellsByPost.forEach((post, reportingCells) -> {
             int[] cellsWithPost = IntStream.range(0, cellCounts.size())
@@ -361,7 +384,7 @@ public final class GatewayChanges implements Feature {
                 FeedQuery.appendCount(lines, post, Math.max(0, sum));
             }
         });
-        return lines.toBytes();
+        return new Lines(lines.toBytes(), next);
     }
 
     /** Divides the page limit among the cells. */

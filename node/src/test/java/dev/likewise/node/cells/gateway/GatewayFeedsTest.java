@@ -107,6 +107,35 @@ class GatewayFeedsTest {
                 .doesNotContainKey(cell + "/" + region + "/" + region + "-1"));
     }
 
+    /** A cell whose part of the export is complete still contributes its current counts to the later pages. */
+    @Test
+    void cursorIsRejectedIfACellRollsBackALikeThatTheExportCounted() throws Exception {
+        TestCluster a = cells.cell("a", "us");
+        cells.cell("b", "us");
+        String admin = "127.0.0.1:" + a.get("us").adminAddress().getPort();
+        Runnable restart = () -> a.start(a.config("us").with("cell", "a").with("admin", admin));
+        startGateway();
+        List.of("p", "q", "r").forEach(post -> like(post, "b", 0));
+        stop("a", "us");
+        a.saveDisk("us");
+        restart.run();
+        String export = "/v1/export?of=counts&limit=2";
+        eventually(() -> assertThat(anybody.status(export)).isEqualTo(200));
+        String begun = anybody.ok("GET", export, "")
+                .headers()
+                .firstValue("Likewise-Cursor")
+                .orElseThrow();
+        like("r", "a", 0);
+        String changes = "/v1/changes?of=counts&after=" + read(export, begun).cursor();
+        assertThat(anybody.status(changes)).isEqualTo(200);
+
+        stop("a", "us");
+        a.rollBack("us");
+        restart.run();
+
+        eventually(() -> assertThat(anybody.status(changes)).isEqualTo(410));
+    }
+
     @Test
     void countsAreSumsAndAnExportNeedsAllCells() throws Exception {
         cells.cell("a", "us");
@@ -211,6 +240,7 @@ class GatewayFeedsTest {
                                 .cells()
                                 .request(whole, null, counts)
                                 .get())
+                        .object("counts")
                         .members())
                 .containsEntry("p", "1");
 

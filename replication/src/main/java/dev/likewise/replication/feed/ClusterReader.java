@@ -69,7 +69,10 @@ public final class ClusterReader {
         this.members = members;
         this.shards = shards.stream().map(shard -> shard.skipping(skipped::add)).toList();
         this.durable = List.copyOf(durable);
-        verifier = new CursorVerifier(self, members, this.shards, this.durable);
+        // A relayed delta can arrive before the member table that names its origin.
+        SortedSet<ReplicaId> known = origins();
+        known.addAll(members.asMap().keySet());
+        verifier = new CursorVerifier(self, known, this.shards, this.durable);
         retired = new TreeSet<>(members.retired());
         retired.remove(self);
         for (int shard = 0; shard < shards.size() && !retired.isEmpty(); shard++) {

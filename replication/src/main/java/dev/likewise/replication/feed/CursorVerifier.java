@@ -2,7 +2,6 @@ package dev.likewise.replication.feed;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
-import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.feed.ClusterPosition.OriginPosition;
 import dev.likewise.replication.feed.ClusterReader.GoneException;
@@ -17,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
@@ -33,13 +33,14 @@ final class CursorVerifier {
     }
 
     private final ReplicaId self;
-    private final MemberTable members;
+    private final SortedSet<ReplicaId> origins;
     private final List<ShardReader> shards;
     private final List<ShardView> durable;
 
-    CursorVerifier(ReplicaId self, MemberTable members, List<ShardReader> shards, List<ShardView> durable) {
+    /** @param origins all replicas that this node knows of */
+    CursorVerifier(ReplicaId self, SortedSet<ReplicaId> origins, List<ShardReader> shards, List<ShardView> durable) {
         this.self = self;
-        this.members = members;
+        this.origins = origins;
         this.shards = shards;
         this.durable = durable;
     }
@@ -51,8 +52,7 @@ final class CursorVerifier {
 
     /** Whether the position at which a consumer resumes is on a lost branch of a log, or of another cluster. */
     boolean hasLostPosition(ClusterPosition cursor) {
-        List<ReplicaId> known =
-                members.asMap().keySet().stream().filter(cursor::isOpen).toList();
+        List<ReplicaId> known = origins.stream().filter(cursor::isOpen).toList();
         return (known.isEmpty() && !cursor.open().isEmpty())
                 || known.stream()
                         .anyMatch(origin -> durable.stream().anyMatch(view -> isReplaced(cursor, origin, view)));
@@ -127,7 +127,7 @@ final class CursorVerifier {
     }
 
     private List<ReplicaId> markedOrigins(HighWaterMarks marks) {
-        return members.asMap().keySet().stream()
+        return origins.stream()
                 .filter(origin -> marks.byOrigin().containsKey(ClusterPosition.hash(origin)))
                 .toList();
     }

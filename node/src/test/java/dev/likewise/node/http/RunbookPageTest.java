@@ -51,8 +51,7 @@ class RunbookPageTest {
 
         browser.click("td a[href$='#a-disk-fails']");
         browser.awaitText(":target", "A disk fails");
-        assertThat(strings("li pre", "each.textContent"))
-                .anyMatch(code -> code.startsWith("$ likewise cluster retire"));
+        assertThat(strings("li pre", "each.textContent")).anyMatch(code -> code.startsWith("likewise cluster retire"));
     }
 
     @Test

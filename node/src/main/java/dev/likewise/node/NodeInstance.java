@@ -19,6 +19,7 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.feature.erasure.Eraser;
 import dev.likewise.node.feature.erasure.ErasureRecoveryFilter;
 import dev.likewise.node.feature.likes.FilterHook;
+import dev.likewise.node.feature.transfer.WithheldWrites;
 import dev.likewise.node.feature.trending.TrendCounter;
 import dev.likewise.node.host.FeatureHost;
 import dev.likewise.node.host.Observability;
@@ -191,7 +192,12 @@ final class NodeInstance implements AutoCloseable {
                 this::isRecoveringWrites,
                 supervisor);
         writeRecovery = new WriteRecovery(
-                home, engine, split::handsOver, old -> new ErasureRecoveryFilter(engine.reads(), old), supervisor);
+                home,
+                engine,
+                split::handsOver,
+                old -> new ErasureRecoveryFilter(engine.reads(), old),
+                WithheldWrites::importLine,
+                supervisor);
         idempotencyRecords = new SiblingIdempotencyRecords(
                 home.files(),
                 engine,

@@ -232,7 +232,8 @@ class RelationSchemaTest {
     private static List<BackdatedWrite> recovered(Node node, List<BackdatedWrite> lost) {
         var screen = new ErasureRecoveryFilter(node.reads(), storeOf(lost)).forNextBatch();
         return lost.stream()
-                .filter(write -> screen.apply(new LostWrites.LostWrite(write.key(), registerOf(write)))
+                .filter(write -> screen.apply(
+                                new LostWrites.LostWrite(write.key(), registerOf(write), LostWrites.Finding.NEWER))
                         .isPresent())
                 .toList();
     }

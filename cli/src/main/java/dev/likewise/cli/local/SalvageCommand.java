@@ -91,6 +91,12 @@ public final class SalvageCommand extends BaseCommand {
                 .forEach(report ->
                         output.note("Report of " + report.file().getParent().getFileName() + ": "
                                 + Text.printable(report.file().toString())));
+        all.stream()
+                .flatMap(one -> one.report().stream())
+                .filter(report -> report.unreplicated() > 0)
+                .forEach(report -> output.note("To accept the unreplicated writes, although users may have removed"
+                        + " some of them: likewise import "
+                        + Text.printable(report.unreplicatedFile().toString())));
     }
 
     private static String recoveryState(QuarantinedStore one) {
@@ -102,10 +108,16 @@ public final class SalvageCommand extends BaseCommand {
     }
 
     private static String describe(RecoveryReport report) {
-        return Text.count(report.recovered(), "write") + ", " + Text.grouped(report.redated())
-                + " with a new timestamp, "
-                + Text.grouped(report.superseded()) + " superseded, " + Text.grouped(report.unverifiedDeltas())
-                + " unverified" + (report.skipped() == 0 ? "" : ", " + Text.grouped(report.skipped()) + " skipped");
+        return Text.count(report.recovered(), "write")
+                + ifAny(report.superseded(), "superseded")
+                + ifAny(report.withheld(), "withheld")
+                + ifAny(report.unreplicated(), "unreplicated")
+                + ifAny(report.unverifiedDeltas(), "unverified")
+                + ifAny(report.skipped(), "skipped");
+    }
+
+    private static String ifAny(long count, String outcome) {
+        return count == 0 ? "" : ", " + Text.grouped(count) + " " + outcome;
     }
 
     private Map<String, Object> json(QuarantinedStore one) {
@@ -124,8 +136,9 @@ public final class SalvageCommand extends BaseCommand {
         json.put("file", report.file().toString());
         json.put("by", report.by());
         json.put("recovered", report.recovered());
-        json.put("redated", report.redated());
         json.put("superseded", report.superseded());
+        json.put("withheld", report.withheld());
+        json.put("unreplicated", report.unreplicated());
         json.put("unverified_deltas", report.unverifiedDeltas());
         json.put("skipped", report.skipped());
         return json;

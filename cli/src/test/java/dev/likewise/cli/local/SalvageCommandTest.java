@@ -20,7 +20,7 @@ class SalvageCommandTest {
         Path first = quarantined("homq35v4", "this replica, eu/eu-1/homq35v4, is retired");
         Files.writeString(first.resolve("report.jsonl"), """
                 {"old":"eu/eu-1/homq35v4","new":"eu/eu-1/homq382a"}
-                {"recovered":1040,"redated":2,"superseded":10,"unverified_deltas":0}
+                {"recovered":1040,"superseded":10,"withheld":5,"unreplicated":2,"unverified_deltas":0}
                 """);
         quarantined("homq39s9", "restored from a backup of 2026-11-29T10:00:00Z");
         Files.writeString(data.resolve("unsent"), "homq39s9\n");
@@ -50,14 +50,16 @@ class SalvageCommandTest {
         assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
         assertThat(run.lines())
                 .containsExactly(
-                        "INCARNATION  REPLICA  SIZE       RECOVERED                                                  "
-                                + "        REASON",
-                        "homq35v4     eu/eu-1  293.1 KiB  1,040 writes, 2 with a new timestamp, 10 superseded, 0 unverified"
+                        "INCARNATION  REPLICA  SIZE       RECOVERED                                                REASON",
+                        "homq35v4     eu/eu-1  293.2 KiB  1,040 writes, 10 superseded, 5 withheld, 2 unreplicated"
                                 + "  this replica, eu/eu-1/homq35v4, is retired",
-                        "homq39s9     eu/eu-1  293.0 KiB  not yet                                                    "
-                                + "        restored from a backup of 2026-11-29T10:00:00Z");
-        assertThat(run.err())
-                .isEqualTo("Report of homq35v4: " + data.resolve("quarantined/homq35v4/report.jsonl") + "\n");
+                        "homq39s9     eu/eu-1  293.0 KiB  not yet                                                "
+                                + "  restored from a backup of 2026-11-29T10:00:00Z");
+        assertThat(run.err().lines())
+                .containsExactly(
+                        "Report of homq35v4: " + data.resolve("quarantined/homq35v4/report.jsonl"),
+                        "To accept the unreplicated writes, although users may have removed some of them: likewise"
+                                + " import " + data.resolve("quarantined/homq35v4/unreplicated.ndjson"));
     }
 
     @Test
@@ -67,8 +69,8 @@ class SalvageCommandTest {
         assertThat(run.out())
                 .contains("{\"incarnation\":\"homq35v4\",\"replica\":\"eu/eu-1/homq35v4\",\"why\":\"this replica,")
                 .contains("\"recovery\":\"done\"")
-                .contains("\"by\":\"eu/eu-1/homq382a\",\"recovered\":1040,\"redated\":2,\"superseded\":10,"
-                        + "\"unverified_deltas\":0")
+                .contains("\"by\":\"eu/eu-1/homq382a\",\"recovered\":1040,\"superseded\":10,"
+                        + "\"withheld\":5,\"unreplicated\":2,\"unverified_deltas\":0")
                 .contains("\"recovery\":\"not_yet\",\"report\":null");
         assertThat(run.err()).isEmpty();
     }
@@ -78,7 +80,7 @@ class SalvageCommandTest {
         CommandRun run = run("--remove", "homq35v4", "--yes");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
-        assertThat(run.out()).isEqualTo("removed eu/eu-1/homq35v4: 293.1 KiB\n");
+        assertThat(run.out()).isEqualTo("removed eu/eu-1/homq35v4: 293.2 KiB\n");
         assertThat(data.resolve("quarantined/homq35v4")).doesNotExist();
         assertThat(data.resolve("quarantined/homq39s9/db/000007.sst")).exists();
     }
@@ -124,7 +126,7 @@ class SalvageCommandTest {
         assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
         assertThat(run.out())
                 .startsWith(
-                        "would remove the quarantined store of eu/eu-1/homq35v4 (293.1 KiB, recovered: 1,040 writes");
+                        "would remove the quarantined store of eu/eu-1/homq35v4 (293.2 KiB, recovered: 1,040 writes");
         assertThat(run("--remove", "homq35v4", "--dry-run", "--json").json().flag("dry_run"))
                 .isTrue();
         assertThat(data.resolve("quarantined/homq35v4/db/000007.sst")).exists();

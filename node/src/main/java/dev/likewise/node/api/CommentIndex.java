@@ -2,6 +2,7 @@ package dev.likewise.node.api;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.ElementRow;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,14 @@ public record CommentIndex(Rows rows) {
     public boolean contains(String id) {
         return keys(id, Relation.COMMENT).findAny().isPresent()
                 || replyKeys(id).findAny().isPresent();
+    }
+
+    /** Returns the subject that contains a comment or reply with this id, preferring a top-level comment. */
+    public Optional<Subject> locationOf(String id) {
+        return keys(id, Relation.COMMENT)
+                .findFirst()
+                .or(() -> replyKeys(id).findFirst())
+                .map(RegisterKey::subject);
     }
 
     /** Returns the keys of the replies that have this id, newest first. */

@@ -57,7 +57,7 @@ public sealed interface Input {
         private final boolean present;
         private final HybridTimestamp session;
         private final long ageMicros;
-        private final Optional<Stamp> originalStamp;
+        private final Optional<LostWrites.LostWrite> recovered;
         private final Optional<BackdatedWrite> backdated;
         private final Optional<RegisterMutator> change;
         private long waitedMicros;
@@ -106,7 +106,7 @@ public sealed interface Input {
                     lost.present(),
                     HybridTimestamp.ZERO,
                     0,
-                    Optional.of(lost.stamp()),
+                    Optional.of(lost),
                     Optional.of(new BackdatedWrite(
                             lost.key(),
                             lost.register().weight(),
@@ -121,7 +121,7 @@ public sealed interface Input {
                 boolean present,
                 HybridTimestamp session,
                 long ageMicros,
-                Optional<Stamp> originalStamp,
+                Optional<LostWrites.LostWrite> recovered,
                 Optional<BackdatedWrite> backdated,
                 Optional<RegisterMutator> change) {
             this.change = change;
@@ -129,7 +129,7 @@ public sealed interface Input {
             this.present = present;
             this.session = session;
             this.ageMicros = ageMicros;
-            this.originalStamp = originalStamp;
+            this.recovered = recovered;
             this.backdated = backdated;
         }
 
@@ -155,9 +155,9 @@ public sealed interface Input {
             return ageMicros > 0 ? 0 : waitedMicros;
         }
 
-        /** The original stamp of a recovered write. If present, the replica ignores session, age and waiting time. */
-        public final Optional<Stamp> originalStamp() {
-            return originalStamp;
+        /** Present for a recovered write, for which the replica ignores session, age and waiting time. */
+        public final Optional<LostWrites.LostWrite> recovered() {
+            return recovered;
         }
 
         /** Present for imported and recovered writes, which carry their own time and ignore the waiting time. */

@@ -1,20 +1,18 @@
 package dev.likewise.replication.replica;
 
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.ShardReadSnapshot;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
 import dev.likewise.replication.store.ShardReader;
-import dev.likewise.replication.store.ShardReader.LogExtent;
-import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredDelta;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.DeltaReader;
-import dev.likewise.replication.wire.DeltaReader.DecodedDelta;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -24,22 +22,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the writes of one shard that exist only in the quarantined store, after a node has re-bootstrapped.
+ * Finds the writes of one shard that a quarantined store has and the cluster lacks, after a node has re-bootstrapped
+ * (ADR 0046).
  *
- * <p>It reads the deltas, of any origin, that the new store lacks, which are those after its applied vector and those
- * on another branch, and returns the writes that no later write replaced in the old store. If the old replica's own log
- * has forked, it reads all deltas after the last one that all members had.
+ * <p>It compares all registers of the two stores, so it does not matter whether a log has forked or been trimmed. The
+ * comparison is conclusive unless the new store has no register for a key and the write is at or below the horizon,
+ * because a newer tombstone may then have been purged. For these writes it also reads the deltas that the cluster never
+ * received, which tell an unreplicated write from one that was removed.
  *
- * <p>In two cases it compares an origin's registers instead of its deltas:
- *
- * <ul>
- *   <li>The deltas are trimmed or unreadable. The registers are sufficient for a stamp above the horizon, because the
- *       register of any later write must still exist: purging it would have raised the horizon.
- *   <li>Another replica's log is longer in the new store. The old store may hold a branch of it, and the new store was
- *       seeded from a snapshot and has no delta to compare.
- * </ul>
- *
- * <p>Not thread-safe. It only reads the two stores.
+ * <p>Not thread-safe. It only reads the two stores, and the new one may change meanwhile.
  */
 public final class LostWrites {
     /** How much of a log is read at once. */
@@ -48,12 +39,27 @@ public final class LostWrites {
     /** How many registers are read at once. */
     private static final int BATCH_ROWS = 1_000;
 
+    /** What is known about a write that the cluster lacks in its original form. */
+    public enum Finding {
+        /** No newer write was purged. The caller resubmits it. */
+        NEWER,
+        /** An earlier recovery has applied it, such as one that was interrupted. The caller only reports it. */
+        RECOVERED,
+        /** A newer tombstone may have been purged. The caller only reports it. */
+        INCONCLUSIVE,
+        /**
+         * Inconclusive, and in a delta that the cluster never received. The caller resubmits it, and the replica
+         * applies it only if it is a removal. Any other write has already been returned as {@link #INCONCLUSIVE}.
+         */
+        UNREPLICATED
+    }
+
     /**
      * A write that exists only in the old store.
      *
      * @param register what was written to the old store
      */
-    public record LostWrite(RegisterKey key, LwwRegister register) {
+    public record LostWrite(RegisterKey key, LwwRegister register, Finding finding) {
         public boolean present() {
             return register.present();
         }
@@ -61,193 +67,166 @@ public final class LostWrites {
         public Stamp stamp() {
             return register.stamp();
         }
+
+        /** Whether the write is a tombstone or a final deletion, so that applying it cannot revive anything. */
+        public boolean isRemoval() {
+            return !register.present() || register.body().isFinal();
+        }
+
+        /** Whether the replica declined this write because it might revive a removed one, not for a newer register. */
+        public boolean isWithheld(WriteResult result) {
+            return result.kind() == WriteResult.WriteResultKind.SUPERSEDED
+                    && result.before().isNever();
+        }
     }
 
     /**
-     * A range of deltas that may contain lost writes at or below the horizon, which are not recovered. Either the
-     * deltas are trimmed, or they are on another replica's branch and a purged unlike may have superseded their writes.
+     * Deltas that the cluster never received and that are trimmed or unreadable. Some {@link Finding#INCONCLUSIVE}
+     * writes of their origin may therefore be unreplicated too.
      *
      * @param first the sequence number of the first delta
      * @param last the sequence number of the last delta
      */
-    public record UnrecoverableRange(ReplicaId origin, long first, long last) {}
+    public record UnverifiedRange(ReplicaId origin, long first, long last) {}
 
-    private record Log(ReplicaId origin, long after, long last, boolean forked) {}
+    /** The deltas after {@code after} and up to {@code last}, which remain to be read. */
+    private record Log(ReplicaId origin, long after, long last) {}
 
     private final ShardReader old;
     private final ShardReader fresh;
-    private final ShardState seeded;
     private final Deque<Log> logs = new ArrayDeque<>();
-    private final List<UnrecoverableRange> unrecoverable = new ArrayList<>();
-
-    /** The origins whose registers are compared, because their deltas cannot be. */
-    private final Set<ReplicaId> byRegister = new HashSet<>();
-
+    private final List<UnverifiedRange> unverified = new ArrayList<>();
+    private final Set<ReplicaId> inconclusiveOrigins = new HashSet<>();
     private Optional<RegisterKey> lastRegister = Optional.empty();
+    private boolean registersRemain = true;
 
     /**
      * @param old the shard in the quarantined store
-     * @param replica the owner of that store
-     * @param fresh the same shard in the new store
-     * @param seeded the state of the new shard after its first snapshot
+     * @param fresh the same shard in the new store, which has merged its first snapshot
      */
-    public LostWrites(ShardReader old, ReplicaId replica, ShardReader fresh, ShardState seeded) {
+    public LostWrites(ShardReader old, ShardReader fresh) {
         this.old = old;
         this.fresh = fresh;
-        this.seeded = seeded;
-        ShardState state = old.state();
-        state.applied().asMap().forEach((origin, end) -> {
-            boolean own = origin.equals(replica);
-            log(origin, end, own ? Math.min(state.shared(), end.seq()) : 0, own);
-        });
+        VersionVector received = fresh.state().applied();
+        old.state().applied().asMap().forEach((origin, end) -> addLog(origin, received.seq(origin), end.seq()));
+    }
+
+    private void addLog(ReplicaId origin, long received, long last) {
+        long first = old.logExtent(origin).firstSeq();
+        long trimmed = first == 0 ? last : first - 1;
+        if (trimmed > received) {
+            unverified.add(new UnverifiedRange(origin, received + 1, trimmed));
+        }
+        long after = Math.max(received, trimmed);
+        if (last > after) {
+            logs.add(new Log(origin, after, last));
+        }
     }
 
     /**
-     * @param floor the last delta that all members were known to have
-     */
-    private void log(ReplicaId origin, LogPosition end, long floor, boolean own) {
-        LogPosition known = seeded.applied().of(origin);
-        boolean beyond = known.seq() > end.seq();
-        if (known.equals(end)) {
-            return;
-        }
-        if (beyond && !own) {
-            byRegister.add(origin);
-            return;
-        }
-        boolean forked = beyond || isForked(origin, end, known);
-        long after = forked ? floor : known.seq();
-        LogExtent extent = old.logExtent(origin);
-        long first = extent.firstSeq() == 0 ? end.seq() + 1 : extent.firstSeq();
-        if (first > after + 1) {
-            compareRegistersInsteadOf(origin, after + 1, first - 1);
-        }
-        logs.add(new Log(origin, Math.max(after, first - 1), end.seq(), forked && !own));
-    }
-
-    private void compareRegistersInsteadOf(ReplicaId origin, long firstSeq, long lastSeq) {
-        byRegister.add(origin);
-        if (seeded.horizon().compareTo(HybridTimestamp.ZERO) > 0) {
-            unrecoverable.add(new UnrecoverableRange(origin, firstSeq, lastSeq));
-        }
-    }
-
-    /** Whether the old log has a different chain at the new store's position. False if that delta is trimmed. */
-    private boolean isForked(ReplicaId origin, LogPosition end, LogPosition known) {
-        if (known.seq() == end.seq()) {
-            return known.chain() != end.chain();
-        }
-        return known.seq() > 0
-                && old.deltas(origin, known.seq() - 1, 1).stream()
-                        .limit(1)
-                        .anyMatch(there -> there.chain() != known.chain());
-    }
-
-    /**
-     * Reads the next lost writes, first from the deltas in order and then from the registers. Blocks on disk I/O.
+     * Reads the next lost writes, first from the registers and then from the deltas. Blocks on disk I/O.
      *
-     * @return empty at the end
+     * @return empty at the end; a batch before the end may be an empty list
      */
     public Optional<List<LostWrite>> next() {
-        Log log = logs.pollFirst();
-        if (log == null) {
-            return byRegister.isEmpty() ? Optional.empty() : Optional.of(registers());
+        if (registersRemain) {
+            return Optional.of(nextRegisters());
         }
-        List<LostWrite> taps = new ArrayList<>();
+        return Optional.ofNullable(logs.pollFirst()).map(this::nextDeltas);
+    }
+
+    private List<LostWrite> nextRegisters() {
+        List<KeyedRegister> rows;
+        try (ShardReadSnapshot readSnapshot = old.readSnapshot()) {
+            rows = readSnapshot.registers(lastRegister, BATCH_ROWS);
+        }
+        registersRemain = rows.size() == BATCH_ROWS;
+        List<StoredRegister> held =
+                fresh.registers(rows.stream().map(KeyedRegister::key).toList());
+        // Read after the registers, so that the horizon covers any tombstone that was purged before that read.
+        HybridTimestamp horizon = fresh.state().horizon();
+        List<LostWrite> lost = new ArrayList<>();
+        for (int i = 0; i < rows.size(); i++) {
+            RegisterKey key = rows.get(i).key();
+            LwwRegister register = rows.get(i).stored().register();
+            LwwRegister current = held.get(i).register();
+            if (isInconclusive(register, current, horizon)) {
+                LostWrite write = new LostWrite(key, register, Finding.INCONCLUSIVE);
+                // A removal has usually just been purged in the new store.
+                if (!write.isRemoval()) {
+                    lost.add(write);
+                    inconclusiveOrigins.add(register.stamp().replica());
+                }
+            } else if (isRecoveredAs(register, current)) {
+                lost.add(new LostWrite(key, register, Finding.RECOVERED));
+            } else if (register.winsOver(current)) {
+                lost.add(new LostWrite(key, register, Finding.NEWER));
+            }
+            lastRegister = Optional.of(key);
+        }
+        return lost;
+    }
+
+    /** A comment's tombstone wins by rank, so it may be older than an edit, but not than the comment itself. */
+    private static boolean isInconclusive(LwwRegister lost, LwwRegister held, HybridTimestamp horizon) {
+        boolean ranked = lost.body().isRanked() && !lost.body().isFinal();
+        return held.isNever()
+                && (lost.stamp().time().compareTo(horizon) <= 0
+                        || (ranked && lost.since().compareTo(horizon) <= 0));
+    }
+
+    /** Whether a register is the result of an earlier recovery of a write, which changed only its replica. */
+    private static boolean isRecoveredAs(LwwRegister lost, LwwRegister held) {
+        return lost.stamp().time().equals(held.stamp().time())
+                && !lost.stamp().replica().equals(held.stamp().replica())
+                && lost.weight() == held.weight()
+                && lost.kind() == held.kind()
+                && lost.body().equals(held.body());
+    }
+
+    private List<LostWrite> nextDeltas(Log log) {
+        List<LostWrite> lost = new ArrayList<>();
         long after = log.after();
         for (StoredDelta delta : old.deltas(log.origin(), after, BATCH_BYTES)) {
-            taps.addAll(survivingWrites(delta, log.forked()));
+            lost.addAll(inconclusiveWrites(delta));
             after = delta.seq();
         }
         if (after > log.after() && after < log.last()) {
-            logs.addFirst(new Log(log.origin(), after, log.last(), log.forked()));
+            logs.addFirst(new Log(log.origin(), after, log.last()));
         }
-        return Optional.of(taps);
+        return lost;
     }
 
-    /** Reads the next registers, and returns those of {@link #byRegister} that are newer than the new store's. */
-    private List<LostWrite> registers() {
-        List<KeyedRegister> read;
-        try (ShardReadSnapshot readSnapshot = old.readSnapshot()) {
-            read = readSnapshot.registers(lastRegister, BATCH_ROWS);
-        }
-        List<KeyedRegister> theirs = read.stream()
-                .filter(row ->
-                        byRegister.contains(row.stored().register().stamp().replica()))
-                .toList();
-        List<StoredRegister> current =
-                fresh.registers(theirs.stream().map(KeyedRegister::key).toList());
-        List<LostWrite> taps = new ArrayList<>();
-        for (int i = 0; i < current.size(); i++) {
-            LwwRegister register = theirs.get(i).stored().register();
-            if (register.winsOver(current.get(i).register())) {
-                recover(theirs.get(i).key(), register).ifPresent(taps::add);
-            }
-        }
-        if (read.size() < BATCH_ROWS) {
-            byRegister.clear();
-        } else {
-            lastRegister = Optional.of(read.get(read.size() - 1).key());
-        }
-        return taps;
-    }
-
-    /**
-     * Recovers only registers above the horizon. An older like may have lost to a purged unlike, so it is reported
-     * instead. An older tombstone has usually just been purged in the new store.
-     */
-    private Optional<LostWrite> recover(RegisterKey key, LwwRegister register) {
-        Stamp stamp = register.stamp();
-        if (!isAtOrBelowHorizon(stamp.time())) {
-            return Optional.of(new LostWrite(key, register));
-        }
-        boolean counted = unrecoverable.stream().anyMatch(gap -> gap.origin().equals(stamp.replica()));
-        if (register.present() && !counted) {
-            unrecoverable.add(new UnrecoverableRange(
-                    stamp.replica(), 1, old.state().applied().seq(stamp.replica())));
-        }
-        return Optional.empty();
-    }
-
-    private boolean isKnownByRegister(Stamp stamp) {
-        return byRegister.contains(stamp.replica()) && !isAtOrBelowHorizon(stamp.time());
-    }
-
-    private List<LostWrite> survivingWrites(StoredDelta delta, boolean othersFork) {
-        DecodedDelta decoded;
+    /** Returns the inconclusive writes of a delta that no later write replaced in the old store. */
+    private List<LostWrite> inconclusiveWrites(StoredDelta delta) {
+        List<LostWrite> writes;
         try {
-            decoded = DeltaReader.read(delta);
+            writes = DeltaReader.read(delta).registers().stream()
+                    .map(write -> new LostWrite(write.key(), write.register(), Finding.UNREPLICATED))
+                    .toList();
         } catch (IllegalArgumentException unreadable) {
-            compareRegistersInsteadOf(delta.origin(), delta.seq(), delta.seq());
+            unverified.add(new UnverifiedRange(delta.origin(), delta.seq(), delta.seq()));
             return List.of();
         }
-        List<LostWrite> taps = decoded.registers().stream()
-                .map(tap -> new LostWrite(tap.key(), tap.register()))
-                .toList();
-        List<RegisterKey> keys = taps.stream().map(LostWrite::key).toList();
-        List<StoredRegister> registers = old.registers(keys);
-        List<LostWrite> survivingWrites = new ArrayList<>();
-        for (int i = 0; i < taps.size(); i++) {
-            LostWrite tap = taps.get(i);
-            boolean survived = registers.get(i).register().stamp().equals(tap.stamp());
-            if (isKnownByRegister(tap.stamp())) {
-                continue;
-            }
-            if (survived && othersFork && isAtOrBelowHorizon(tap.stamp().time())) {
-                unrecoverable.add(new UnrecoverableRange(delta.origin(), delta.seq(), delta.seq()));
-            } else if (survived) {
-                survivingWrites.add(tap);
+        List<RegisterKey> keys = writes.stream().map(LostWrite::key).toList();
+        List<StoredRegister> surviving = old.registers(keys);
+        List<StoredRegister> held = fresh.registers(keys);
+        HybridTimestamp horizon = fresh.state().horizon();
+        List<LostWrite> inconclusive = new ArrayList<>();
+        for (int i = 0; i < writes.size(); i++) {
+            LostWrite write = writes.get(i);
+            if (surviving.get(i).register().stamp().equals(write.stamp())
+                    && isInconclusive(write.register(), held.get(i).register(), horizon)) {
+                inconclusive.add(write);
             }
         }
-        return survivingWrites;
+        return inconclusive;
     }
 
-    private boolean isAtOrBelowHorizon(HybridTimestamp time) {
-        return time.compareTo(seeded.horizon()) <= 0;
-    }
-
-    /** Returns the ranges of deltas found so far whose writes cannot be recovered. */
-    public List<UnrecoverableRange> unrecoverable() {
-        return List.copyOf(unrecoverable);
+    /** Returns the deltas that could not be read and whose origin has inconclusive writes. Call it at the end. */
+    public List<UnverifiedRange> unverified() {
+        return unverified.stream()
+                .filter(range -> inconclusiveOrigins.contains(range.origin()))
+                .toList();
     }
 }

@@ -315,7 +315,6 @@ public final class Replica implements Stepper {
         boolean moves =
                 WriteApplier.isPlausible(wallMicros) && clock.highWater().packed() < Long.MAX_VALUE;
         state = step.nextState(moves ? clock.now(wallMicros) : clock.highWater())
-                .withShared(rollbacks.shared())
                 .withForks(forks.tips(), forks.unproven());
         return Optional.of(new Commit(
                 shard,

@@ -35,9 +35,6 @@ final class RollbackDetector {
     private LogPosition end;
     private long firstRecent;
 
-    /** The cached result of {@link #shared()}. */
-    private long shared;
-
     /**
      * @param end the end of the local log in the store
      */
@@ -53,11 +50,6 @@ final class RollbackDetector {
     void members(MemberTable table) {
         others = new TreeSet<>(table.active());
         others.remove(self);
-        updateShared();
-    }
-
-    private void updateShared() {
-        shared = rules.shared(others.stream().mapToLong(this::agreedSeq));
     }
 
     /** Records a new local delta. */
@@ -75,7 +67,6 @@ final class RollbackDetector {
     void peerApplied(StepState step, ReplicaId peer, LogPosition position) {
         if (position.seq() > 0 && !position.equals(agreed.get(peer)) && agrees(step, peer, position)) {
             agreed.put(peer, position);
-            updateShared();
         }
     }
 
@@ -136,10 +127,5 @@ final class RollbackDetector {
 
     private long agreedSeq(ReplicaId other) {
         return agreed.getOrDefault(other, LogPosition.START).seq();
-    }
-
-    /** Returns the last local delta that all other active members have, or 0 if there is no other. */
-    long shared() {
-        return shared;
     }
 }

@@ -13,7 +13,6 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import java.util.Map;
-import java.util.stream.LongStream;
 
 /**
  * The decisions that correctness depends on, one per method. Production uses this class unchanged.
@@ -232,11 +231,6 @@ class Rules {
         return true;
     }
 
-    /** Returns the last local delta that survives the loss of this disk, because all other members have it. */
-    long shared(LongStream had) {
-        return had.min().orElse(0);
-    }
-
     /** Whether a write from a lost disk is reapplied. A newer register supersedes it. */
     boolean mayReapply(Stamp lost, Stamp held) {
         return lost.isAfter(held);
@@ -245,6 +239,16 @@ class Rules {
     /** Whether a write from a lost disk is reapplied although the local register is newer. */
     boolean outranks(Body lost, Body held) {
         return lost.rank() > held.rank();
+    }
+
+    /** Whether a write from a lost disk is moved above the horizon, where it wins over any purged tombstone. */
+    boolean mayRedate(boolean removal) {
+        return removal;
+    }
+
+    /** Returns the time of a write from a lost disk that is newer than every purged tombstone of its key. */
+    HybridTimestamp recoveredTime(HybridTimestamp original, HybridTimestamp floor) {
+        return original;
     }
 
     // Snapshots

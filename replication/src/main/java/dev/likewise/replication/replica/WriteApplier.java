@@ -7,6 +7,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
+import dev.likewise.replication.replica.LostWrites.LostWrite;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.replica.StepOutcome.WriteResult.WriteResultKind;
 import dev.likewise.replication.store.IdempotencyRecord;
@@ -21,7 +22,8 @@ import java.util.Optional;
  * register.
  *
  * <p>Invariants: the stamps of local writes increase for each key. No stamp is at or below the purge horizon, because
- * another replica may still hold a newer unlike that has been purged here.
+ * another replica may still hold a newer unlike that has been purged here. The exception is a recovered write that
+ * replaces a register, because that register is newer than every purged tombstone of its key.
  */
 final class WriteApplier {
     // 2020-01-01 and 2100-01-01, UTC. A wall clock outside of this range is wrong.
@@ -217,21 +219,31 @@ final class WriteApplier {
         }
     }
 
-    /**
-     * Returns the stamp of a recovered or imported write, which is its original time raised above the purge horizon, or
-     * {@link Stamp#NEVER} if a newer register supersedes it.
-     */
+    /** Returns the stamp of a recovered or imported write, or {@link Stamp#NEVER} if it is not applied. */
     private Stamp backdatedStamp(Input.LocalWrite tap, LwwRegister old, HybridTimestamp floor) {
-        Input.BackdatedWrite backdated = tap.backdated().orElseThrow();
-        boolean superseded = tap.originalStamp()
-                .map(original ->
-                        !rules.outranks(backdated.body(), old.body()) && !rules.mayReapply(original, old.stamp()))
-                .orElseGet(() -> backdated.isSupersededBy(old));
-        if (superseded) {
-            return Stamp.NEVER;
+        Optional<HybridTimestamp> time = tap.recovered().isPresent()
+                ? recoveredTime(tap.recovered().get(), old, floor)
+                : tap.backdated()
+                        .filter(imported -> !imported.isSupersededBy(old))
+                        .map(imported -> HybridTimestamp.max(imported.date(), floor));
+        return time.map(chosen -> new Stamp(chosen, self))
+                .map(stamp ->
+                        wins(stamp, old) ? stamp : new Stamp(rules.lastTime(old).next(), self))
+                .orElse(Stamp.NEVER);
+    }
+
+    /**
+     * A recovered write keeps its time, so that it cannot override a newer write that has yet to arrive. If a newer
+     * tombstone may have been purged, only a removal is applied, and it moves above the horizon (ADR 0046).
+     */
+    private Optional<HybridTimestamp> recoveredTime(LostWrite lost, LwwRegister old, HybridTimestamp floor) {
+        if (!rules.outranks(lost.register().body(), old.body()) && !rules.mayReapply(lost.stamp(), old.stamp())) {
+            return Optional.empty();
         }
-        HybridTimestamp original = tap.originalStamp().map(Stamp::time).orElse(backdated.date());
-        Stamp stamp = new Stamp(HybridTimestamp.max(original, floor), self);
-        return wins(stamp, old) ? stamp : new Stamp(rules.lastTime(old).next(), self);
+        HybridTimestamp time = lost.stamp().time();
+        if (old.isNever() && time.compareTo(floor) < 0) {
+            return rules.mayRedate(lost.isRemoval()) ? Optional.of(floor) : Optional.empty();
+        }
+        return Optional.of(rules.recoveredTime(time, floor));
     }
 }

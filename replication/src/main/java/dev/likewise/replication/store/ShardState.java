@@ -16,7 +16,6 @@ import java.util.TreeSet;
  * @param horizon the latest timestamp of a purged tombstone
  * @param clock an upper bound of all timestamps that the shard's clock has issued
  * @param derived the retired replicas whose counter entries are derived from the registers
- * @param shared the last local delta that all other active members are known to have, with the same chain
  * @param forks the tips of forked logs
  * @param unproven positions in the logs of active replicas from which a snapshot advanced the applied vector; each may
  *     be on an unknown branch
@@ -27,21 +26,20 @@ public record ShardState(
         HybridTimestamp horizon,
         HybridTimestamp clock,
         Set<ReplicaId> derived,
-        long shared,
         ForkTips forks,
         ForkTips unproven) {
     /** The state of a new shard. */
     public static final ShardState EMPTY = new ShardState(
             VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, HybridTimestamp.ZERO, Set.of());
 
-    /** Creates a state without shared deltas or forks. */
+    /** Creates a state without forks. */
     public ShardState(
             VersionVector applied,
             VersionVector purged,
             HybridTimestamp horizon,
             HybridTimestamp clock,
             Set<ReplicaId> derived) {
-        this(applied, purged, horizon, clock, derived, 0, ForkTips.NONE, ForkTips.NONE);
+        this(applied, purged, horizon, clock, derived, ForkTips.NONE, ForkTips.NONE);
     }
 
     public ShardState {
@@ -50,7 +48,7 @@ public record ShardState(
 
     /** A copy with another applied vector and clock. */
     public ShardState with(VersionVector newApplied, HybridTimestamp newClock) {
-        return new ShardState(newApplied, purged, horizon, newClock, derived, shared, forks, unproven);
+        return new ShardState(newApplied, purged, horizon, newClock, derived, forks, unproven);
     }
 
     /** A copy with the purged vector and the horizon advanced. Both are monotonic. */
@@ -61,7 +59,6 @@ public record ShardState(
                 HybridTimestamp.max(horizon, higherHorizon),
                 clock,
                 derived,
-                shared,
                 forks,
                 unproven);
     }
@@ -70,17 +67,11 @@ public record ShardState(
     public ShardState withDerived(Set<ReplicaId> more) {
         Set<ReplicaId> all = new TreeSet<>(derived);
         all.addAll(more);
-        return new ShardState(applied, purged, horizon, clock, all, shared, forks, unproven);
-    }
-
-    /** A copy with {@code shared} advanced. It is monotonic. */
-    public ShardState withShared(long more) {
-        return new ShardState(applied, purged, horizon, clock, derived, Math.max(shared, more), forks, unproven);
+        return new ShardState(applied, purged, horizon, clock, all, forks, unproven);
     }
 
     /** A copy with tips added and the unproven positions replaced. */
     public ShardState withForks(ForkTips more, ForkTips nowUnproven) {
-        return new ShardState(
-                applied, purged, horizon, clock, derived, shared, ForkTips.merge(forks, more), nowUnproven);
+        return new ShardState(applied, purged, horizon, clock, derived, ForkTips.merge(forks, more), nowUnproven);
     }
 }

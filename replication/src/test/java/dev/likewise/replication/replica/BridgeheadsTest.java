@@ -66,7 +66,6 @@ class BridgeheadsTest {
         assertThat(cluster.get(AP).view().unsentDeltas()).isZero();
         pass(1);
         assertThat(cluster.get(AP).view().peers().get(EU2).ackedSeq()).isOne();
-        assertThat(cluster.get(AP).reader().state().shared()).isOne();
     }
 
     @Test

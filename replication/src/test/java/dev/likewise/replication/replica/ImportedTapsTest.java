@@ -121,7 +121,7 @@ class ImportedTapsTest {
         LwwRegister lost =
                 imported(A, BASE, 5_000, LONG_AGO).replies().get(0).result().register();
 
-        cluster.step(B, new Input.LocalWrite(new LostWrites.LostWrite(BASE, lost)));
+        cluster.step(B, new Input.LocalWrite(new LostWrites.LostWrite(BASE, lost, LostWrites.Finding.NEWER)));
 
         assertThat(cluster.get(B).register(BASE).weight()).isEqualTo(5_000);
         assertThat(cluster.get(B).register(BASE).since()).isEqualTo(LONG_AGO);

@@ -3,7 +3,6 @@ package dev.likewise.replication.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.Body;
-import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CountingRule;
@@ -12,21 +11,20 @@ import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.LwwRegister;
-import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.replica.LostWrites.Finding;
+import dev.likewise.replication.replica.LostWrites.LostWrite;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
-import dev.likewise.replication.store.ShardState;
-import dev.likewise.replication.store.StoredDelta;
-import dev.likewise.replication.wire.Message;
+import dev.likewise.replication.store.CommitBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Compares a quarantined store with the cluster's state, and reapplies the lost writes. */
@@ -42,33 +40,17 @@ class LostWritesTest {
         return old.step(Steps.at(millis), inputs);
     }
 
-    private static ShardState seeded(VersionVector applied, HybridTimestamp horizon) {
-        return new ShardState(applied, VersionVector.EMPTY, horizon, HybridTimestamp.ZERO, Set.of());
+    private LostWrites lost() {
+        return new LostWrites(old.reader(), fresh.reader());
     }
 
-    private VersionVector at(ReplicaId origin, long seq) {
-        return VersionVector.EMPTY.with(
-                origin, Steps.log(old, origin).get((int) seq - 1).position());
-    }
-
-    private LostWrites unsent(VersionVector applied) {
-        return unsent(applied, HybridTimestamp.ZERO);
-    }
-
-    private LostWrites unsent(VersionVector applied, HybridTimestamp horizon) {
-        return new LostWrites(old.reader(), old.id, fresh.reader(), seeded(applied, horizon));
-    }
-
-    private static List<LostWrites.LostWrite> all(LostWrites unsent) {
-        List<LostWrites.LostWrite> all = new ArrayList<>();
-        for (Optional<List<LostWrites.LostWrite>> some = unsent.next(); some.isPresent(); some = unsent.next()) {
-            all.addAll(some.get());
+    /** Returns the element and the finding of each lost write. */
+    private static List<String> findings(LostWrites lost) {
+        List<String> all = new ArrayList<>();
+        for (Optional<List<LostWrite>> some = lost.next(); some.isPresent(); some = lost.next()) {
+            some.get().forEach(write -> all.add(write.key().element() + " " + write.finding()));
         }
         return all;
-    }
-
-    private static List<String> elements(LostWrites unsent) {
-        return all(unsent).stream().map(tap -> tap.key().element()).toList();
     }
 
     private void threeLikes() {
@@ -77,119 +59,110 @@ class LostWritesTest {
         }
     }
 
-    @Test
-    void findsLocalWritesThatTheClusterLacks() {
-        threeLikes();
+    /** Delivers the first deltas of the old replica to the cluster. */
+    private void replicate(int deltas) {
+        fresh.step(
+                Steps.at(++millis), Steps.deltas(old.id, Steps.log(old, old.id).subList(0, deltas)));
+    }
 
-        assertThat(elements(unsent(at(old.id, 1)))).containsExactly("v", "w");
-        assertThat(elements(unsent(at(old.id, 3)))).isEmpty();
-        assertThat(elements(unsent(VersionVector.EMPTY))).containsExactly("u", "v", "w");
+    /** Moves the cluster's horizon past all writes so far, and deletes registers as an unlike and its purge would. */
+    private void purge(String... users) {
+        CommitBuilder purge = fresh.draft();
+        for (String user : users) {
+            purge.erase(RegisterKey.like("p", user));
+        }
+        HybridTimestamp horizon = stamp(1_000 * ++millis, B).time();
+        purge.state(state -> state.withPurged(VersionVector.EMPTY, horizon)).commit();
+        fresh.restart();
     }
 
     @Test
-    void findsOnlyWritesThatWereNotReplaced() {
+    void findsWritesThatTheClusterLacks() {
         threeLikes();
-        step(Steps.unlike("p", "v"));
-
-        List<LostWrites.LostWrite> taps = all(unsent(at(old.id, 1)));
-        assertThat(taps).extracting(tap -> tap.key().element()).containsExactly("w", "v");
-        assertThat(taps.get(1).present()).isFalse();
+        assertThat(findings(lost())).containsExactly("u NEWER", "v NEWER", "w NEWER");
+        replicate(1);
+        assertThat(findings(lost())).containsExactly("v NEWER", "w NEWER");
+        replicate(3);
+        assertThat(findings(lost())).isEmpty();
     }
 
-    /** The cluster has a different second and third delta, and its members had confirmed the first. */
     @Test
-    void forkedLogIsReadAfterTheLastSharedDelta() {
-        step(new Input.MembersUpdate(MemberTable.EMPTY.with(B, ClusterMember.UNKNOWN)));
-        step(Steps.like("p", "u"));
-        step(Steps.like("p", "v"));
-        step(Steps.like("p", "w"), new Input.Received(B, new Message.Ack(at(old.id, 1))));
+    void findsWritesOfOtherOriginsWhateverTheLogsContain() {
+        TestReplica b = TestReplica.of("b");
+        b.step(Steps.at(1), Steps.like("p", "branch"));
+        step(Steps.deltas(B, Steps.log(b, B)));
+        old.draft().trim(B, 1).commit();
+        fresh.draft().applied(B, new LogPosition(7, 7)).commit();
+
+        assertThat(findings(lost())).containsExactly("branch NEWER");
+    }
+
+    @Test
+    void comparesMoreRegistersThanFitIntoOneBatch() {
+        step(IntStream.range(0, 2_000).mapToObj(i -> Steps.like("p", "u" + i)).toArray(Input[]::new));
+
+        assertThat(findings(lost())).hasSize(2_000).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void skipsWritesThatTheClusterHasReplaced() {
+        threeLikes();
+        fresh.step(Steps.at(++millis), Steps.unlike("p", "v"));
+
+        assertThat(findings(lost())).containsExactly("u NEWER", "w NEWER");
+    }
+
+    /** The stores swap roles, so that the original has the greater replica id and wins against its copy. */
+    @Test
+    void recognizesWritesThatAreAlreadyRecovered() {
+        fresh.step(Steps.at(1), Steps.like("p", "u"));
+        LostWrite write = new LostWrites(fresh.reader(), old.reader())
+                .next()
+                .orElseThrow()
+                .get(0);
+        step(new Input.LocalWrite(write));
+
+        assertThat(findings(new LostWrites(fresh.reader(), old.reader()))).containsExactly("u RECOVERED");
+    }
+
+    @Test
+    void oldLikeThatTheClusterLacksIsInconclusiveAndUnreplicatedOnlyIfNeverReceived() {
+        threeLikes();
+        replicate(2);
+        purge("v");
         step(Steps.like("p", "x"));
-        VersionVector other = VersionVector.EMPTY.with(old.id, new LogPosition(3, 99));
-        VersionVector beyond = VersionVector.EMPTY.with(old.id, new LogPosition(9, 99));
+        LostWrites lost = lost();
 
-        assertThat(elements(unsent(other))).containsExactly("v", "w", "x");
-        assertThat(elements(unsent(beyond))).containsExactly("v", "w", "x");
+        assertThat(findings(lost)).containsExactly("v INCONCLUSIVE", "w INCONCLUSIVE", "x NEWER", "w UNREPLICATED");
+        assertThat(lost.unverified()).isEmpty();
     }
 
     @Test
-    void findsRemoteWritesThatOnlyThisDiskHas() {
-        TestReplica b = TestReplica.of("b");
-        b.step(Steps.at(1), Steps.like("p", "u"));
-        b.step(Steps.at(2), Steps.like("p", "v"));
-        step(Steps.deltas(B, Steps.log(b, b.id)));
+    void oldUnlikeIsFoundUnlessTheClusterHasReceivedAndPurgedIt() {
+        threeLikes();
+        step(Steps.unlike("p", "u"));
+        step(Steps.unlike("p", "v"));
+        step(Steps.like("p", "x"));
+        step(Steps.unlike("p", "x"));
+        replicate(4);
+        purge("u");
 
-        assertThat(elements(unsent(at(B, 1)))).containsExactly("v");
-    }
-
-    /** The new disk has more of that log, and no delta that says whether it is the same one. */
-    @Test
-    void remoteBranchIsRecoveredFromRegisters() {
-        TestReplica b = TestReplica.of("b");
-        b.step(Steps.at(1), Steps.like("p", "u"));
-        List<StoredDelta> common = Steps.log(b, b.id);
-        fresh.step(Steps.at(2), Steps.deltas(B, common));
-        b.step(Steps.at(2), Steps.like("p", "branch"));
-        step(Steps.deltas(B, Steps.log(b, b.id)));
-        VersionVector further = VersionVector.EMPTY.with(B, new LogPosition(7, 7));
-
-        assertThat(elements(unsent(further))).containsExactly("branch");
-        LostWrites late = unsent(further, all(unsent(further)).get(0).stamp().time());
-        assertThat(elements(late)).isEmpty();
-        assertThat(late.unrecoverable()).containsExactly(new LostWrites.UnrecoverableRange(B, 1, 2));
-    }
-
-    /** The common prefix of another replica's fork and the cluster's log is unknown. */
-    @Test
-    void remoteBranchBelowTheHorizonIsUnrecoverable() {
-        TestReplica b = TestReplica.of("b");
-        b.step(Steps.at(1), Steps.like("p", "u"));
-        b.step(Steps.at(5), Steps.like("p", "v"));
-        step(Steps.deltas(B, Steps.log(b, b.id)));
-        VersionVector other = VersionVector.EMPTY.with(B, new LogPosition(2, 99));
-        HybridTimestamp horizon = old.reader()
-                .registers(List.of(RegisterKey.like("p", "u")))
-                .get(0)
-                .register()
-                .stamp()
-                .time();
-        LostWrites unsent = unsent(other, horizon);
-
-        assertThat(elements(unsent)).containsExactly("v");
-        assertThat(unsent.unrecoverable()).containsExactly(new LostWrites.UnrecoverableRange(B, 1, 1));
+        assertThat(findings(lost())).containsExactly("v NEWER", "x UNREPLICATED");
     }
 
     @Test
-    void trimmedDeltasAreRecoveredFromRegisters() {
+    void trimmedDeltasAreUnverifiedOnlyIfTheirOriginHasInconclusiveWrites() {
         threeLikes();
         old.draft().trim(old.id, 2).commit();
-        LostWrites unsent = unsent(VersionVector.EMPTY);
+        LostWrites conclusive = lost();
+        assertThat(findings(conclusive)).hasSize(3);
+        assertThat(conclusive.unverified()).isEmpty();
 
-        assertThat(elements(unsent)).containsExactlyInAnyOrder("u", "v", "w").doesNotHaveDuplicates();
-        assertThat(unsent.unrecoverable()).isEmpty();
-    }
-
-    /** What came after it may be purged. */
-    @Test
-    void trimmedDeltasBelowTheHorizonAreUnrecoverable() {
-        threeLikes();
-        HybridTimestamp ofSecond =
-                all(unsent(VersionVector.EMPTY)).get(1).stamp().time();
-        old.draft().trim(old.id, 1).commit();
-        LostWrites unsent = unsent(VersionVector.EMPTY, ofSecond);
-
-        assertThat(elements(unsent)).as("v is recovered from its delta").containsExactly("v", "w");
-        assertThat(unsent.unrecoverable()).containsExactly(new LostWrites.UnrecoverableRange(old.id, 1, 1));
-    }
-
-    @Test
-    void registersAreComparedOnlyForTrimmedOrigins() {
-        TestReplica b = TestReplica.of("b");
-        b.step(Steps.at(1), Steps.like("p", "x"));
-        step(Steps.deltas(B, Steps.log(b, b.id)));
-        threeLikes();
-        old.draft().trim(old.id, 2).commit();
-
-        assertThat(elements(unsent(at(B, 1)))).containsExactlyInAnyOrder("u", "v", "w");
+        purge();
+        LostWrites lost = lost();
+        assertThat(findings(lost))
+                .containsExactly("u INCONCLUSIVE", "v INCONCLUSIVE", "w INCONCLUSIVE", "w UNREPLICATED");
+        assertThat(lost.unverified()).containsExactly(new LostWrites.UnverifiedRange(old.id, 1, 2));
     }
 
     // ---- reapplying ----
@@ -199,8 +172,8 @@ class LostWritesTest {
     }
 
     private static Input.LocalWrite again(String user, boolean present, Stamp stamp) {
-        return new Input.LocalWrite(new LostWrites.LostWrite(
-                RegisterKey.like("p", user), CountingRule.tap(LwwRegister.NEVER, present, stamp)));
+        return new Input.LocalWrite(new LostWrite(
+                RegisterKey.like("p", user), CountingRule.tap(LwwRegister.NEVER, present, stamp), Finding.NEWER));
     }
 
     private static WriteResult result(StepOutcome outcome) {
@@ -231,6 +204,35 @@ class LostWritesTest {
                 .isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
     }
 
+    /** The tombstone may be purged between the search and the step, so the replica decides again. */
+    @Test
+    void likeBelowTheHorizonIsWithheldAndUnlikeMovesAboveIt() {
+        purge();
+        Input.LocalWrite like = again("u", true, stamp(0, old.id));
+        Input.LocalWrite unlike = again("v", false, stamp(0, old.id));
+        fresh.step(Steps.at(5), Steps.unlike("p", "w"));
+        Input.LocalWrite superseded = again("w", true, stamp(0, old.id));
+
+        assertThat(fresh.step(Steps.at(6), like, unlike, superseded).replies())
+                .extracting(reply -> reply.write().recovered().orElseThrow().isWithheld(reply.result()))
+                .containsExactly(true, false, false);
+        assertThat(fresh.register(like.key()).isNever()).isTrue();
+        assertThat(fresh.register(unlike.key()).stamp().time())
+                .isEqualTo(fresh.view().horizon().next());
+    }
+
+    @Test
+    void tapBelowTheHorizonKeepsItsTimeIfItReplacesARegister() {
+        fresh.step(Steps.at(++millis), Steps.like("p", "u"));
+        Stamp unliked = stamp(1_000 * ++millis, old.id);
+        purge();
+
+        WriteResult result = result(fresh.step(Steps.at(9), again("u", false, unliked)));
+
+        assertThat(result.kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(result.register().stamp().time()).isEqualTo(unliked.time());
+    }
+
     /** The replica's own id is the smaller one: with the same time it would lose to what it replaces. */
     @Test
     void reappliedTapKeepsItsOrderAtEqualTimes() {
@@ -253,7 +255,8 @@ class LostWritesTest {
     }
 
     private WriteResult takenAgain(LwwRegister lost) {
-        return result(fresh.step(Steps.at(++millis), new Input.LocalWrite(new LostWrites.LostWrite(COMMENT, lost))));
+        return result(
+                fresh.step(Steps.at(++millis), new Input.LocalWrite(new LostWrite(COMMENT, lost, Finding.NEWER))));
     }
 
     @Test
@@ -308,6 +311,6 @@ class LostWritesTest {
         old.draft().trim(old.id, 1).commit();
         fresh.step(Steps.at(100), Steps.change(COMMENT, ADD));
 
-        assertThat(elements(unsent(VersionVector.EMPTY))).containsExactly("c");
+        assertThat(findings(lost())).containsExactly("c NEWER");
     }
 }

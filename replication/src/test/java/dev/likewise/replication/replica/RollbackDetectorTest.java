@@ -2,10 +2,8 @@ package dev.likewise.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
-import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.store.ForkTips;
@@ -105,48 +103,6 @@ class RollbackDetectorTest {
                 .isEmpty();
         assertThat(faultsAfter(new Input.Received(B, new Message.Ack(at(BEYOND)))))
                 .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
-    }
-
-    private void members(ReplicaId... others) {
-        MemberTable table = MemberTable.EMPTY;
-        for (ReplicaId other : others) {
-            table = table.with(other, ClusterMember.UNKNOWN);
-        }
-        step(new Input.MembersUpdate(table.with(a.id, ClusterMember.UNKNOWN)));
-    }
-
-    private long shared() {
-        step(Steps.like("p", "x" + millis));
-        return a.reader().state().shared();
-    }
-
-    @Test
-    void deltasThatAllMembersHaveAreShared() {
-        members(B, C);
-        step(new Input.Received(B, new Message.Ack(at(right(3)))));
-        assertThat(shared()).as("the other peer has acknowledged nothing").isZero();
-        step(new Input.Received(C, new Message.Ack(at(right(2)))));
-        assertThat(shared()).isEqualTo(2);
-        a.restart();
-        assertThat(shared()).as("the shared position never decreases").isEqualTo(2);
-    }
-
-    /** It may exist only in another replica's fork, which can be lost. */
-    @Test
-    void deltasThatOnlyOneMemberHasAreNotShared() {
-        members(B, C);
-        step(new Input.Received(B, new Message.Ack(at(right(3)))), new Input.Received(C, new Message.Ack(at(OTHER))));
-
-        assertThat(shared()).isZero();
-    }
-
-    /** The count lane delivers log ends without their deltas, which once caused a lost unlike. */
-    @Test
-    void knownButUnappliedPositionsAreNotShared() {
-        members(B);
-        step(reportOfKnown(right(3)));
-
-        assertThat(shared()).isZero();
     }
 
     /** The peer has purged a tombstone that this replica never had, because it did not know of this replica. */

@@ -16,7 +16,6 @@ import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import dev.likewise.replication.store.ShardReader;
 import java.util.Map;
-import java.util.stream.LongStream;
 
 /**
  * Creates replicas with one deliberately broken rule, for the simulator. The class is in this package because
@@ -378,11 +377,18 @@ public enum BrokenRule {
             return false;
         }
     }),
-    /** Relies on a single peer, although that peer may also re-bootstrap. */
-    SHARED_WITH_ONE(new Rules() {
+    /** A recovered like at or below the horizon is moved above it, like a removal. */
+    RECOVERY_REVIVES(new Rules() {
         @Override
-        long shared(LongStream had) {
-            return had.max().orElse(0);
+        boolean mayRedate(boolean removal) {
+            return true;
+        }
+    }),
+    /** A recovered write is moved above the horizon even if it replaces a register. */
+    RECOVERY_ALWAYS_REDATES(new Rules() {
+        @Override
+        HybridTimestamp recoveredTime(HybridTimestamp original, HybridTimestamp floor) {
+            return HybridTimestamp.max(original, floor);
         }
     }),
     /** When a snapshot raises the applied vector, the replica assumes that its old position was not on a fork. */

@@ -127,6 +127,18 @@ final class Cluster {
         rolled.boot();
     }
 
+    SimNode.DiskImage backUp(int node) {
+        return world.node(node).backUp();
+    }
+
+    /** Replaces the disk of a node with a backup, and starts the node, which re-bootstraps. */
+    void restore(int node, SimNode.DiskImage backup) {
+        SimNode restored = world.node(node);
+        restored.crash(restored.store().unsynced(), true);
+        disasterInvariants().destroy(() -> restored.restore(backup));
+        restored.boot();
+    }
+
     /** Boots another machine with a copy of a node's disk. */
     void copy(MemoryNodeStore disk, int node, int machine) {
         world.node(machine).provisionWith(disk.copy(), world.node(node).id);
@@ -154,6 +166,10 @@ final class Cluster {
 
     StoredRegister register(int node, String user) {
         return shard(node).registers(List.of(key(user))).get(0);
+    }
+
+    boolean likes(int node, String user) {
+        return register(node, user).register().present();
     }
 
     /** Whether a node holds a tombstone for a user. */

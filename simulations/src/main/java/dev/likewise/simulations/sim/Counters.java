@@ -67,6 +67,8 @@ final class Counters {
         REBOOTSTRAPS("rebootstraps"),
         /** Recovered taps of previous incarnations. */
         RECOVERED("taps_recovered"),
+        /** Taps below the horizon that recovery has withheld although the cluster never received them. */
+        WITHHELD_UNREPLICATED("taps_withheld_unreplicated"),
         FORKS("forks"),
         /** Count lane frames, which carry counter entries ahead of their deltas. */
         COUNT_LANE_FRAMES("count_lane_frames"),

@@ -36,7 +36,7 @@ import java.util.function.Predicate;
  *
  * <p>A replica's own counter entries always equal the sum of its own credits. After convergence, all nodes hold the
  * same likes and counts, each count equals the number of elements, and the last acknowledged tap of each key takes
- * effect unless every disk that held it was destroyed.
+ * effect unless every disk that held it was destroyed, or recovery has withheld it.
  */
 final class DisasterInvariants implements World.Checker {
     private final World world;
@@ -48,8 +48,14 @@ final class DisasterInvariants implements World.Checker {
     /** For each attempt, how many disks were destroyed after its step. */
     private final Map<Attempt, Integer> losses = new HashMap<>();
 
-    /** Keys with a tap that was recovered with a later time, or for which the recovery was inconclusive. */
-    private final Set<RegisterKey> exempt = new HashSet<>();
+    /**
+     * For each key, the newest write that recovery has withheld, or the newest removal that it has redated. A like that
+     * is not newer may end up absent.
+     */
+    private final Map<RegisterKey, LwwRegister> excused = new HashMap<>();
+
+    /** For each key, the newest tombstone that any node has purged. */
+    private final Map<RegisterKey, LwwRegister> purged = new HashMap<>();
 
     private long commits;
 
@@ -88,6 +94,7 @@ final class DisasterInvariants implements World.Checker {
                 touched.add(write.key().subject());
                 if (write.after().isNone()) {
                     world.counters.increment(Counter.PURGES);
+                    purged.merge(write.key(), write.before().register(), DisasterInvariants::newer);
                     world.trace.log(
                             node.index,
                             shard,
@@ -110,6 +117,10 @@ final class DisasterInvariants implements World.Checker {
     @Override
     public void written(SimNetwork.Endpoint end, Frame frame) {
         world.counters.add(Counter.DIGESTS, frame.getDigest().getBucketsCount() > 0 ? 1 : 0);
+    }
+
+    private static LwwRegister newer(LwwRegister a, LwwRegister b) {
+        return ExpectedShard.beats(b, a) ? b : a;
     }
 
     /** Returns the number of commits, which approximates the number of deltas. */
@@ -166,42 +177,63 @@ final class DisasterInvariants implements World.Checker {
     }
 
     /**
-     * Checks a recovered tap. It keeps its time, or gets the next free one if another tap has that time. If it is at or
-     * below the horizon, it gets a later time and may then win over a newer tap. A comment whose id is at or below the
-     * horizon is not recovered.
+     * Checks a recovered tap. It keeps its time, or gets the next free one if another tap has that time. Only a removal
+     * of a key without a register gets a later time, if it is at or below the horizon.
      */
     void recovered(SimNode node, LostWrites.LostWrite tap, WriteResult result) {
-        HybridTimestamp before = tap.stamp().time();
-        HybridTimestamp time = result.register().stamp().time();
-        if (result.kind() == WriteResult.WriteResultKind.SUPERSEDED
-                && result.before().isNever()
-                && Operation.isAlive(tap.register())) {
-            requireBelowHorizon(node, tap, result, tap.register().since());
+        if (result.kind() == WriteResult.WriteResultKind.SUPERSEDED) {
             return;
         }
-        if (result.kind() == WriteResult.WriteResultKind.SUPERSEDED
-                || time.equals(before)
+        int shard = world.shardOf(tap.key());
+        LwwRegister tombstone = purged.getOrDefault(tap.key(), LwwRegister.NEVER);
+        if (!tap.isRemoval() && ExpectedShard.beats(tombstone, tap.register())) {
+            throw new InvariantViolation(
+                    "recovery never revives a write that a purged tombstone has removed",
+                    node,
+                    shard,
+                    describe(tap) + " is older than " + EventTrace.register(tombstone));
+        }
+        HybridTimestamp time = result.register().stamp().time();
+        if (time.equals(tap.stamp().time())
                 || time.equals(CountingRule.lastTime(result.before()).next())) {
             return;
         }
-        requireBelowHorizon(node, tap, result, before);
-    }
-
-    private void requireBelowHorizon(SimNode node, LostWrites.LostWrite tap, WriteResult result, HybridTimestamp time) {
-        int shard = world.shardOf(tap.key());
-        if (time.compareTo(node.store().shard(shard).state().horizon()) > 0) {
+        if (!tap.isRemoval()
+                || !result.before().isNever()
+                || isAboveHorizon(node, tap, tap.stamp().time())) {
             throw new InvariantViolation(
-                    "a recovered tap keeps its time, unless that is below the horizon",
+                    "a recovered tap keeps its time, unless it removes nothing and is below the horizon",
                     node,
                     shard,
-                    tap + " became " + EventTrace.register(result.register()));
+                    describe(tap) + " became " + EventTrace.register(result.register()));
         }
-        exempt.add(tap.key());
+        excused.merge(tap.key(), result.register(), DisasterInvariants::newer);
     }
 
-    /** Exempts keys for which the recovery could not determine whether taps were lost. */
-    void exemptInconclusive(Set<RegisterKey> keys) {
-        exempt.addAll(keys);
+    /** Checks a tap that recovery has reported instead of applying it. A comment counts from its creation. */
+    void withheld(SimNode node, LostWrites.LostWrite tap) {
+        LwwRegister register = tap.register();
+        HybridTimestamp time = register.body().isRanked()
+                ? HybridTimestamp.min(register.since(), tap.stamp().time())
+                : tap.stamp().time();
+        if (tap.isRemoval() || isAboveHorizon(node, tap, time)) {
+            throw new InvariantViolation(
+                    "recovery withholds neither a removal nor a write above the horizon",
+                    node,
+                    world.shardOf(tap.key()),
+                    describe(tap));
+        }
+        excused.merge(tap.key(), register, DisasterInvariants::newer);
+    }
+
+    private boolean isAboveHorizon(SimNode node, LostWrites.LostWrite tap, HybridTimestamp time) {
+        return time.compareTo(
+                        node.store().shard(world.shardOf(tap.key())).state().horizon())
+                > 0;
+    }
+
+    private static String describe(LostWrites.LostWrite tap) {
+        return EventTrace.key(tap.key()) + " " + EventTrace.register(tap.register());
     }
 
     // ---- after convergence ----
@@ -263,19 +295,21 @@ final class DisasterInvariants implements World.Checker {
                 attempt -> attempt.state() == Attempt.State.RESPONDED && !lostKeys.contains(attempt.key()));
     }
 
-    /** Checks that the last safe tap of each key, or a later tap, has taken effect. Taps with the same stamp are concurrent writes on the branches of a forked log, and each of them counts as the last. */
+    /**
+     * Checks that the last safe tap of each key, or a later tap, has taken effect. Taps with the same stamp are
+     * concurrent writes on the branches of a forked log, and each of them counts as the last.
+     */
     private void requireLastTaps(SimNode node, String invariant, Predicate<Attempt> safe) {
         Map<RegisterKey, Attempt> last =
                 Workload.winners(workload.attempts().stream().filter(safe));
-        last.keySet().removeAll(exempt);
-        KindInvariants.requireDeleted(
-                world,
-                node,
-                workload.attempts().stream().filter(safe).filter(attempt -> !exempt.contains(attempt.key())));
+        KindInvariants.requireDeleted(world, node, workload.attempts().stream().filter(safe));
         last.forEach((key, winner) -> {
             ShardReader store = node.store().shard(world.shardOf(key));
             LwwRegister held = store.registers(List.of(key)).get(0).register();
             boolean explained = hasSameValue(held, winner)
+                    || (!held.present()
+                            && !ExpectedShard.beats(
+                                    winner.result().register(), excused.getOrDefault(key, LwwRegister.NEVER)))
                     || workload.attempts().stream()
                             .anyMatch(other -> other.key().equals(key)
                                     && other.isWritten()

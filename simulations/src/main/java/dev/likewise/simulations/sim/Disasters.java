@@ -1,13 +1,10 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.simulations.sim.Counters.Counter;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -77,8 +74,8 @@ final class Disasters {
     private final DisasterInvariants invariants;
     private final SeededRandom random;
 
-    /** For each node, copies of its disk, newest first. */
-    private final Map<Integer, Deque<SimNode.DiskImage>> saved = new TreeMap<>();
+    /** For each node, copies of its disk. */
+    private final Map<Integer, List<SimNode.DiskImage>> saved = new TreeMap<>();
 
     /** Replicas that must be quarantined but have not detected it yet. */
     private final Set<ReplicaId> awaitingQuarantine = new HashSet<>();
@@ -109,23 +106,20 @@ final class Disasters {
         world.time.afterMillis(random.between((long) least, most), action);
     }
 
-    /** Copies the disk of a random node. */
+    /** Periodically copies the disk of a random node. A random copy makes room for it, so that some get old. */
     private void save() {
-        SimNode node = random.pick(world.nodes);
-        if (!stopped
-                && !node.isAbsent()
-                && node.process() != null
-                && !node.process().isJoining()) {
-            Deque<SimNode.DiskImage> kept = saved.computeIfAbsent(node.index, first -> new ArrayDeque<>());
-            kept.addFirst(copyOf(node));
-            if (kept.size() > SAVED_MAX) {
-                kept.removeLast();
-            }
+        if (stopped) {
+            return;
         }
-    }
-
-    private static SimNode.DiskImage copyOf(SimNode node) {
-        return new SimNode.DiskImage(node.id, node.store().copy());
+        SimNode node = random.pick(world.nodes);
+        if (node.process() != null && !node.process().isJoining()) {
+            List<SimNode.DiskImage> kept = saved.computeIfAbsent(node.index, first -> new ArrayList<>());
+            if (kept.size() == SAVED_MAX) {
+                kept.remove(random.below(SAVED_MAX));
+            }
+            kept.add(node.backUp());
+        }
+        world.time.afterMillis(COPY_PAUSE_MILLIS, this::save);
     }
 
     private void inject() {
@@ -297,7 +291,7 @@ final class Disasters {
     }
 
     private Optional<SimNode.DiskImage> saved(SimNode node) {
-        List<SimNode.DiskImage> kept = List.copyOf(saved.getOrDefault(node.index, new ArrayDeque<>()));
+        List<SimNode.DiskImage> kept = saved.getOrDefault(node.index, List.of());
         return kept.isEmpty() ? Optional.empty() : Optional.of(random.pick(kept));
     }
 
@@ -323,7 +317,7 @@ final class Disasters {
         }
         SimNode first = random.pick(others);
         List<SimNode> rest = others.stream().filter(other -> other != first).toList();
-        SimNode.DiskImage disk = copyOf(node);
+        SimNode.DiskImage disk = node.backUp();
         awaitingQuarantine.add(node.id);
         partition(node, rest);
         afterMillis(200, 1_500, () -> {
@@ -354,10 +348,7 @@ final class Disasters {
         world.counters.increment(Counter.RESTORED);
         ReplicaId gone = node.id;
         node.crash(node.store().unsynced(), true);
-        invariants.destroy(() -> {
-            node.provisionWith(disk.store().copy(), disk.id());
-            node.rebootstrap();
-        });
+        invariants.destroy(() -> node.restore(disk));
         if (!gone.equals(disk.id())) {
             lost.add(gone);
             afterMillis(1, 1_000, this::retireLost);
@@ -397,8 +388,8 @@ final class Disasters {
         invariants.recovered(node, tap, result);
     }
 
-    void exemptInconclusive(Set<RegisterKey> keys) {
-        invariants.exemptInconclusive(keys);
+    void withheld(SimNode node, LostWrites.LostWrite tap) {
+        invariants.withheld(node, tap);
     }
 
     /** Describes the state for a failure report. */

@@ -36,6 +36,11 @@ final class FaultInjector {
         switch (kind) {
             case PARTITION_PAIR, PARTITION_ONE_WAY, HEAL_ONE, SLOW -> injectIntoLinks(kind, node, other);
             case ISOLATE, HEAL_ALL, BREAK -> injectIntoNetwork(kind, node, other);
+            case STALL_SHARD -> {
+                int shard = random.below(world.shards());
+                world.network.partitions.stall(node.index, other.index, shard);
+                world.trace.log(node.index, shard, () -> "FAULT: no message reaches " + EventTrace.name(other.id));
+            }
             case CLOCK -> {
                 node.clock.setSkew(skew());
                 world.trace.log(node.index, () -> "clock is off by " + node.clock.skewMicros() + " µs now");

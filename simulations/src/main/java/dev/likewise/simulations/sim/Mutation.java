@@ -465,14 +465,15 @@ enum Mutation {
     RECOVERY_IGNORES_RANK(BrokenRule.RECOVERY_IGNORES_RANK, "deletion-on-a-retired-disk"),
     FORKS_NOT_DETECTED(BrokenRule.FORKS_NOT_DETECTED, "fork-whose-writers-are-lost"),
     TIE_NOT_BROKEN(BrokenRule.TIE_NOT_BROKEN, "branches-with-the-same-stamp"),
-    SHARED_WITH_ONE(BrokenRule.SHARED_WITH_ONE, "branch-shared-only-with-a-lost-disk"),
+    RECOVERY_REVIVES(BrokenRule.RECOVERY_REVIVES, "same-backup-restored-twice"),
+    RECOVERY_ALWAYS_REDATES(BrokenRule.RECOVERY_ALWAYS_REDATES, "two-old-disks-disagree"),
     SNAPSHOT_HIDES_BRANCH(BrokenRule.SNAPSHOT_HIDES_BRANCH, "branch-behind-a-snapshot"),
     RECOVERY_OVERWRITES_NEWER(BrokenRule.RECOVERY_OVERWRITES_NEWER, Mode.DISASTERS),
     /** The taps in a quarantined store are not recovered. */
     NO_TAP_RECOVERY(null, Mode.DISASTERS) {
         @Override
-        LostWrites unsent(ShardReader old, ReplicaId owner, ShardReader fresh, ShardState seeded) {
-            return new LostWrites(old, owner, fresh, old.state());
+        LostWrites lostWrites(ShardReader old, ShardReader fresh) {
+            return new LostWrites(old, old);
         }
     };
 
@@ -545,8 +546,8 @@ enum Mutation {
     }
 
     /** Returns the taps that exist only in a quarantined store. */
-    LostWrites unsent(ShardReader old, ReplicaId owner, ShardReader fresh, ShardState seeded) {
-        return new LostWrites(old, owner, fresh, seeded);
+    LostWrites lostWrites(ShardReader old, ShardReader fresh) {
+        return new LostWrites(old, fresh);
     }
 
     ReplicaSettings settings(ReplicaSettings correct) {

@@ -530,6 +530,7 @@ record Plan(
             HEAL_ONE,
             HEAL_ALL,
             SLOW,
+            STALL_SHARD,
             BREAK,
             CRASH,
             STOP,

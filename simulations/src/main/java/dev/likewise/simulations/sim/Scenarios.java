@@ -156,6 +156,7 @@ final class Scenarios {
                     crashes().toList(),
                     PURGES,
                     FORKS,
+                    RestoreScenarios.ALL,
                     AntiEntropyScenarios.ALL,
                     FeedScenarios.ALL,
                     RegionScenarios.ALL,

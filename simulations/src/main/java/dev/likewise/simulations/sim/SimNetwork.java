@@ -132,16 +132,20 @@ final class SimNetwork {
         }
     }
 
-    /** Tracks which directions between nodes are partitioned or slow. */
+    /** Tracks which directions between nodes are partitioned, slow or stalled. */
     static final class Partitions {
         private final boolean[][] blocked;
         private final boolean[][] permanent;
         private final long[][] slowMicros;
 
+        /** For each direction, one bit for each shard whose messages are lost. */
+        private final long[][] stalled;
+
         private Partitions(int nodes) {
             blocked = new boolean[nodes][nodes];
             permanent = new boolean[nodes][nodes];
             slowMicros = new long[nodes][nodes];
+            stalled = new long[nodes][nodes];
         }
 
         boolean isPartitioned(int from, int to) {
@@ -174,7 +178,18 @@ final class SimNetwork {
             slowMicros[from][to] = micros;
         }
 
+        /** Loses one shard's messages in one direction. The link stays up, so the other shards get ahead of it. */
+        void stall(int from, int to, int shard) {
+            stalled[from][to] |= 1L << shard;
+        }
+
+        boolean isStalled(int from, int to, int shard) {
+            return (stalled[from][to] & 1L << shard) != 0;
+        }
+
         void heal(int a, int b) {
+            stalled[a][b] = 0;
+            stalled[b][a] = 0;
             blocked[a][b] = false;
             blocked[b][a] = false;
             slowMicros[a][b] = 0;

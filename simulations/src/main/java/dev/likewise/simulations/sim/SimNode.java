@@ -49,7 +49,7 @@ final class SimNode {
     private final Deque<DiskImage> quarantinedStores = new ArrayDeque<>();
     private int incarnation = 1;
 
-    /** The quarantined store of a previous incarnation. */
+    /** A backup, or the quarantined store of a previous incarnation. */
     record DiskImage(ReplicaId id, MemoryNodeStore store) {}
 
     SimNode(World world, int index, List<String> peers, boolean joins, SeededRandom random) {
@@ -214,6 +214,17 @@ final class SimNode {
         id = owner;
         retiresPreviousIncarnations = false;
         joins = false;
+    }
+
+    /** Returns a copy of the disk. */
+    DiskImage backUp() {
+        return new DiskImage(id, store.copy());
+    }
+
+    /** Replaces the disk with a copy of a backup, and re-bootstraps. No process may be running. */
+    void restore(DiskImage backup) {
+        provisionWith(backup.store().copy(), backup.id());
+        rebootstrap();
     }
 
     /** Returns the quarantined stores whose taps have not been recovered yet, oldest first. */

@@ -266,9 +266,7 @@ final class SimProcess implements LinkDriver {
 
     void respond(StepOutcome durable) {
         for (StepOutcome.WriteReply reply : durable.replies()) {
-            if (reply.write() instanceof TapRecovery.Recovered recovered) {
-                recovery.responded(recovered, reply.result());
-            }
+            reply.write().recovered().ifPresent(lost -> recovery.responded(lost, reply.result()));
         }
         simRegion.durable(durable);
     }
@@ -316,6 +314,12 @@ final class SimProcess implements LinkDriver {
 
     /** Sends a message after a short delay, as another thread would, preserving the order of messages. */
     void send(int shard, StepOutcome.Send send) {
+        if (world.nodes.stream()
+                .anyMatch(to ->
+                        to.id.equals(send.to()) && world.network.partitions.isStalled(node.index, to.index, shard))) {
+            world.counters.increment(Counter.FRAMES_LOST);
+            return;
+        }
         sendsAt = Math.max(sendsAt, world.time.now() + random.below(200));
         after(sendsAt - world.time.now(), () -> gossip.send(node.clock.now(), send.to(), shard, send.message()));
     }

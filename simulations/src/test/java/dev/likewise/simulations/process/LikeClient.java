@@ -37,8 +37,13 @@ public final class LikeClient {
 
     /** Sends a like and returns the response. */
     public HttpResult tap(String url, String post, String user) throws InterruptedException {
-        return send(request(url + "/v1/posts/" + post + "/likes", user)
-                .POST(HttpRequest.BodyPublishers.noBody())
+        return write("POST", url + "/v1/posts/" + post + "/likes", user);
+    }
+
+    /** Sends a write without a body and returns the response. */
+    public HttpResult write(String method, String url, String user) throws InterruptedException {
+        return send(request(url, user)
+                .method(method, HttpRequest.BodyPublishers.noBody())
                 .build());
     }
 

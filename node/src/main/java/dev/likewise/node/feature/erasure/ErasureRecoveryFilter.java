@@ -45,7 +45,7 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
         Stamp next = new Stamp(write.stamp().time().next(), write.stamp().replica());
         return comment.flatMap(current -> withoutUsers(current, time))
                 .flatMap(change -> change.apply(write.register(), next))
-                .map(register -> new LostWrites.LostWrite(key, register))
+                .map(register -> new LostWrites.LostWrite(key, register, write.finding()))
                 .or(() -> Optional.of(write));
     }
 

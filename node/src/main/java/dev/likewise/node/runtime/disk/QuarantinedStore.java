@@ -1,7 +1,6 @@
 package dev.likewise.node.runtime.disk;
 
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.runtime.disk.WriteRecovery.WriteRecoveryReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -47,14 +46,27 @@ public record QuarantinedStore(
      *
      * @param file the full report, one JSON object per line
      * @param by the replica that recovered the writes
-     * @param recovered writes recovered with their original timestamp
-     * @param redated writes recovered with a later timestamp
-     * @param superseded writes that a newer write had replaced
+     * @param recovered writes that were applied
+     * @param superseded writes that were overtaken during the recovery, or belong to an erased user or post
+     * @param withheld writes that were not applied, because the cluster may have removed them and purged the tombstone
+     * @param unreplicated those of the withheld writes that the cluster never received, and that can be imported
      * @param unverifiedDeltas deltas that could not be compared, so writes in them may be lost
      * @param skipped rows that were not recovered, because they are unreadable or belong to another cell
      */
     public record RecoveryReport(
-            Path file, String by, long recovered, long redated, long superseded, long unverifiedDeltas, long skipped) {}
+            Path file,
+            String by,
+            long recovered,
+            long superseded,
+            long withheld,
+            long unreplicated,
+            long unverifiedDeltas,
+            long skipped) {
+        /** Returns the import file with the unreplicated writes, which exists only if there are any. */
+        public Path unreplicatedFile() {
+            return file.resolveSibling(WriteRecoveryReport.UNREPLICATED_FILE);
+        }
+    }
 
     /** Returns all quarantined stores in a data directory, oldest first. */
     public static List<QuarantinedStore> all(Path data) {

@@ -35,7 +35,7 @@ final class Values {
     private static final int BODY = 8;
     private static final int REGISTER_FLAGS = PRESENT | EXPLICIT_CREDITS | SINCE | BODY;
 
-    private static final int STATE_VERSION = 1;
+    private static final int STATE_VERSION = 2;
     private static final int IDEMPOTENCY_VERSION = 1;
     /** The index of a kind is its number on disk. */
     private static final List<TapOutcome.TapEffect> KINDS = List.of(
@@ -143,8 +143,7 @@ final class Values {
 
     /**
      * Writes a shard's state: version (1 byte), the applied and purged vectors, horizon and clock (8 bytes each), the
-     * derived replicas (count and numbers), the shared length of the own log (varint), the tips of forked logs, and
-     * the unproven positions in the form of tips.
+     * derived replicas (count and numbers), the tips of forked logs, and the unproven positions in the form of tips.
      *
      * <p>A vector is a count, then number, seq (varints) and chain (8 bytes) of each origin. Tips are a count of
      * origins; each origin has its number, a count, and seq and chain of each tip.
@@ -156,7 +155,6 @@ final class Values {
         out.u64(state.horizon().packed()).u64(state.clock().packed());
         out.varint(state.derived().size());
         state.derived().forEach(replica -> out.varint(numbers.applyAsInt(replica)));
-        out.varint(state.shared());
         writeTips(out, state.forks(), numbers);
         writeTips(out, state.unproven(), numbers);
         return out;
@@ -203,11 +201,10 @@ final class Values {
         for (int n = in.count(); n > 0; n--) {
             derived.add(replicas.apply(in.smallVarint()));
         }
-        long shared = in.varint();
         ForkTips forks = readTips(in, replicas);
         ForkTips unproven = readTips(in, replicas);
         in.end();
-        return new ShardState(applied, purged, horizon, clock, derived, shared, forks, unproven);
+        return new ShardState(applied, purged, horizon, clock, derived, forks, unproven);
     }
 
     private static VersionVector readVector(ByteReader in, IntFunction<ReplicaId> replicas) {

@@ -123,9 +123,10 @@ class BackupTest {
             assertThat(quarantined.reason()).isEqualTo("restored from a backup of " + backup.at());
             QuarantinedStore.RecoveryReport report = quarantined.report().orElseThrow();
             assertThat(report.by()).isEqualTo(again.view().self().toString());
-            assertThat(report.recovered() + report.redated() + report.superseded())
-                    .isEqualTo(50);
-            assertThat(report.redated()).isZero();
+            assertThat(report.recovered())
+                    .as("the likes of the backup, except those that us has made later")
+                    .isEqualTo(40);
+            assertThat(report.withheld()).isZero();
         }
     }
 

@@ -31,8 +31,8 @@ class QuarantinedStoreTest {
     private void report(String incarnation) throws IOException {
         Files.writeString(data.resolve("quarantined").resolve(incarnation).resolve("report.jsonl"), """
                 {"old":"eu/eu-1/0a","new":"eu/eu-1/0c"}
-                {"outcome":"superseded","relation":1,"subject":"recovered","element":"redated","present":true,"version":"x","current_version":"y"}
-                {"recovered":40,"redated":2,"superseded":8,"unverified_deltas":1}
+                {"outcome":"superseded","relation":1,"subject":"recovered","element":"withheld","present":true,"version":"x"}
+                {"recovered":40,"superseded":8,"withheld":3,"unreplicated":2,"unverified_deltas":1}
                 """);
     }
 
@@ -59,7 +59,7 @@ class QuarantinedStoreTest {
         assertThat(all.get(0).recovery()).isEqualTo(RecoveryState.DONE);
         assertThat(all.get(0).report())
                 .contains(new QuarantinedStore.RecoveryReport(
-                        data.resolve("quarantined/0a/report.jsonl"), "eu/eu-1/0c", 40, 2, 8, 1, 0));
+                        data.resolve("quarantined/0a/report.jsonl"), "eu/eu-1/0c", 40, 8, 3, 2, 1, 0));
         assertThat(all.get(1).recovery()).isEqualTo(RecoveryState.NOT_YET);
         assertThat(all.get(1).report()).isEmpty();
     }

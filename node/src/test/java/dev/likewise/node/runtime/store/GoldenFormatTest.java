@@ -60,7 +60,6 @@ class GoldenFormatTest {
             TIME,
             TIME.next(),
             Set.of(C, B),
-            300,
             ForkTips.NONE.with(C, new LogPosition(7, Long.MIN_VALUE)).with(C, new LogPosition(7, 1)),
             ForkTips.NONE.with(B, new LogPosition(300, 5)));
 
@@ -278,7 +277,7 @@ class GoldenFormatTest {
 
         assertThatThrownBy(() -> Values.readShardState(state, GoldenFormatTest::replicaOf))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("version 2 (expected: 1)");
+                .hasMessage("version 3 (expected: 2)");
     }
 
     private interface Reading {

@@ -1,0 +1,259 @@
+package dev.likewise.node.runtime.disk;
+
+import com.fasterxml.jackson.core.JsonEncoding;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.io.SerializedString;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.security.PrivateFiles;
+import dev.likewise.replication.replica.LostWrites;
+import dev.likewise.replication.replica.StepOutcome.WriteResult;
+import dev.likewise.replication.store.UnreadableRow;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The outcome of a {@link WriteRecovery}: the file {@code report.jsonl} next to the quarantined store, with one JSON
+ * object per line and the totals in the last line. The withheld writes that the cluster never received are also in
+ * {@code unreplicated.ndjson}, which an operator can import. Thread-safe.
+ */
+final class WriteRecoveryReport implements AutoCloseable {
+    static final String UNREPLICATED_FILE = "unreplicated.ndjson";
+
+    private static final String FILE = "report.jsonl";
+    private static final String RECOVERED = "recovered";
+    private static final String WITHHELD = "withheld";
+    private static final String UNREPLICATED = "unreplicated";
+    private static final String SUPERSEDED = "superseded";
+    private static final String MISDIRECTED = "misdirected";
+    private static final String UNREADABLE = "unreadable";
+    private static final String UNVERIFIED = "unverified_deltas";
+
+    private final Path unfinished;
+    private final Path file;
+    private final JsonGenerator out;
+    private final Path importFile;
+    private final OutputStream importLines;
+    private long recovered;
+    private long withheld;
+    private long unreplicated;
+    private long superseded;
+    private long unverified;
+    private long misdirected;
+    private final Set<UnreadableRow> unreadable = new HashSet<>();
+
+    private WriteRecoveryReport(Path dir, JsonGenerator out, OutputStream importLines) {
+        this.importFile = dir.resolve(UNREPLICATED_FILE);
+        this.importLines = importLines;
+        this.unfinished = dir.resolve(FILE + ".new");
+        this.file = dir.resolve(FILE);
+        this.out = out;
+    }
+
+    /** Starts a report on the writes of {@code old} that {@code self} recovers. */
+    static WriteRecoveryReport open(Path dir, ReplicaId old, ReplicaId self) throws IOException {
+        JsonGenerator out = new JsonFactory()
+                .createGenerator(PrivateFiles.newOutputStream(dir.resolve(FILE + ".new")), JsonEncoding.UTF8);
+        out.setRootValueSeparator(new SerializedString("\n"));
+        WriteRecoveryReport report;
+        try {
+            OutputStream importLines = PrivateFiles.newOutputStream(dir.resolve(UNREPLICATED_FILE));
+            report = new WriteRecoveryReport(dir, out, new BufferedOutputStream(importLines));
+        } catch (IOException e) {
+            out.close();
+            throw e;
+        }
+        report.line(() -> {
+            out.writeStringField("old", old.toString());
+            out.writeStringField("new", self.toString());
+        });
+        return report;
+    }
+
+    /**
+     * Returns the totals of a complete report, or empty if there is none or it is unreadable. Reads the whole file.
+     *
+     * @param dir the directory of the quarantined store
+     */
+    static Optional<QuarantinedStore.RecoveryReport> totals(Path dir) throws IOException {
+        Path file = dir.resolve(FILE);
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        Map<String, String> totals = new HashMap<>();
+        try (JsonParser in = new JsonFactory().createParser(file.toFile())) {
+            while (in.nextToken() != null) {
+                if (in.currentToken().isScalarValue()) {
+                    totals.put(in.currentName(), in.getText());
+                }
+            }
+            return Optional.of(new QuarantinedStore.RecoveryReport(
+                    file,
+                    totals.getOrDefault("new", ""),
+                    Long.parseLong(totals.get(RECOVERED)),
+                    Long.parseLong(totals.get(SUPERSEDED)),
+                    Long.parseLong(totals.get(WITHHELD)),
+                    Long.parseLong(totals.get(UNREPLICATED)),
+                    Long.parseLong(totals.get(UNVERIFIED)),
+                    Long.parseLong(totals.getOrDefault(MISDIRECTED, "0"))
+                            + Long.parseLong(totals.getOrDefault(UNREADABLE, "0"))));
+        } catch (JsonProcessingException | NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Adds a write that its shard has processed.
+     *
+     * @param importLine present if the write is unreplicated and can be imported
+     */
+    synchronized void recordWrite(LostWrites.LostWrite tap, WriteResult result, Optional<byte[]> importLine) {
+        if (out.isClosed()) {
+            // The recovery was interrupted and this response arrived late. The next attempt writes a new report.
+            return;
+        }
+        if (tap.isWithheld(result) && tap.finding() == LostWrites.Finding.UNREPLICATED) {
+            importLine.ifPresent(this::unreplicated);
+        } else if (tap.isWithheld(result)) {
+            withheld(tap);
+        } else if (result.kind() == WriteResult.WriteResultKind.SUPERSEDED
+                || result.kind() == WriteResult.WriteResultKind.CLOCK_REFUSED) {
+            superseded++;
+            line(() -> describe(tap, SUPERSEDED));
+        } else {
+            recovered(tap);
+        }
+    }
+
+    /** Adds a write that this recovery or an earlier one has applied. */
+    synchronized void recovered(LostWrites.LostWrite tap) {
+        recovered++;
+        line(() -> describe(tap, RECOVERED));
+    }
+
+    /** Adds a write that is not applied, because a newer removal may have been purged. */
+    synchronized void withheld(LostWrites.LostWrite tap) {
+        withheld++;
+        line(() -> describe(tap, WITHHELD));
+    }
+
+    private void unreplicated(byte[] importLine) {
+        unreplicated++;
+        try {
+            importLines.write(importLine);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Adds a write of a user who now belongs to another cell. It is lost unless an operator resubmits it. */
+    synchronized void misdirected(LostWrites.LostWrite tap) {
+        misdirected++;
+        line(() -> describe(tap, MISDIRECTED));
+    }
+
+    /** Adds a row that was skipped. The line has no ids, because the row may belong to an erased user. */
+    synchronized void unreadable(UnreadableRow row) {
+        if (unreadable.add(row)) {
+            line(() -> {
+                out.writeStringField("outcome", UNREADABLE);
+                out.writeStringField("reason", row.reason());
+            });
+        }
+    }
+
+    private void describe(LostWrites.LostWrite tap, String outcome) throws IOException {
+        out.writeStringField("outcome", outcome);
+        out.writeNumberField("relation", tap.key().subject().relation().id());
+        out.writeStringField("subject", tap.key().subject().id());
+        out.writeStringField("element", tap.key().element());
+        out.writeBooleanField("present", tap.present());
+        out.writeStringField("version", tap.stamp().toString());
+    }
+
+    /** Counts a write of an erased user or post as superseded, because the report must not contain the ID. */
+    synchronized void erased() {
+        superseded++;
+    }
+
+    /** Adds deltas that could not be compared, so writes in them may be lost. */
+    synchronized void unverified(int shard, List<LostWrites.UnverifiedRange> deltas) {
+        for (LostWrites.UnverifiedRange gap : deltas) {
+            unverified += gap.last() - gap.first() + 1;
+            line(() -> {
+                out.writeStringField("outcome", "unverified");
+                out.writeNumberField("shard", shard);
+                out.writeStringField("origin", gap.origin().toString());
+                out.writeNumberField("first", gap.first());
+                out.writeNumberField("last", gap.last());
+            });
+        }
+    }
+
+    /** Completes the report durably and returns a summary of the totals. */
+    synchronized String finish() throws IOException {
+        importLines.close();
+        if (unreplicated == 0) {
+            Files.delete(importFile);
+        } else {
+            Trees.force(importFile);
+        }
+        line(() -> {
+            out.writeNumberField(RECOVERED, recovered);
+            out.writeNumberField(SUPERSEDED, superseded);
+            out.writeNumberField(WITHHELD, withheld);
+            out.writeNumberField(UNREPLICATED, unreplicated);
+            out.writeNumberField(UNVERIFIED, unverified);
+            if (misdirected > 0) {
+                out.writeNumberField(MISDIRECTED, misdirected);
+            }
+            if (!unreadable.isEmpty()) {
+                out.writeNumberField(UNREADABLE, unreadable.size());
+            }
+        });
+        out.writeRaw('\n');
+        out.close();
+        Trees.force(unfinished);
+        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        return recovered + " writes recovered, " + superseded + " superseded, " + withheld + " withheld, "
+                + (unreplicated > 0 ? "of which " + unreplicated + " NEVER REACHED THE CLUSTER, " : "")
+                + (misdirected > 0 ? misdirected + " NOT RECOVERED because their users belong to another cell, " : "")
+                + (unreadable.isEmpty() ? "" : unreadable.size() + " unreadable rows SKIPPED, ")
+                + unverified
+                + " deltas that could not be compared; see " + file;
+    }
+
+    private interface Fields {
+        void write() throws IOException;
+    }
+
+    private void line(Fields fields) {
+        try {
+            out.writeStartObject();
+            fields.write();
+            out.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        try (importLines) {
+            out.close();
+        }
+    }
+}

@@ -237,8 +237,14 @@ final class Digests {
     }
 
     private void endIfComplete(StepState step) {
-        if (session.isComplete()) {
-            conclude(step);
+        if (!session.isComplete()) {
+            return;
+        }
+        boolean matched = conclude(step);
+        if (matched && forks.isUnproven()) {
+            // Not at the next tick, because a member whose ticks come first could keep one side busy at every one.
+            partner(step, matching)
+                    .ifPresent(next -> begin(step, next, step.now.ticks()).initiate(step));
         }
     }
 
@@ -254,8 +260,12 @@ final class Digests {
         conclude(step);
     }
 
-    /** Acts on the findings of a session, complete or not, and schedules the next one. */
-    private void conclude(StepState step) {
+    /**
+     * Acts on the findings of a session, complete or not, and schedules the next one.
+     *
+     * @return whether the two shards have matched
+     */
+    private boolean conclude(StepState step) {
         // The interval starts now, so that purging gets its turn even if a session takes longer than the interval.
         if (session.isComplete() && !session.leavesBuckets()) {
             step.compared = true;
@@ -265,6 +275,7 @@ final class Digests {
         }
         Optional<StepOutcome.ReplicaFault> fault = session.fault();
         fault.ifPresent(step.faults::add);
+        boolean matched = false;
         if (fault.isPresent()) {
             forks.registersDiffer(step, session.partner);
         } else if (session.isComplete() && !session.areEntriesConsistent()) {
@@ -272,8 +283,10 @@ final class Digests {
         } else if (session.isComplete() && !session.skipsEntries()) {
             matching.add(session.partner);
             proofDueAt = step.now.ticks();
+            matched = true;
         }
         close();
+        return matched;
     }
 
     /** Releases the read snapshot. */

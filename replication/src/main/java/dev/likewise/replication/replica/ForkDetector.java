@@ -6,6 +6,7 @@ import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.wire.SnapshotHeads;
+import java.util.HashSet;
 import java.util.Set;
 
 /**
@@ -29,6 +30,9 @@ final class ForkDetector {
     private final ShardReader store;
     private ForkTips tips;
     private ForkTips unproven;
+
+    /** The origins whose unproven positions have been reported as a fork, so that the node retires them. */
+    private final Set<ReplicaId> reported = new HashSet<>();
 
     /** @param state the state in the store */
     ForkDetector(ReplicaId self, Rules rules, ShardReader store, ShardState state) {
@@ -126,10 +130,17 @@ final class ForkDetector {
         return unproven.isForked(origin);
     }
 
-    /** Clears the unproven positions, because all members have the same registers, so no branch is hidden here. */
+    /**
+     * Clears the unproven positions, because all members have the same registers, so no branch is hidden here. A log
+     * that was reported as forked keeps its positions, because a repair has made the registers equal.
+     */
     void proven(StepState step) {
-        unproven = ForkTips.NONE;
-        step.forked = true;
+        for (ReplicaId origin : Set.copyOf(unproven.origins())) {
+            if (!reported.contains(origin)) {
+                unproven = unproven.without(origin);
+                step.forked = true;
+            }
+        }
     }
 
     /** Reports all unproven logs as forked, because a peer with the same applied vector has different registers. */
@@ -143,6 +154,7 @@ final class ForkDetector {
     }
 
     private void reportFork(StepState step, ReplicaId peer, ReplicaId origin, String reason) {
+        reported.add(origin);
         String detail = "with the same applied vector " + reason + ", and a snapshot skipped from "
                 + unproven.of(origin) + " of that log";
         step.fault(StepOutcome.ReplicaFault.ReplicaFaultKind.FORKED, peer, origin, detail);

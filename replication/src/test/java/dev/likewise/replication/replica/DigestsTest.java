@@ -677,6 +677,21 @@ class DigestsTest implements TestCluster.Listener {
         assertThat(faults).isEmpty();
     }
 
+    /** A third member whose ticks come first could otherwise keep one of the two busy at every tick. */
+    @Test
+    void proofContinuesWithTheNextMemberWithoutWaitingForATick() {
+        leaveBehind();
+        sent.clear();
+        cluster.step(A, new Input.Tick());
+        cluster.deliverAll();
+
+        assertThat(sent)
+                .filteredOn(
+                        message -> message.from().equals(A) && message.frame().hasDigest())
+                .extracting(TestCluster.Message::to)
+                .contains(B, C);
+    }
+
     @Test
     void differenceWithOneMemberIndicatesAFork() {
         leaveBehind();

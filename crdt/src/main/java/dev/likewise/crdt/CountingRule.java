@@ -64,10 +64,10 @@ public final class CountingRule {
     /**
      * Like {@link #tap(LwwRegister, int, HybridTimestamp, Stamp)}, for a write that also sets the kind and the body.
      * The writer's credits subtract the old weight from the old kind and add the new weight to the new kind, atomically
-     * within this one register.
+     * within this one register. The stamp may be older than that of {@code old} if the body has a higher rank.
      */
     public static LwwRegister tap(LwwRegister old, int weight, int kind, Body body, HybridTimestamp date, Stamp stamp) {
-        if (!stamp.isAfter(old.stamp())) {
+        if (!stamp.isAfter(old.stamp()) && body.rank() <= old.body().rank()) {
             throw new IllegalArgumentException("a tap at " + stamp + " cannot replace " + old.stamp());
         }
         HybridTimestamp since = old.present() ? HybridTimestamp.min(old.since(), date) : date;

@@ -22,8 +22,8 @@ import java.util.Optional;
  * register.
  *
  * <p>Invariants: the stamps of local writes increase for each key. No stamp is at or below the purge horizon, because
- * another replica may still hold a newer unlike that has been purged here. The exception is a recovered write that
- * replaces a register, because that register is newer than every purged tombstone of its key.
+ * another replica may still hold a newer unlike that has been purged here. A recovered write that replaces a register
+ * is exempt from both: it may win by rank, and that register is newer than every purged tombstone of its key.
  */
 final class WriteApplier {
     // 2020-01-01 and 2100-01-01, UTC. A wall clock outside of this range is wrong.
@@ -95,7 +95,7 @@ final class WriteApplier {
                     || stamp.time().compareTo(tap.fence().until()) > 0) {
                 return result(step, tap, WriteResultKind.FENCED, old, old);
             }
-            if (!wins(stamp, old)) {
+            if (!wins(stamp, old) && !winsByRank(tap, old)) {
                 return result(step, tap, WriteResultKind.SUPERSEDED, old, old);
             }
             Optional<LwwRegister> replacement = tap.apply(old, stamp);
@@ -121,6 +121,14 @@ final class WriteApplier {
     /** Whether a stamp wins over a register, and also over the timestamp reserved for settling it (ADR 0026). */
     private boolean wins(Stamp stamp, LwwRegister old) {
         return old.isUnsettled() ? stamp.time().compareTo(rules.lastTime(old)) > 0 : stamp.isAfter(old.stamp());
+    }
+
+    /** Whether a recovered write replaces a register whatever their stamps. */
+    private boolean winsByRank(Input.LocalWrite tap, LwwRegister old) {
+        return !old.isNever()
+                && tap.recovered()
+                        .filter(lost -> rules.outranks(lost.register().body(), old.body()))
+                        .isPresent();
     }
 
     private WriteResult result(
@@ -226,10 +234,13 @@ final class WriteApplier {
                 : tap.backdated()
                         .filter(imported -> !imported.isSupersededBy(old))
                         .map(imported -> HybridTimestamp.max(imported.date(), floor));
-        return time.map(chosen -> new Stamp(chosen, self))
-                .map(stamp ->
-                        wins(stamp, old) ? stamp : new Stamp(rules.lastTime(old).next(), self))
-                .orElse(Stamp.NEVER);
+        if (time.isEmpty()) {
+            return Stamp.NEVER;
+        }
+        Stamp stamp = new Stamp(time.get(), self);
+        return wins(stamp, old) || winsByRank(tap, old)
+                ? stamp
+                : new Stamp(rules.lastTime(old).next(), self);
     }
 
     /**

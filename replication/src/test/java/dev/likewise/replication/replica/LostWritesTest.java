@@ -283,6 +283,18 @@ class LostWritesTest {
         assertThat(Comment.in(fresh.register(COMMENT))).contains(Comment.DELETED);
     }
 
+    /** With a later time, it would win against a removal that followed it and has not arrived yet. */
+    @Test
+    void writeThatWinsByRankKeepsItsOlderTime() {
+        LwwRegister added = changed(LwwRegister.NEVER, ADD, 1);
+        takenAgain(changed(added, Comment.edit("ann", "second", CommentStatus.VISIBLE), 900));
+        LwwRegister deleted = changed(added, Comment.delete("ann"), 100);
+
+        assertThat(takenAgain(deleted).register().stamp())
+                .isEqualTo(new Stamp(deleted.stamp().time(), fresh.id));
+        fresh.audit();
+    }
+
     @Test
     void aLostTombstoneOfACommentStaysFinalWhereTheCommentIsUnknown() {
         LwwRegister removed = CountingRule.tap(changed(LwwRegister.NEVER, ADD, 1), false, stamp(2, old.id));

@@ -13,7 +13,6 @@ import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.consumer.DumpConverter;
 import dev.likewise.cli.consumer.MergedRegisters;
 import dev.likewise.cli.dump.CsvExport;
-import dev.likewise.cli.dump.Dates;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -23,7 +22,6 @@ import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.NodeStatus;
 import dev.likewise.node.feature.changes.Change;
 import dev.likewise.node.feature.transfer.DumpLine;
-import dev.likewise.node.json.JsonText;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -40,10 +38,8 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -260,7 +256,7 @@ public final class ExportCommand extends ClientCommand {
             Writer buffer = new BufferedWriter(out, BUFFER_BYTES);
             DumpConverter dump = new DumpConverter(line -> {
                 count(line);
-                buffer.append(ndjson ? json(line) : csv.row(line)).append('\n');
+                buffer.append(ndjson ? line.toFileJson() : csv.row(line)).append('\n');
             });
             buffer.write(ndjson ? "" : csv.header() + "\n");
             read(source, "everything", page -> convert(page, deferred, dump), output);
@@ -379,20 +375,5 @@ public final class ExportCommand extends ClientCommand {
 
     private Failure fileExists() {
         return Failure.usage(file + " exists: specify another name, or replace a file with --force");
-    }
-
-    /** Formats a line of NDJSON, without the line break. */
-    static String json(DumpLine line) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("post", line.post());
-        json.put("user", line.user());
-        json.put("date", Dates.text(line.dateMicros()));
-        json.put("base_count", line.isBase() ? line.baseCount() : "");
-        json.put("record_type", line.recordType());
-        json.put("reaction_kind", line.reactionKind() == 0 ? "" : line.reactionKind());
-        json.put("record_key", line.recordKey());
-        json.put("record_value", line.recordValue());
-        json.values().removeIf(""::equals);
-        return JsonText.of(json);
     }
 }

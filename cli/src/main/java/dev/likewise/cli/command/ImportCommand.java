@@ -205,8 +205,8 @@ public final class ImportCommand extends ClientCommand {
                             limit,
                             output::note,
                             output.progressWanted() ? output::progress : text -> {});
-            DumpConverter lines = new DumpConverter(
-                    line -> out.append(ExportCommand.json(line)).append('\n'));
+            DumpConverter lines =
+                    new DumpConverter(line -> out.append(line.toFileJson()).append('\n'));
             registers.writeTo(lines);
             malformedInArchive = lines.skipped();
             if (malformedInArchive > 0) {

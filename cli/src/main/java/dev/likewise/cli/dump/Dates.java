@@ -1,23 +1,19 @@
 package dev.likewise.cli.dump;
 
+import dev.likewise.node.feature.transfer.DumpLine;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses and formats the dates in dumps, as microseconds since 1970. */
 public final class Dates {
-    private static final DateTimeFormatter OUTPUT =
-            new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
 
     /** A formatter with this many optional sections takes as long as all the other work on a row. */
     private static final Pattern TIMESTAMP = Pattern.compile("(\\d{4})-(\\d\\d)-(\\d\\d)"
@@ -71,7 +67,7 @@ public final class Dates {
 
     /** Formats as RFC 3339 in UTC, always with six fractional digits, so that the strings sort by time. */
     public static String text(long micros) {
-        return OUTPUT.format(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
+        return DumpLine.DATE_FORMAT.format(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
     }
 
     /** Microseconds since 1970. */

@@ -41,7 +41,8 @@ class OldDiskTest {
         ap = new NodeProcess(home, "ap");
         all = List.of(us, eu, ap);
         for (NodeProcess node : all) {
-            node.with(LenientSettings.forNode("--tap-age-limit=0ms", "--chaos=true"))
+            // Each shard has its own horizon, so there is only one.
+            node.with(LenientSettings.forNode("--tap-age-limit=0ms", "--shards=1", "--chaos=true"))
                     .with("--backup-dir=" + home.resolve("backups"))
                     .start(all);
         }
@@ -127,7 +128,7 @@ class OldDiskTest {
     private void linksOfAp(String fault) {
         for (NodeProcess node : List.of(us, eu)) {
             await().ignoreExceptions()
-                    .untilAsserted(() -> http.call("PUT", node.adminUrl() + "/v1/admin/links/" + ap.name(), fault));
+                    .untilAsserted(() -> http.call("PUT", ap.adminUrl() + "/v1/admin/links/" + node.name(), fault));
         }
     }
 

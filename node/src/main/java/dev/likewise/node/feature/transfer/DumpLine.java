@@ -16,14 +16,21 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.feature.changes.Change;
 import dev.likewise.node.feature.transfer.DumpValues.CommentValue;
 import dev.likewise.node.json.JsonException;
+import dev.likewise.node.json.JsonText;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -58,6 +65,10 @@ public record DumpLine(
 
     /** The maximum length of {@link #recordValue}. The largest body fits even if JSON escapes every byte. */
     private static final int VALUE_CHARS_MAX = 6 * Body.BYTES_MAX;
+
+    /** The dates in files: RFC 3339 in UTC, always with six fractional digits. */
+    public static final DateTimeFormatter DATE_FORMAT =
+            new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
 
     private static final JsonFactory JSON = new JsonFactory();
 
@@ -245,6 +256,21 @@ public record DumpLine(
         RegisterKey key = isBase() ? RegisterKey.base(post) : RegisterKey.like(post, user);
         return new BackdatedWrite(
                 key, isBase() ? (int) baseCount : 1, HybridTimestamp.ofMicros(dateMicros), reactionKind, Body.NONE);
+    }
+
+    /** Formats this line for an NDJSON export or import file, without the line break. The API uses {@link #encode}. */
+    public String toFileJson() {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("post", post);
+        json.put("user", user);
+        json.put("date", DATE_FORMAT.format(Instant.EPOCH.plus(dateMicros, ChronoUnit.MICROS)));
+        json.put("base_count", isBase() ? baseCount : "");
+        json.put("record_type", recordType);
+        json.put("reaction_kind", reactionKind == 0 ? "" : reactionKind);
+        json.put("record_key", recordKey);
+        json.put("record_value", recordValue);
+        json.values().removeIf(""::equals);
+        return JsonText.of(json);
     }
 
     /** Encodes lines as NDJSON in UTF-8. */

@@ -4,7 +4,6 @@ import dev.likewise.node.api.CommentIndex;
 import dev.likewise.node.feature.changes.Change;
 import dev.likewise.replication.replica.LostWrites.LostWrite;
 import dev.likewise.replication.store.NodeStore;
-import java.util.List;
 import java.util.Optional;
 
 /** Converts the writes that a recovery withholds into the lines of an import file. */
@@ -17,9 +16,9 @@ public final class WithheldWrites {
      * @param quarantined the store that holds the write, and the comment to which it refers, if any
      * @throws IllegalArgumentException if the register is malformed
      */
-    public static Optional<byte[]> importLine(NodeStore quarantined, LostWrite write) {
+    public static Optional<String> importLine(NodeStore quarantined, LostWrite write) {
         CommentIndex comments = new CommentIndex(quarantined::elementRows);
         return DumpLine.of(Change.of("", 0, write.key(), write.register(), ""), comments::locationOf)
-                .map(line -> DumpLine.encode(List.of(line)));
+                .map(DumpLine::toFileJson);
     }
 }

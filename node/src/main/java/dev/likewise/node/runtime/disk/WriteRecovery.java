@@ -52,7 +52,7 @@ public final class WriteRecovery implements AutoCloseable {
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final Worker worker;
     private final Function<NodeStore, Screen> screens;
-    private final BiFunction<NodeStore, LostWrites.LostWrite, Optional<byte[]>> importLines;
+    private final BiFunction<NodeStore, LostWrites.LostWrite, Optional<String>> importLines;
 
     /** Decides what may be restored from one quarantined store. */
     public interface Screen {
@@ -72,7 +72,7 @@ public final class WriteRecovery implements AutoCloseable {
             Engine engine,
             Predicate<RegisterKey> handsOver,
             Function<NodeStore, Screen> screens,
-            BiFunction<NodeStore, LostWrites.LostWrite, Optional<byte[]>> importLines,
+            BiFunction<NodeStore, LostWrites.LostWrite, Optional<String>> importLines,
             Supervisor supervisor) {
         this.importLines = importLines;
         this.screens = screens;
@@ -170,7 +170,7 @@ public final class WriteRecovery implements AutoCloseable {
             Function<LostWrites.LostWrite, Optional<LostWrites.LostWrite>> filter = screen.forNextBatch();
             for (LostWrites.LostWrite tap : taps.get()) {
                 Optional<LostWrites.LostWrite> left;
-                Optional<byte[]> importLine;
+                Optional<String> importLine;
                 try {
                     left = filter.apply(tap);
                     importLine = left.filter(write -> write.finding() == LostWrites.Finding.UNREPLICATED)
@@ -213,7 +213,7 @@ public final class WriteRecovery implements AutoCloseable {
         }
 
         /** Submits a write once there is capacity. Returns false if the recovery must stop. */
-        private boolean resubmit(LostWrites.LostWrite tap, Optional<byte[]> importLine) throws InterruptedException {
+        private boolean resubmit(LostWrites.LostWrite tap, Optional<String> importLine) throws InterruptedException {
             permits.acquire();
             PendingWrite again = PendingWrite.of(tap)
                     .onCompletion(Runnable::run, (result, durability) -> report(tap, result, importLine), this::fail);
@@ -238,7 +238,7 @@ public final class WriteRecovery implements AutoCloseable {
             return !failed;
         }
 
-        private void report(LostWrites.LostWrite tap, WriteResult result, Optional<byte[]> importLine) {
+        private void report(LostWrites.LostWrite tap, WriteResult result, Optional<String> importLine) {
             try {
                 report.recordWrite(tap, result, importLine);
             } catch (UncheckedIOException e) {

@@ -15,6 +15,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -120,7 +121,7 @@ final class WriteRecoveryReport implements AutoCloseable {
      *
      * @param importLine present if the write is unreplicated and can be imported
      */
-    synchronized void recordWrite(LostWrites.LostWrite tap, WriteResult result, Optional<byte[]> importLine) {
+    synchronized void recordWrite(LostWrites.LostWrite tap, WriteResult result, Optional<String> importLine) {
         if (out.isClosed()) {
             // The recovery was interrupted and this response arrived late. The next attempt writes a new report.
             return;
@@ -150,10 +151,10 @@ final class WriteRecoveryReport implements AutoCloseable {
         line(() -> describe(tap, WITHHELD));
     }
 
-    private void unreplicated(byte[] importLine) {
+    private void unreplicated(String importLine) {
         unreplicated++;
         try {
-            importLines.write(importLine);
+            importLines.write((importLine + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -11,32 +11,24 @@ import java.util.function.Supplier;
 
 /**
  * Protects a node that was started with {@code --bootstrap} and no peers, and that therefore waits for no other node.
- * If such a node has lost its disk while the flag was still set, its existing cluster will connect to it. From then on
- * it must not serve counts until it has caught up with that peer.
+ * If an existing cluster connects to it while it is still empty, it must not serve counts until it has caught up with
+ * that peer. A node whose name that cluster already knows does not get this far, because it re-bootstraps (ADR 0047).
  *
  * <p>Used only on the links' event loop.
  */
 final class LoneBootstrap {
-    private final ReplicaId self;
     private final Supplier<List<ShardView>> views;
     /** The version vector of the first peer, for each shard that has not reached it yet. */
     private final Map<Integer, VersionVector> catchUpTargets = new HashMap<>();
 
-    private MemberTable members;
     private boolean alone;
 
     /**
      * @param initialized whether the node started without waiting for a snapshot
      */
     LoneBootstrap(ReplicaId self, MemberTable members, boolean initialized, Supplier<List<ShardView>> views) {
-        this.self = self;
-        this.members = members;
         this.views = views;
         this.alone = initialized && members.asMap().keySet().stream().allMatch(self::equals);
-    }
-
-    void membersChanged(MemberTable changed) {
-        members = changed;
     }
 
     /**
@@ -53,14 +45,9 @@ final class LoneBootstrap {
         return first;
     }
 
-    /** A node that has its own writes and no previous incarnation is a cluster in its own right, and keeps serving. */
+    /** A node that has its own writes is a cluster in its own right, and keeps serving. */
     private boolean belongsToExistingCluster() {
-        boolean hasPreviousIncarnation = members.asMap().keySet().stream()
-                .anyMatch(other -> !other.equals(self)
-                        && other.region().equals(self.region())
-                        && other.node().equals(self.node()));
-        return hasPreviousIncarnation
-                || !catchUpTargets.isEmpty()
+        return !catchUpTargets.isEmpty()
                 || views.get().stream().allMatch(view -> view.applied().asMap().isEmpty());
     }
 

@@ -395,7 +395,7 @@ final class NodeInstance implements AutoCloseable {
         if (joining) {
             LOG.info(
                     home.files().startMode() == StartMode.BOOTSTRAP
-                            ? "bootstrapping: waiting for a peer, because the cluster may already have data;"
+                            ? "bootstrapping: waiting for a peer with data, or until all peers are known to be empty;"
                                     + " dialling {}"
                             : "joining: waiting for a peer to provide a snapshot; dialling {}",
                     config.peers().isEmpty() ? "the known members" : String.join(", ", config.peers()));
@@ -432,8 +432,9 @@ final class NodeInstance implements AutoCloseable {
 
     private static String joiningReason(StartMode startMode) {
         return startMode == StartMode.BOOTSTRAP
-                ? "joining: this node is empty and has not reached a peer yet; start one of its peers, or restart"
-                        + " it without --peer if it is the only node"
+                ? "joining: this node is empty and has not reached a peer with data; a new cluster starts once its nodes"
+                        + " have met all their peers, so start those that 'likewise cluster peers' shows as down,"
+                        + " or remove them from --peer"
                 : "joining: the initial sync is in progress";
     }
 
@@ -652,7 +653,6 @@ final class NodeInstance implements AutoCloseable {
 
         @Override
         public void membersChanged(MemberTable members) {
-            loneBootstrap.membersChanged(members);
             engine.membersChanged(members);
         }
 

@@ -5,6 +5,7 @@ import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.NodeConfig;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -59,7 +61,7 @@ class BootstrapNodesTest {
                 assertThat(partitioned.headers().firstValue("Cache-Control").orElse("no-store"))
                         .contains("no-store");
                 assertThat(eu.writes().refusal())
-                        .hasValueSatisfying(why -> assertThat(why).contains("has not reached a peer yet"));
+                        .hasValueSatisfying(why -> assertThat(why).contains("has not reached a peer with data"));
                 us.faults().orElseThrow().healLink("eu/eu-1");
 
                 HttpResponse<String> first = await().until(() -> read(eu), response -> response.statusCode() == 200);
@@ -71,23 +73,60 @@ class BootstrapNodesTest {
 
     /** The first node of a cluster often has no peers in its command, because the others dial it. */
     @Test
-    void bootstrapNodeWithoutPeersServesNoEmptyCountOnceAPeerHasConnected() throws Exception {
+    void peerlessNodeThatPurgedAloneAfterLosingItsDiskRejoinsItsCluster() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             NodeConfig same = cluster.config("us")
                     .with("bootstrap", "true")
-                    .with("gossip", freeAddresses(1).get(0));
+                    .with("gossip", freeAddresses(1).get(0))
+                    .with("link-timeout", "2s")
+                    .with("tap-age-limit", "0ms")
+                    .with("purge-interval", "20ms");
             Node first = cluster.start(same);
             Node eu = cluster.bootstrap("eu");
+            ReplicaId healthy = eu.view().self();
             TestCluster.await(IntStream.range(0, LIKES)
                     .mapToObj(i -> tap(i % 2 == 0 ? first : eu, "p", "u" + i, true))
                     .toList());
             cluster.awaitConverged();
             cluster.stop("us");
             Trees.remove(dir.resolve("us"));
-            // The delay holds the data back for a while after the link is up.
-            eu.faults().orElseThrow().putLinkFault("us/us-1", SLOW);
+            eu.faults().orElseThrow().putLinkFault("us/us-1", PARTITIONED);
+            Node us = cluster.start(same);
+            TestCluster.await(List.of(tap(us, "p", "alone", true), tap(us, "p", "purged", false)));
+            await().until(() -> us.view().shards().stream()
+                    .anyMatch(shard -> shard.tombstones().purged() > 0));
 
-            try (Node us = Node.start(same)) {
+            eu.faults().orElseThrow().healLink("us/us-1");
+
+            await().ignoreExceptions().until(() -> count(us, "p") == LIKES + 1 && count(eu, "p") == LIKES + 1);
+            await().until(() -> eu.view()
+                    .members()
+                    .active()
+                    .equals(Set.of(healthy, us.view().self())));
+            assertThat(eu.view().self()).isEqualTo(healthy);
+        }
+    }
+
+    /** The cluster does not know the node's name, but has its address as a peer. */
+    @Test
+    void newPeerlessNodeServesNoEmptyCountOnceAPeerHasConnected() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            String address = freeAddresses(1).get(0);
+            NodeConfig peerless = cluster.config("us").with("bootstrap", "true").with("gossip", address);
+            Node eu = cluster.bootstrap("eu");
+            TestCluster.await(IntStream.range(0, LIKES)
+                    .mapToObj(i -> tap(eu, "p", "u" + i, true))
+                    .toList());
+            cluster.stop("eu");
+            Node dialling = cluster.start(cluster.config("eu").with("peer", address));
+            // A delay holds the data back after the link is up. It needs a name, which a refused node provides.
+            Node refused = Node.start(peerless.with("cluster", "other"));
+            await().ignoreExceptions()
+                    .untilAsserted(() -> dialling.faults().orElseThrow().putLinkFault("us/us-1", SLOW));
+            refused.close();
+            Trees.remove(dir.resolve("us"));
+
+            try (Node us = Node.start(peerless)) {
                 await().pollInterval(Duration.ofMillis(5))
                         .until(() -> us.view().peers().stream().anyMatch(PeerStatus::isUp));
                 HttpResponse<String> served = await().pollInterval(Duration.ofMillis(5))

@@ -58,9 +58,9 @@ public record Settings(
             @Setting(
                     name = "bootstrap",
                     value = "false",
-                    help = "Start a new cluster if the data directory is empty. A node with peers first waits"
-                            + " for one of them, and joins its cluster if that peer has data. Ignored if the"
-                            + " directory contains data.")
+                    help = "Start a new cluster if the data directory is empty. A node with peers joins the first"
+                            + " one that has data, and starts a cluster only after it has met all of them. Ignored if"
+                            + " the directory contains data.")
             boolean bootstrap,
 
             @Setting(

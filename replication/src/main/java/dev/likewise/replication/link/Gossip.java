@@ -197,7 +197,7 @@ public final class Gossip {
         // These two calls throw if the report is malformed, so they come before any other change.
         MemberTable merged = Frames.merge(members.table(), report.getMembersList());
         link.applyReport(now, report);
-        if (closeIfSeparated(now, link, merged)) {
+        if (closeIfSeparated(now, link, merged) || closeIfStartedAlone(now, link, report, merged)) {
             return;
         }
         updateMembers(now, merged.with(peer, ClusterMember.UNKNOWN));
@@ -249,6 +249,32 @@ public final class Gossip {
         members.update(members.table().with(link.peer(), peer));
         separateFrom(now, peer.cell());
         return true;
+    }
+
+    /**
+     * Closes a link between a cluster and a member that has started a second one after losing its disk. That node may
+     * have purged on its own, which would force every other member to re-bootstrap, so it retires itself instead.
+     *
+     * @param merged this node's table merged with the peer's
+     * @return whether the link was closed
+     */
+    private boolean closeIfStartedAlone(Now now, Link link, ReportFrame hello, MemberTable merged) {
+        // A joining node has started no cluster, and cannot provide a snapshot either.
+        if (link.peerReports.views().stream().anyMatch(PeerView::awaitsFirstSnapshot)
+                || views.get().stream().anyMatch(ShardView::awaitsFirstSnapshot)) {
+            return false;
+        }
+        MemberTable theirs = Frames.merge(MemberTable.EMPTY, hello.getMembersList());
+        if (Handshake.startedAlone(link.peer(), theirs, self, members.table())) {
+            refuse(now, link, Handshake.alone(link.peer()));
+            return true;
+        }
+        if (Handshake.startedAlone(self, members.table(), link.peer(), theirs)) {
+            refuse(now, link, Handshake.alone(self));
+            updateMembers(now, merged.with(self, merged.get(self).asRetired()));
+            return true;
+        }
+        return false;
     }
 
     /** Permanently disconnects from another cell and retires its members here, which peers see as a retirement. */

@@ -6,6 +6,7 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.RefusalFrame;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Checks the Hello of a peer. */
 final class Handshake {
@@ -64,6 +65,27 @@ final class Handshake {
             return Optional.of(retired(peer, members));
         }
         return Optional.empty();
+    }
+
+    /**
+     * Whether a node has replaced its disk and started a cluster of its own, although it belongs to the cluster of
+     * another node. It knows no other name, while the other node knows an earlier incarnation of its name. Neither
+     * condition can change until the two merge their member tables, so both nodes reach the same verdict (ADR 0047).
+     */
+    static boolean startedAlone(ReplicaId node, MemberTable itsMembers, ReplicaId other, MemberTable otherMembers) {
+        Predicate<ReplicaId> sameName = replica -> replica.fullName().equals(node.fullName());
+        return itsMembers.asMap().keySet().stream().allMatch(sameName)
+                && !sameName.test(other)
+                && otherMembers.asMap().keySet().stream()
+                        .anyMatch(replica -> sameName.test(replica) && !replica.equals(node));
+    }
+
+    /** Refuses a link on which one side has {@link #startedAlone}. */
+    static Refused alone(ReplicaId node) {
+        return new Refused(
+                RefusalFrame.Code.CLUSTER,
+                node + " has bootstrapped alone, although its cluster exists, and re-bootstraps to join it;"
+                        + " replace --bootstrap with --peer on that node");
     }
 
     /** Returns the reason for refusing a node that runs on a copy of this disk. */

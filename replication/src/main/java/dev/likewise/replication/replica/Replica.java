@@ -278,32 +278,29 @@ public final class Replica implements Stepper {
     }
 
     /**
-     * Whether this bootstrap node may start without a snapshot, which requires that all known members have reported
-     * being empty. A configured peer that it has not met may have data, so the node waits for that peer for the grace
-     * period, or indefinitely while no peer of another region is connected.
+     * Whether this bootstrap node may start without a snapshot. All members must be empty and have met all their
+     * configured peers, because a peer that nobody has met may have data, or may purge without them (ADR 0047).
      *
-     * <p>Empty siblings are weak evidence, because a region can lose all its disks at once. All of them must therefore
-     * have met their peers, and other regions are given the grace period to connect.
+     * <p>Empty siblings are weak evidence, because a region can lose all its disks at once. Other regions that are not
+     * configured as peers are therefore given the grace period to connect.
      */
     private boolean mayBootstrap(Now now) {
-        boolean othersAreEmpty = members.active().stream()
-                .filter(member -> !member.equals(self))
-                .allMatch(member -> peers.reported(member)
-                        .map(PeerView::awaitsFirstSnapshot)
-                        .orElse(false));
-        boolean otherRegion =
-                peers.connected().stream().anyMatch(peer -> !peer.peer.region().equals(self.region()));
-        boolean allHaveMetAll = allPeersContacted
-                && peers.connected().stream().allMatch(peer -> peer.view().allPeersContacted());
-        if (!othersAreEmpty || (!otherRegion && !allHaveMetAll)) {
+        List<ReplicaId> others =
+                members.active().stream().filter(member -> !member.equals(self)).toList();
+        List<PeerView> views = others.stream()
+                .flatMap(member -> peers.reported(member).stream())
+                .toList();
+        boolean allAreEmpty = views.size() == others.size() && views.stream().allMatch(PeerView::awaitsFirstSnapshot);
+        boolean allHaveMetAll = allPeersContacted && views.stream().allMatch(PeerView::allPeersContacted);
+        if (!rules.isNewCluster(allAreEmpty, allHaveMetAll)) {
             emptySince = OptionalLong.empty();
             return false;
         }
         if (emptySince.isEmpty()) {
             emptySince = OptionalLong.of(now.ticks());
         }
-        boolean onlySiblings = !otherRegion && !peers.connected().isEmpty();
-        return (allPeersContacted && !onlySiblings) || now.ticks() - emptySince.getAsLong() >= bootstrapGraceMillis;
+        boolean onlySiblings = !others.isEmpty() && others.stream().allMatch(self::isSiblingOf);
+        return !onlySiblings || now.ticks() - emptySince.getAsLong() >= bootstrapGraceMillis;
     }
 
     private Optional<Commit> buildCommit(StepState step) {

@@ -253,6 +253,11 @@ class Rules {
 
     // Snapshots
 
+    /** Whether a bootstrap node may start without a snapshot, given what the members that it knows have reported. */
+    boolean isNewCluster(boolean allAreEmpty, boolean allHaveMetAll) {
+        return allAreEmpty && allHaveMetAll;
+    }
+
     /** Whether chunks may be merged. */
     boolean mayMerge(boolean allThere) {
         return allThere;

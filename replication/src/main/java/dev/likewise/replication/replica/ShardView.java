@@ -68,6 +68,11 @@ public record ShardView(
         peers = Map.copyOf(peers);
     }
 
+    /** Whether the shard is new and accepts only a snapshot. */
+    public boolean awaitsFirstSnapshot() {
+        return pending && applied.equals(VersionVector.EMPTY);
+    }
+
     /** Returns the siblings to which this shard forwards the deltas of other regions. */
     public SortedSet<ReplicaId> forwardsTo() {
         SortedSet<ReplicaId> siblings = new TreeSet<>(peers.keySet());

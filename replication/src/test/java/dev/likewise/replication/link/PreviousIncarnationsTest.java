@@ -3,6 +3,7 @@ package dev.likewise.replication.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.ClusterMember;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.HelloFrame;
@@ -21,10 +22,17 @@ class PreviousIncarnationsTest {
     private static final ReplicaId PREVIOUS = ReplicaId.of("a", "n", "0");
     private static final ReplicaId SIBLING = ReplicaId.of("a", "m", "0");
 
-    private final TestNode node = TestNode.of("a");
+    /** It has already joined, so it knows another member. */
+    private TestNode node = nodeKnowing(PEER);
+
     private final Map<Long, ReportFrame.Builder> reports = new TreeMap<>();
     private long millis;
     private int done;
+
+    private static TestNode nodeKnowing(ReplicaId member) {
+        MemberTable members = MemberTable.EMPTY.with(member, ClusterMember.UNKNOWN);
+        return new TestNode(TestNode.id("a"), "likes", TestNode.SHARDS, members, List.of());
+    }
 
     /** Connects a peer that knows the old incarnation, a sibling and a third region. Returns its repeated report. */
     private ReportFrame.Builder link(ReplicaId peer, boolean empty) {
@@ -99,6 +107,27 @@ class PreviousIncarnationsTest {
         assertThat(retiredAfterSeconds(60)).isEmpty();
         link(PEER, false);
         assertThat(retiredAfterSeconds(6)).containsExactly(PREVIOUS);
+    }
+
+    @Test
+    void nodeThatBootstrappedAloneRetiresItselfAndLearnsTheMembers() {
+        node = TestNode.of("a");
+        link(PEER, false);
+
+        assertThat(retiredAfterSeconds(1)).containsExactly(node.id);
+        assertThat(node.driver.members.get(node.driver.members.size() - 1).active())
+                .contains(SIBLING);
+        assertThat(node.gossip.status()).noneMatch(Gossip.LinkStatus::up);
+    }
+
+    /** A single-node cluster that was restored from a backup, and the first node that is added to it. */
+    @Test
+    void nodeThatIsAloneAcceptsAnEmptyPeerThatKnowsItsPreviousIncarnation() {
+        node = nodeKnowing(PREVIOUS);
+        link(PEER, true);
+
+        assertThat(retiredAfterSeconds(1)).isEmpty();
+        assertThat(node.gossip.status()).anyMatch(Gossip.LinkStatus::up);
     }
 
     @Test

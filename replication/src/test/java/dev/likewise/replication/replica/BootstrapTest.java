@@ -25,6 +25,11 @@ class BootstrapTest {
         return new PeerView(VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, true, Set.of(), false);
     }
 
+    /** An empty peer that has met all its own peers. */
+    private static PeerView emptyAndConnected() {
+        return empty().withMembership(Set.of(), true);
+    }
+
     private static Input.MembersUpdate members(ReplicaId... active) {
         MemberTable table = MemberTable.EMPTY.with(A, ClusterMember.UNKNOWN);
         for (ReplicaId member : active) {
@@ -44,7 +49,11 @@ class BootstrapTest {
     @Test
     void startsWhenAllPeersAreEmpty() {
         bootstrapNode.step(
-                Steps.at(1), members(B), new Input.PeerUp(B, empty()), new Input.AllPeersContacted(), new Input.Tick());
+                Steps.at(1),
+                members(B),
+                new Input.PeerUp(B, emptyAndConnected()),
+                new Input.AllPeersContacted(),
+                new Input.Tick());
 
         assertThat(bootstrapNode.view().pending()).isFalse();
     }
@@ -57,13 +66,20 @@ class BootstrapTest {
     }
 
     @Test
-    void waitsForUnmetPeersForTheGracePeriod() {
-        bootstrapNode.step(Steps.at(1), members(B), new Input.PeerUp(B, empty()), new Input.Tick());
-        bootstrapNode.step(Steps.at(GRACE), new Input.Tick());
-        assertThat(bootstrapNode.view().pending()).isTrue();
+    void waitsForAnUnmetPeerAlthoughAnotherRegionIsEmpty() {
+        bootstrapNode.step(Steps.at(1), members(B), new Input.PeerUp(B, emptyAndConnected()), new Input.Tick());
+        bootstrapNode.step(Steps.at(1_000_000), new Input.Tick());
 
-        bootstrapNode.step(Steps.at(GRACE + 1), new Input.Tick());
-        assertThat(bootstrapNode.view().pending()).isFalse();
+        assertThat(bootstrapNode.view().pending()).isTrue();
+    }
+
+    @Test
+    void waitsForThePeersOfAnotherRegionToo() {
+        bootstrapNode.step(
+                Steps.at(1), members(B), new Input.PeerUp(B, empty()), new Input.AllPeersContacted(), new Input.Tick());
+        bootstrapNode.step(Steps.at(1_000_000), new Input.Tick());
+
+        assertThat(bootstrapNode.view().pending()).isTrue();
     }
 
     @Test
@@ -71,7 +87,7 @@ class BootstrapTest {
         bootstrapNode.step(
                 Steps.at(1),
                 members(B, C),
-                new Input.PeerUp(B, empty()),
+                new Input.PeerUp(B, emptyAndConnected()),
                 new Input.AllPeersContacted(),
                 new Input.Tick());
         bootstrapNode.step(Steps.at(1_000_000), new Input.Tick());
@@ -96,10 +112,7 @@ class BootstrapTest {
     @Test
     void anEmptySiblingDoesNotEndTheWaitForOtherPeers() {
         bootstrapNode.step(
-                Steps.at(1),
-                members(SIBLING),
-                new Input.PeerUp(SIBLING, empty().withMembership(Set.of(), true)),
-                new Input.Tick());
+                Steps.at(1), members(SIBLING), new Input.PeerUp(SIBLING, emptyAndConnected()), new Input.Tick());
         bootstrapNode.step(Steps.at(1_000_000), new Input.Tick());
         assertThat(bootstrapNode.view().pending()).isTrue();
     }
@@ -121,7 +134,7 @@ class BootstrapTest {
         bootstrapNode.step(
                 Steps.at(1),
                 members(SIBLING),
-                new Input.PeerUp(SIBLING, empty().withMembership(Set.of(), true)),
+                new Input.PeerUp(SIBLING, emptyAndConnected()),
                 new Input.AllPeersContacted(),
                 new Input.Tick());
         bootstrapNode.step(Steps.at(GRACE), new Input.Tick());

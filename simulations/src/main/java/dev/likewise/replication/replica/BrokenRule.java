@@ -192,6 +192,13 @@ public enum BrokenRule {
             return true;
         }
     }),
+    /** A bootstrap node starts a cluster without waiting for the peers that it has not met. */
+    BOOTSTRAP_BEFORE_ALL_MET(new Rules() {
+        @Override
+        boolean isNewCluster(boolean allAreEmpty, boolean allHaveMetAll) {
+            return allAreEmpty;
+        }
+    }),
     OWN_LOG_TRIMMED_UNREPLICATED(new Rules() {
         @Override
         long mayTrimOwn(long someoneHas, long end) {

@@ -4,6 +4,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.memory.MemoryNodeStore;
+import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.simulations.sim.Simulation.Mode;
@@ -148,6 +149,13 @@ final class Cluster {
     /** Destroys a machine with its disk. */
     void lose(int node) {
         disasterInvariants().destroy(world.node(node)::destroy);
+    }
+
+    /** Restarts a node with an empty disk; see {@link SimNode#provision}. */
+    void restartEmpty(int node, StartMode mode) {
+        lose(node);
+        world.node(node).provision(mode);
+        boot(node);
     }
 
     /** Retires a replica, as an operator would through the node {@code at}. */

@@ -7,6 +7,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.StageWrite;
 import dev.likewise.replication.store.ShardReader;
@@ -238,7 +239,7 @@ final class CommitInvariants {
 
     private static void checkJoiningNode(SimNode node, Commit commit, ExpectedShard held) {
         boolean applies = !commit.deltas().isEmpty() || (!commit.registers().isEmpty() && !held.isMerging());
-        if (node.isJoining() && held.isEmpty() && applies && !held.isMerged()) {
+        if (node.beginning() == StartMode.JOINING && held.isEmpty() && applies && !held.isMerged()) {
             throw new InvariantViolation(
                     "a joining node applies nothing before its snapshot",
                     node,

@@ -21,6 +21,7 @@ import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.DeltaReader;
+import dev.likewise.replication.wire.Message;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,6 +58,9 @@ final class DisasterInvariants implements World.Checker {
     /** For each key, the newest tombstone that any node has purged. */
     private final Map<RegisterKey, LwwRegister> purged = new HashMap<>();
 
+    /** For each replica, those from which it received its first snapshots. */
+    private final Map<ReplicaId, Set<ReplicaId>> donors = new HashMap<>();
+
     private long commits;
 
     DisasterInvariants(World world, Workload workload) {
@@ -73,6 +77,13 @@ final class DisasterInvariants implements World.Checker {
                 attempt.stepped(reply.result());
                 losses.put(attempt, 0);
                 world.trace.log(node.index, shard, () -> "executes " + attempt.execution());
+            }
+        }
+        for (Input input : inputs) {
+            if (input instanceof Input.Received received
+                    && received.message() instanceof Message.SnapshotPart
+                    && node.isJoining()) {
+                donors.computeIfAbsent(node.id, first -> new HashSet<>()).add(received.from());
             }
         }
         KindInvariants.stepped(world, node, outcome);
@@ -94,7 +105,7 @@ final class DisasterInvariants implements World.Checker {
                 touched.add(write.key().subject());
                 if (write.after().isNone()) {
                     world.counters.increment(Counter.PURGES);
-                    purged.merge(write.key(), write.before().register(), DisasterInvariants::newer);
+                    recordPurge(node, write);
                     world.trace.log(
                             node.index,
                             shard,
@@ -110,13 +121,37 @@ final class DisasterInvariants implements World.Checker {
         int shard = outcome.view().shard();
         outcome.counts()
                 .forEach((subject, entries) -> CountInvariants.requireNotNegative(node, shard, subject, entries));
-        outcome.faults()
-                .forEach(fault -> world.trace.log(node.index, shard, () -> "reports " + EventTrace.fault(fault)));
+        for (StepOutcome.ReplicaFault fault : outcome.faults()) {
+            world.trace.log(node.index, shard, () -> "reports " + EventTrace.fault(fault));
+            if (fault.kind().requiresQuarantine()
+                    && !isSuspect(node.id)
+                    && donors.getOrDefault(node.id, Set.of()).stream().noneMatch(this::isSuspect)) {
+                throw new InvariantViolation(
+                        "a member with an intact disk never has to re-bootstrap", node, shard, EventTrace.fault(fault));
+            }
+        }
+    }
+
+    /** Whether a replica's data, and a snapshot of it, may lack what the cluster has purged. */
+    private boolean isSuspect(ReplicaId replica) {
+        return world.duplicated.contains(replica)
+                || world.nodes.stream()
+                        .anyMatch(node -> node.process() != null
+                                && node.process().members().isRetired(replica));
     }
 
     @Override
     public void written(SimNetwork.Endpoint end, Frame frame) {
         world.counters.add(Counter.DIGESTS, frame.getDigest().getBucketsCount() > 0 ? 1 : 0);
+    }
+
+    /** A node that has bootstrapped alone is a cluster of its own, so its purge destroys the only copy of an unlike. */
+    private void recordPurge(SimNode node, RegisterWrite write) {
+        if (node.isAlone()) {
+            lostKeys.add(write.key());
+        } else {
+            purged.merge(write.key(), write.before().register(), DisasterInvariants::newer);
+        }
     }
 
     private static LwwRegister newer(LwwRegister a, LwwRegister b) {
@@ -194,8 +229,9 @@ final class DisasterInvariants implements World.Checker {
                     describe(tap) + " is older than " + EventTrace.register(tombstone));
         }
         HybridTimestamp time = result.register().stamp().time();
-        if (time.equals(tap.stamp().time())
-                || time.equals(CountingRule.lastTime(result.before()).next())) {
+        boolean tied = tap.stamp().isAfter(result.before().stamp())
+                && time.equals(CountingRule.lastTime(result.before()).next());
+        if (time.equals(tap.stamp().time()) || tied) {
             return;
         }
         if (!tap.isRemoval()

@@ -2,6 +2,7 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.replica.LostWrites;
+import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
@@ -22,6 +23,8 @@ final class Disasters {
     private static final int SAVED_MAX = 4;
     private static final int LOST_THEN_PERCENT = 40;
     private static final int LOST_AFTER_RESPONSE_PERCENT = 30;
+    private static final int LOST_WHILE_REBOOTSTRAPPING_PERCENT = 20;
+    private static final int PEERLESS_PERCENT = 40;
     private static final int ISOLATED_MAX_MILLIS = 3_000;
 
     /** The kinds of disasters. */
@@ -82,6 +85,9 @@ final class Disasters {
 
     /** Replicas whose disks are destroyed, and that are not retired at every node yet. */
     private final List<ReplicaId> lost = new ArrayList<>();
+
+    /** Replicas whose disks are destroyed, and that their successors retire unless they are destroyed first. */
+    private final List<ReplicaId> leftToSuccessors = new ArrayList<>();
 
     private boolean stopped;
 
@@ -214,22 +220,39 @@ final class Disasters {
         boolean knownToAll = awaitingQuarantine.isEmpty() && isStable();
         // If the node has re-bootstrapped but not yet joined, no peer knows that its previous incarnation is gone.
         node.quarantinedStores().forEach(former -> lost.add(former.id()));
+        if (node.retiresPreviousIncarnations) {
+            lost.addAll(leftToSuccessors);
+        }
         invariants.destroy(node::destroy);
         boolean comesBack = random.coin();
         // A node that returns retires its previous incarnation itself, provided that its first peer knows of it.
         if (!comesBack || !knownToAll) {
             lost.add(node.id);
             afterMillis(1, 2_000, this::retireLost);
+        } else {
+            leftToSuccessors.add(node.id);
         }
         if (comesBack) {
             afterMillis(1, 3_000, () -> {
                 // A copied disk may have taken the machine in the meantime.
                 if (node.isAbsent()) {
-                    node.provision();
+                    node.provision(startMode(knownToAll));
                     node.boot();
                 }
             });
         }
+    }
+
+    /**
+     * Chooses how an empty node starts. One without peers cannot be recognized if the cluster does not know its name,
+     * or if a new node joins it first; these are known limitations.
+     */
+    private StartMode startMode(boolean knownToAll) {
+        boolean noneWillJoin =
+                world.nodes.stream().allMatch(node -> node.isAbsent() || (node.hasBooted() && !node.isJoining()));
+        return knownToAll && noneWillJoin && random.chance(PEERLESS_PERCENT)
+                ? StartMode.INITIALIZED
+                : random.pick(List.of(StartMode.JOINING, StartMode.BOOTSTRAP));
     }
 
     /** Called when a node has acknowledged a tap as durable in the region. Sometimes destroys its disk immediately. */
@@ -306,7 +329,7 @@ final class Disasters {
         awaitingQuarantine.add(node.id);
         afterMillis(1, 1_000, node::boot);
         if (random.chance(LOST_THEN_PERCENT)) {
-            afterMillis(500, 4_000, () -> loseForked(node, disk.id()));
+            afterMillis(500, 4_000, () -> loseOnlyCopy(node, disk.id()));
         }
     }
 
@@ -328,7 +351,7 @@ final class Disasters {
                 boolean onlyOne = rest.size() == 1 && random.coin();
                 afterMillis(500, ISOLATED_MAX_MILLIS, () -> {
                     if (onlyOne) {
-                        loseForked(rest.get(0), rest.get(0).id);
+                        loseOnlyCopy(rest.get(0), rest.get(0).id);
                     }
                     world.network.partitions.heal(node.index, first.index);
                 });
@@ -336,10 +359,12 @@ final class Disasters {
         });
     }
 
-    /** Destroys a disk that may be the only one with a branch of a forked log. */
-    private void loseForked(SimNode node, ReplicaId id) {
+    /** Destroys a disk that may be the only one with a branch of a forked log, or with a quarantined store. */
+    private void loseOnlyCopy(SimNode node, ReplicaId id) {
         if (!stopped && !node.isAbsent() && node.id.equals(id) && members().size() > 2) {
-            world.trace.log(InvariantViolation.ANY, () -> "DISASTER: lose " + id + ", whose log has forked");
+            world.trace.log(
+                    InvariantViolation.ANY,
+                    () -> "DISASTER: lose " + id + ", which may have the only copy of some taps");
             lose(node);
         }
     }
@@ -380,6 +405,10 @@ final class Disasters {
                 node.crash();
                 node.rebootstrap();
                 afterMillis(1, 500, node::boot);
+                if (!plan.equals(Plan.NOTHING) && random.chance(LOST_WHILE_REBOOTSTRAPPING_PERCENT)) {
+                    ReplicaId next = node.id;
+                    afterMillis(1, 1_000, () -> loseOnlyCopy(node, next));
+                }
             }
         });
     }

@@ -133,7 +133,7 @@ final class FaultInjector {
             if (node.clock.skewMicros() == WRONG_CENTURY_MICROS) {
                 node.clock.setSkew(0);
             }
-            boolean joinsLater = node.isJoining() && !node.hasBooted();
+            boolean joinsLater = !node.hasBooted();
             if (node != absentee && !joinsLater) {
                 node.boot();
             }

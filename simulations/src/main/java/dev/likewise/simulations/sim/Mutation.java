@@ -1,5 +1,6 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CounterEntry;
@@ -18,6 +19,9 @@ import dev.likewise.replication.feed.ClusterReader.GoneException;
 import dev.likewise.replication.feed.ClusterReader.RegisterChange;
 import dev.likewise.replication.feed.HighWaterMarks;
 import dev.likewise.replication.proto.ForwardFrame;
+import dev.likewise.replication.proto.Frame;
+import dev.likewise.replication.proto.MemberEntry;
+import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.BrokenRule;
@@ -35,6 +39,7 @@ import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.replication.wire.Frames;
 import dev.likewise.replication.wire.Message;
 import dev.likewise.simulations.sim.Simulation.Mode;
 import java.util.ArrayList;
@@ -80,6 +85,7 @@ enum Mutation {
     PURGE_WHILE_PENDING(BrokenRule.PURGE_WHILE_PENDING, "purge-during-a-snapshot"),
     PURGE_BEFORE_ALL_MET(BrokenRule.PURGE_BEFORE_ALL_MET, 200),
     PURGE_BEFORE_MEMBERS_MET(BrokenRule.PURGE_BEFORE_MEMBERS_MET, "join-before-bootstrap-nodes-connect"),
+    BOOTSTRAP_BEFORE_ALL_MET(BrokenRule.BOOTSTRAP_BEFORE_ALL_MET, "two-regions-restart-empty"),
     OWN_LOG_TRIMMED_UNREPLICATED(BrokenRule.OWN_LOG_TRIMMED_UNREPLICATED),
     HORIZON_IGNORED(BrokenRule.HORIZON_IGNORED, 150),
     VECTOR_ADVANCED_EARLY(BrokenRule.VECTOR_ADVANCED_EARLY),
@@ -457,7 +463,7 @@ enum Mutation {
 
     // The following mutations are detectable only in schedules with disasters.
 
-    OWN_LOG_NOT_COMPARED(BrokenRule.OWN_LOG_NOT_COMPARED, "branch-shared-only-with-a-lost-disk"),
+    OWN_LOG_NOT_COMPARED(BrokenRule.OWN_LOG_NOT_COMPARED, "rollback-of-an-idle-node"),
     RETIRED_ENTRY_ACCEPTED(BrokenRule.RETIRED_ENTRY_ACCEPTED, Mode.DISASTERS),
     RETIRED_ENTRY_NOT_UPDATED(BrokenRule.RETIRED_ENTRY_NOT_UPDATED, Mode.DISASTERS),
     RETIRED_ENTRY_NOT_DERIVED(BrokenRule.RETIRED_ENTRY_NOT_DERIVED, Mode.DISASTERS),
@@ -468,7 +474,23 @@ enum Mutation {
     RECOVERY_REVIVES(BrokenRule.RECOVERY_REVIVES, "same-backup-restored-twice"),
     RECOVERY_ALWAYS_REDATES(BrokenRule.RECOVERY_ALWAYS_REDATES, "two-old-disks-disagree"),
     SNAPSHOT_HIDES_BRANCH(BrokenRule.SNAPSHOT_HIDES_BRANCH, "branch-behind-a-snapshot"),
-    RECOVERY_OVERWRITES_NEWER(BrokenRule.RECOVERY_OVERWRITES_NEWER, Mode.DISASTERS),
+    RECOVERY_OVERWRITES_NEWER(BrokenRule.RECOVERY_OVERWRITES_NEWER, "unlikes-during-a-recovery"),
+    /** The handshake does not recognize a node that has bootstrapped alone, so its cluster admits it. */
+    LONE_NODE_ADMITTED(null, "peerless-node-restarts-empty") {
+        @Override
+        Frame received(Frame frame, ReplicaId self) {
+            if (!frame.hasHello()) {
+                return frame;
+            }
+            Frame.Builder broken = frame.toBuilder();
+            ReportFrame.Builder report = broken.getHelloBuilder().getReportBuilder();
+            List<MemberEntry> otherNames = report.getMembersList().stream()
+                    .filter(member -> !member.getReplica().startsWith(self.fullName()))
+                    .toList();
+            report.clearMembers().addAllMembers(otherNames).addMembers(Frames.entry(self, ClusterMember.UNKNOWN));
+            return broken.build();
+        }
+    },
     /** The taps in a quarantined store are not recovered. */
     NO_TAP_RECOVERY(null, Mode.DISASTERS) {
         @Override
@@ -630,6 +652,11 @@ enum Mutation {
     /** Passes a durable step to the region, which holds its responses until the siblings acknowledge it. */
     void hold(SimRegion simRegion, Now now, StepOutcome durable) {
         simRegion.region.durable(now, durable);
+    }
+
+    /** Returns a received frame, as the links of a node see it. */
+    Frame received(Frame frame, ReplicaId self) {
+        return frame;
     }
 
     /** Observes an input before it reaches a shard. */

@@ -190,6 +190,21 @@ record Plan(
                 regions);
     }
 
+    Plan with(Links other) {
+        return new Plan(
+                bootstrapNodes,
+                joiners,
+                placement,
+                replicas,
+                other,
+                driver,
+                network,
+                work,
+                faults,
+                faultPhaseMillis,
+                regions);
+    }
+
     Plan with(Network other) {
         return new Plan(
                 bootstrapNodes,
@@ -356,10 +371,20 @@ record Plan(
         }
     }
 
-    /** Limits of the links in virtual milliseconds; see {@link dev.likewise.replication.link.GossipSettings}. */
+    /**
+     * Limits of the links in virtual milliseconds; see {@link dev.likewise.replication.link.GossipSettings}.
+     *
+     * @param discovery whether the bootstrap nodes know only some peers, and must find out that their cluster is new.
+     *     Otherwise they all know each other, and accept writes from the start
+     */
     record Links(
-            long heartbeatMillis, long timeoutMillis, long redialMinMillis, long redialMaxMillis, long tickMillis) {
-        static final Links QUICK = new Links(200, 1_000, 50, 500, 50);
+            long heartbeatMillis,
+            long timeoutMillis,
+            long redialMinMillis,
+            long redialMaxMillis,
+            long tickMillis,
+            boolean discovery) {
+        static final Links QUICK = new Links(200, 1_000, 50, 500, 50, false);
 
         static Links draw(SeededRandom random) {
             long heartbeat = random.pick(100, 200, 500, 1_000);
@@ -369,7 +394,12 @@ record Plan(
                     heartbeat * random.between(2, 5) + random.pick(1, 200),
                     redialMin,
                     redialMin * random.pick(1, 4, 16),
-                    random.pick(50, 100, 100));
+                    random.pick(50, 100, 100),
+                    random.coin());
+        }
+
+        Links withoutDiscovery() {
+            return new Links(heartbeatMillis, timeoutMillis, redialMinMillis, redialMaxMillis, tickMillis, false);
         }
     }
 

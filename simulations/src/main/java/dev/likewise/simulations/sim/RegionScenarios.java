@@ -5,6 +5,7 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Homes;
+import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.List;
 import java.util.Optional;
@@ -167,7 +168,7 @@ final class RegionScenarios {
         cluster.lose(0);
         cluster.require("the response reports region", like.durability() == Durability.REGION);
         cluster.run(2 * cluster.world.plan.links().timeoutMillis());
-        cluster.world.node(0).provision();
+        cluster.world.node(0).provision(StartMode.BOOTSTRAP);
         cluster.converge();
         cluster.requireCounts(1);
     }

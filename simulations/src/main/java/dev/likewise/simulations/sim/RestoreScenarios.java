@@ -1,12 +1,19 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.replication.replica.Replica.StartMode;
+import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
+import dev.likewise.replication.replica.ReplicaSettings.RetentionSettings;
+import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.List;
 
-/** Scenarios in which an old disk returns to a cluster that has purged tombstones in the meantime. */
+/** Scenarios in which a node returns to its cluster with an old or empty disk. */
 final class RestoreScenarios {
     private static final long LIMIT_MILLIS = 20_000;
+    private static final int USERS = 400;
+    private static final SnapshotSettings QUICK_SNAPSHOTS = new SnapshotSettings(1_000, 8, 100, 1_500, 2);
 
     static final List<Scenario> ALL = List.of(
             Scenario.ofDisasters(
@@ -33,7 +40,33 @@ final class RestoreScenarios {
                     "two-old-disks-disagree",
                     "two retired nodes return one after the other, with a like and a later unlike below the horizon",
                     Scenarios.purged(4),
-                    RestoreScenarios::twoOldDisks));
+                    RestoreScenarios::twoOldDisks),
+            Scenario.ofDisasters(
+                    "unlikes-during-a-recovery",
+                    "users unlike in another region while their likes are being recovered from a backup",
+                    Scenarios.with(
+                                    Plan.faultFree(2),
+                                    RetentionSettings.STANDARD,
+                                    PurgeSettings.STANDARD,
+                                    QUICK_SNAPSHOTS)
+                            .with(new ShardPlacement(4, 4))
+                            .with(new Plan.Driver(20_000, 5_000, 100, false, 64)),
+                    RestoreScenarios::unlikesDuringRecovery),
+            Scenario.ofDisasters(
+                    "rollback-of-an-idle-node",
+                    "a rolled-back node writes nothing, so its log does not fork and only the node itself can notice",
+                    Plan.faultFree(2),
+                    RestoreScenarios::rollbackOfIdleNode),
+            Scenario.ofDisasters(
+                    "peerless-node-restarts-empty",
+                    "a bootstrap node without peers loses its disk, and purges on its own before its cluster finds it",
+                    Scenarios.purged(3),
+                    RestoreScenarios::peerless),
+            Scenario.ofDisasters(
+                    "two-regions-restart-empty",
+                    "two bootstrap nodes lose their disks and find each other, while the third region is unreachable",
+                    Scenarios.purged(3),
+                    RestoreScenarios::twoRestartEmpty));
 
     private RestoreScenarios() {}
 
@@ -118,6 +151,68 @@ final class RestoreScenarios {
         cluster.await("the like is recovered first", LIMIT_MILLIS, () -> cluster.counter(Counter.RECOVERED) > 0);
         cluster.converge();
         cluster.requireCounts(0);
+    }
+
+    /** Shard 1 joins late, so the others have unlikes in their mailboxes when recovery reads the store. */
+    private static void unlikesDuringRecovery(Cluster cluster) {
+        cluster.isolate(0);
+        for (int user = 0; user < USERS; user++) {
+            cluster.like(0, "u" + user);
+        }
+        cluster.run(2_000);
+        SimNode.DiskImage backup = cluster.backUp(0);
+        cluster.healLinks();
+        cluster.restore(0, backup);
+        cluster.world.network.partitions.stall(1, 0, 1);
+        cluster.world.time.afterMillis(900, cluster::healLinks);
+        for (int user = 0; user < USERS; user++) {
+            cluster.unlike(1, "u" + user);
+            cluster.run(5);
+        }
+        cluster.require("the recovery has run meanwhile", cluster.counter(Counter.RECOVERED) > 0);
+        cluster.converge();
+        cluster.requireCounts(0);
+    }
+
+    private static void rollbackOfIdleNode(Cluster cluster) {
+        SimNode.DiskImage disk = cluster.backUp(0);
+        cluster.like(0, "x");
+        cluster.await("node 1 has the like", LIMIT_MILLIS, () -> cluster.count(1) == 1);
+        cluster.rollBack(0, disk.store());
+        cluster.converge();
+        cluster.requireCounts(1);
+    }
+
+    private static void peerless(Cluster cluster) {
+        cluster.like(0, "before");
+        cluster.await(
+                "all nodes have the like", LIMIT_MILLIS, () -> cluster.counts().equals(List.of(1L, 1L, 1L)));
+        cluster.isolate(0);
+        cluster.restartEmpty(0, StartMode.INITIALIZED);
+        cluster.like(0, "x");
+        cluster.like(0, "alone");
+        cluster.run(100);
+        cluster.unlike(0, "x");
+        cluster.await("node 0 purges on its own", LIMIT_MILLIS, () -> cluster.counter(Counter.PURGES) == 1);
+        cluster.converge();
+        cluster.require("only node 0 re-bootstraps", cluster.counter(Counter.REBOOTSTRAPS) == 1);
+        cluster.requireCounts(2);
+    }
+
+    private static void twoRestartEmpty(Cluster cluster) {
+        cluster.like(0, "x");
+        cluster.await(
+                "all nodes have the like", LIMIT_MILLIS, () -> cluster.counts().equals(List.of(1L, 1L, 1L)));
+        cluster.isolate(2);
+        cluster.restartEmpty(0, StartMode.BOOTSTRAP);
+        cluster.restartEmpty(1, StartMode.BOOTSTRAP);
+        cluster.run(5_000);
+        cluster.require(
+                "no node serves an empty cluster while a peer may have data",
+                cluster.world.node(0).process().isJoining()
+                        && cluster.world.node(1).process().isJoining());
+        cluster.converge();
+        cluster.requireCounts(1);
     }
 
     /** Has a node and the next one purge a new tombstone. */

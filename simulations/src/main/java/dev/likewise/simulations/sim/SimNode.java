@@ -33,10 +33,7 @@ final class SimNode {
     /** Whether the node started with an empty disk and has not yet retired its previous incarnations. */
     boolean retiresPreviousIncarnations;
 
-    private boolean joins;
-
-    /** Whether the node is started as a bootstrap node, so that all of its peers may be empty too. */
-    private boolean bootstraps;
+    private StartMode startMode;
 
     private final World world;
     private final SeededRandom random;
@@ -46,17 +43,18 @@ final class SimNode {
     private boolean booted;
     private int moves;
     private boolean absent;
+    private boolean peerless;
     private final Deque<DiskImage> quarantinedStores = new ArrayDeque<>();
     private int incarnation = 1;
 
     /** A backup, or the quarantined store of a previous incarnation. */
     record DiskImage(ReplicaId id, MemoryNodeStore store) {}
 
-    SimNode(World world, int index, List<String> peers, boolean joins, SeededRandom random) {
+    SimNode(World world, int index, List<String> peers, StartMode startMode, SeededRandom random) {
         this.world = world;
         this.index = index;
         this.peers = peers;
-        this.joins = joins;
+        this.startMode = startMode;
         this.random = random;
         this.id = world.plan.regions().idOf(index);
         long skewMax = world.plan.faults().skewMicros();
@@ -98,20 +96,20 @@ final class SimNode {
         return booted;
     }
 
-    /** Returns whether the node starts empty and gets its data from a peer. */
+    /** Returns whether the node starts empty and gets its data from a peer, if any peer has data. */
     boolean isJoining() {
-        return joins;
+        return startMode != StartMode.INITIALIZED;
     }
 
     /** Returns how this node interprets an empty shard. */
     StartMode beginning() {
-        return !joins ? StartMode.INITIALIZED : bootstraps ? StartMode.BOOTSTRAP : StartMode.JOINING;
+        return startMode;
     }
 
     /** Marks the initial sync as complete, so that an empty shard is now simply a shard without data. */
     void joined() {
-        world.counters.add(Counter.JOINS, joins ? store.shards() : 0);
-        joins = false;
+        world.counters.add(Counter.JOINS, isJoining() ? store.shards() : 0);
+        startMode = StartMode.INITIALIZED;
     }
 
     /** Starts a process, unless one is running or the machine is absent. */
@@ -182,6 +180,7 @@ final class SimNode {
 
     /** Replaces the disk. No process may be running. */
     void replaceStore(MemoryNodeStore other) {
+        world.duplicated.add(id);
         store = other;
     }
 
@@ -199,21 +198,37 @@ final class SimNode {
         quarantinedStores.clear();
     }
 
-    /** Provisions a machine with an empty disk, which is randomly started as a bootstrap node or as a joining node. */
-    void provision() {
+    /**
+     * Provisions a machine with an empty disk.
+     *
+     * @param mode {@code INITIALIZED} for a bootstrap node without peers
+     */
+    void provision(StartMode mode) {
         absent = false;
-        begin(MemoryNodeStore.create(store.shards(), faults), id, true);
-        bootstraps = random.coin();
+        begin(MemoryNodeStore.create(store.shards(), faults), id, mode);
         retiresPreviousIncarnations = true;
+        peerless = mode == StartMode.INITIALIZED;
+    }
+
+    /** Whether the node has restarted empty without peers, and has not rejoined its cluster. */
+    boolean isAlone() {
+        return peerless && !isJoining() && store.members().asMap().size() <= 1;
+    }
+
+    /** Returns the addresses in the node's {@code peer} setting. */
+    List<String> configuredPeers() {
+        return peerless ? List.of() : peers;
     }
 
     /** Provisions a machine with the given disk. */
     void provisionWith(MemoryNodeStore disk, ReplicaId owner) {
         absent = false;
+        world.duplicated.add(owner);
         store = disk;
         id = owner;
         retiresPreviousIncarnations = false;
-        joins = false;
+        startMode = StartMode.INITIALIZED;
+        peerless = false;
     }
 
     /** Returns a copy of the disk. */
@@ -236,21 +251,20 @@ final class SimNode {
     void rebootstrap() {
         MemberTable members = store.members().with(id, store.members().get(id).asRetired());
         if (members.active().isEmpty()) {
-            begin(store.reopen(), id, false);
+            begin(store.reopen(), id, StartMode.INITIALIZED);
         } else {
             quarantinedStores.addLast(new DiskImage(id, store));
-            begin(MemoryNodeStore.create(store.shards(), faults), id, true);
+            begin(MemoryNodeStore.create(store.shards(), faults), id, StartMode.JOINING);
         }
         store.saveMembers(members);
         world.trace.log(index, () -> "re-bootstraps as " + id);
     }
 
-    private void begin(MemoryNodeStore with, ReplicaId old, boolean joining) {
+    private void begin(MemoryNodeStore with, ReplicaId old, StartMode mode) {
         incarnation++;
         id = ReplicaId.of(old.region(), old.node(), index + "x" + incarnation);
         store = with;
-        joins = joining;
-        bootstraps = false;
+        startMode = mode;
     }
 
     /**

@@ -56,7 +56,7 @@ final class SimProcess implements LinkDriver {
         GossipSettings settings = new GossipSettings(
                 "sim",
                 world.plan.placement(),
-                node.peers,
+                node.configuredPeers(),
                 links.heartbeatMillis(),
                 links.timeoutMillis(),
                 links.redialMinMillis(),
@@ -163,7 +163,7 @@ final class SimProcess implements LinkDriver {
         run(() -> {
             world.counters.increment(Counter.FRAMES);
             world.trace.digest(Arrays.hashCode(bytes));
-            Frame frame = parse(bytes);
+            Frame frame = world.mutation.received(parse(bytes), node.id);
             world.counters.add(Counter.DELTAS_RECEIVED, frame.getDeltas().getDeltasCount());
             gossip.received(node.clock.now(), link, frame);
         });

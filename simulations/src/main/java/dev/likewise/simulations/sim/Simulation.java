@@ -46,7 +46,7 @@ class Simulation {
      */
     void run() {
         boot();
-        bootLater(world.nodes.stream().filter(SimNode::isJoining).toList(), joins);
+        bootLater(world.nodes.subList(world.plan.bootstrapNodes(), world.nodes.size()), joins);
         SeededRandom reading = joins.split();
         pageCheckers.forEach(checker -> checker.start(reading.split()));
         erasePosts(joins.split());
@@ -60,7 +60,7 @@ class Simulation {
 
     /** Starts the bootstrap nodes. */
     final void boot() {
-        world.nodes.stream().filter(node -> !node.isJoining()).forEach(node -> world.time.afterMillis(0, node::boot));
+        world.nodes.subList(0, world.plan.bootstrapNodes()).forEach(node -> world.time.afterMillis(0, node::boot));
         runFor(0);
     }
 
@@ -68,13 +68,9 @@ class Simulation {
         nodes.forEach(node -> world.time.afterMillis(random.between(0, world.plan.faultPhaseMillis()), node::boot));
     }
 
-    /**
-     * Requests at random times that nodes purge the counter entries of a post; the nodes must decide when that is safe.
-     * A node cannot wait for a bootstrap node that it has never heard of (ADR 0009), so nothing is erased unless all
-     * bootstrap nodes know each other.
-     */
+    /** Requests at random times that nodes purge a post's counter entries; the nodes must decide when that is safe. */
     final void erasePosts(SeededRandom random) {
-        int requests = random.chance(50) && world.bootstrapNodesKnowEachOther() ? ERASED_POSTS : 0;
+        int requests = random.chance(50) ? ERASED_POSTS : 0;
         for (int i = 0; i < requests; i++) {
             SimNode node = random.pick(world.nodes);
             Subject post = Subject.post("p" + random.below(world.plan.work().posts()));
@@ -251,7 +247,8 @@ class Simulation {
             return this == RELIABLE_DISKS
                     ? new Simulation(plan, mutation, random, traced)
                     : new WithDisasters(
-                            plan.with(plan.faults().withoutAbsence()),
+                            plan.with(plan.faults().withoutAbsence())
+                                    .with(plan.links().withoutDiscovery()),
                             Disasters.Plan.draw(random.split()),
                             mutation,
                             random,
@@ -281,8 +278,8 @@ class Simulation {
             world.checker = invariants;
             world.disasters = new Disasters(world, disasters, invariants, random.split());
             boots = random.split();
-            // A new node must find a peer, whichever nodes are gone by then.
-            List<String> all = IntStream.range(0, world.plan.nodes())
+            // A new node must find a peer, whichever nodes are gone by then. A spare would block purging while absent.
+            List<String> all = IntStream.range(0, world.plan.nodes() - disasters.spares())
                     .mapToObj(SimNode::addressOf)
                     .toList();
             world.nodes.forEach(node -> node.peers = all);

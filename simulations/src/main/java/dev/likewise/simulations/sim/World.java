@@ -2,14 +2,17 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Now;
-import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
+import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.StepOutcome;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -55,6 +58,9 @@ final class World {
     /** All requests so far. Each retry is a separate request. */
     final List<Request> requests = new ArrayList<>();
 
+    /** The replicas of which a second disk has been in use: an older one, or a copy. */
+    final Set<ReplicaId> duplicated = new HashSet<>();
+
     final RegionInvariants regionInvariants = new RegionInvariants(this);
     final Invariants invariants;
 
@@ -78,19 +84,18 @@ final class World {
         for (int index = 0; index < plan.nodes(); index++) {
             boolean joins = index >= plan.bootstrapNodes();
             List<String> peers = joins ? donorsOf(random) : peersOf(index, random);
-            nodes.add(new SimNode(this, index, peers, joins, random.split()));
+            nodes.add(new SimNode(this, index, peers, joins ? StartMode.JOINING : startMode(peers), random.split()));
         }
     }
 
-    /**
-     * Returns whether all bootstrap nodes are configured as each other's peers, which is needed in two cases. If a link
-     * stays partitioned or a node stays down, a node could otherwise lose its only peer. If tombstones are purged, a
-     * node could otherwise purge before it has discovered another bootstrap node, which would then have to
-     * re-bootstrap.
-     */
-    boolean bootstrapNodesKnowEachOther() {
-        return plan.faults().needsAllPeers()
-                || plan.replicas().purge().ageMicros() < PurgeSettings.STANDARD.ageMicros();
+    /** As in production, a bootstrap node without peers starts immediately. */
+    private StartMode startMode(List<String> peers) {
+        return discoversPeers() && !peers.isEmpty() ? StartMode.BOOTSTRAP : StartMode.INITIALIZED;
+    }
+
+    /** If a link stays partitioned or a node stays down, discovery could never connect all bootstrap nodes. */
+    private boolean discoversPeers() {
+        return plan.links().discovery() && !plan.faults().needsAllPeers();
     }
 
     /** Each bootstrap node has an earlier one as a peer, so that all are connected. Some have more peers. */
@@ -100,7 +105,7 @@ final class World {
             peers.add(SimNode.addressOf(random.below(index)));
         }
         for (int other = 0; other < plan.bootstrapNodes(); other++) {
-            if (random.chance(50) || bootstrapNodesKnowEachOther()) {
+            if (random.chance(50) || !discoversPeers()) {
                 peers.add(SimNode.addressOf(other));
             }
         }

@@ -28,25 +28,12 @@ class DisastersTest {
             assertThat(counters.of(counter)).as(counter.name()).isPositive();
         }
         assertThat(counters.of(Counter.RECOVERED)).isPositive();
+        assertThat(counters.of(Counter.LOST_WHILE_REBOOTSTRAPPING)).isPositive();
         for (Counter counter : new Counter[] {
             Counter.FORWARDED, Counter.DECLINED, Counter.FAILOVERS, Counter.REPLAYS, Counter.LOST_AFTER_RESPONSE
         }) {
             assertThat(counters.of(counter)).as(counter.name()).isPositive();
         }
-    }
-
-    /**
-     * With this seed a node re-bootstraps and loses its disk before it has joined, so no other node knows that its
-     * previous incarnation has ended.
-     */
-    @Test
-    void diskLossDuringRebootstrapRetiresBothIncarnations() {
-        Counters counters = new Counters();
-        assertThat(Swarm.run(638_558_848L, Mode.DISASTERS, Mutation.NONE, counters))
-                .isEmpty();
-        assertThat(counters.of(Counter.LOST_WHILE_REBOOTSTRAPPING))
-                .as("the seed still reproduces the case")
-                .isPositive();
     }
 
     /**

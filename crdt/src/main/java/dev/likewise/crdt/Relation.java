@@ -323,6 +323,14 @@ public final class Relation implements Comparable<Relation> {
         return KNOWN;
     }
 
+    /**
+     * Whether it does no harm to restore a register that was removed, whereas losing one does. An erasure needs its
+     * request and the index of comments, and a sketch may be the only copy of those that were folded into it.
+     */
+    public boolean isSafeToRevive() {
+        return this == ERASURE || this == WROTE || this == VIEWERS;
+    }
+
     /** Returns the relation for one of several reactions, for a kind from 0 to below {@link LwwRegister#KINDS}. */
     public static Relation reaction(int kind) {
         return REACTIONS.get(kind);

@@ -95,7 +95,7 @@ public final class SalvageCommand extends BaseCommand {
                 .flatMap(one -> one.report().stream())
                 .filter(report -> report.unreplicated() > 0)
                 .forEach(report -> output.note("To accept the unreplicated writes, although users may have removed"
-                        + " some of them: likewise import "
+                        + " some of them: likewise import --force "
                         + Text.printable(report.unreplicatedFile().toString())));
     }
 

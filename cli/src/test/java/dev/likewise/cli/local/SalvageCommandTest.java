@@ -59,7 +59,7 @@ class SalvageCommandTest {
                 .containsExactly(
                         "Report of homq35v4: " + data.resolve("quarantined/homq35v4/report.jsonl"),
                         "To accept the unreplicated writes, although users may have removed some of them: likewise"
-                                + " import " + data.resolve("quarantined/homq35v4/unreplicated.ndjson"));
+                                + " import --force " + data.resolve("quarantined/homq35v4/unreplicated.ndjson"));
     }
 
     @Test

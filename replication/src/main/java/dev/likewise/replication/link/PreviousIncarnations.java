@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * and node name that do not respond. A member that does respond is another node that was given the same name by
  * mistake, and is left alone.
  *
- * <p>A live node that is retired by mistake re-bootstraps and loses no data. The decision is made once per empty disk
+ * <p>A live node that is retired by mistake re-bootstraps and recovers its writes. The decision is made once per empty disk
  * and is not repeated after a re-bootstrap, so two nodes cannot retire each other indefinitely. See ADR 0022.
  */
 final class PreviousIncarnations {

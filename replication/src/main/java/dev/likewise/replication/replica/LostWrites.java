@@ -27,8 +27,8 @@ import java.util.Set;
  *
  * <p>It compares all registers of the two stores, so it does not matter whether a log has forked or been trimmed. The
  * comparison is conclusive unless the new store has no register for a key and the write is at or below the horizon,
- * because a newer tombstone may then have been purged. For these writes it also reads the deltas that the cluster never
- * received, which tell an unreplicated write from one that was removed.
+ * because a newer tombstone may then have been purged. It therefore also reads the deltas that the cluster never
+ * received, which tell an unreplicated write from one that was removed, or dropped in a split.
  *
  * <p>Not thread-safe. It only reads the two stores, and the new one may change meanwhile.
  */
@@ -39,17 +39,17 @@ public final class LostWrites {
     /** How many registers are read at once. */
     private static final int BATCH_ROWS = 1_000;
 
-    /** What is known about a write that the cluster lacks in its original form. */
+    /** What is known about a lost write. Unless it is {@link #RECOVERED}, the caller resubmits it. */
     public enum Finding {
-        /** No newer write was purged. The caller resubmits it. */
+        /** It wins over the cluster's register, and no newer write was purged. */
         NEWER,
-        /** An earlier recovery has applied it, such as one that was interrupted. The caller only reports it. */
+        /** An earlier recovery has applied it, such as one that was interrupted. */
         RECOVERED,
-        /** A newer tombstone may have been purged. The caller only reports it. */
+        /** A newer tombstone may have been purged, so the replica withholds it unless it is safe to redate. */
         INCONCLUSIVE,
         /**
-         * Inconclusive, and in a delta that the cluster never received. The caller resubmits it, and the replica
-         * applies it only if it is a removal. Any other write has already been returned as {@link #INCONCLUSIVE}.
+         * It is in a delta that the cluster never received, and is not {@link #NEWER}. It may also have been returned
+         * as {@link #INCONCLUSIVE}.
          */
         UNREPLICATED
     }
@@ -68,8 +68,12 @@ public final class LostWrites {
             return register.stamp();
         }
 
-        /** Whether the write is a tombstone or a final deletion, so that applying it cannot revive anything. */
-        public boolean isRemoval() {
+        /** Whether the write may win over a purged tombstone, because it cannot revive what a user has removed. */
+        public boolean isSafeToRedate() {
+            return isRemoval() || key.subject().relation().isSafeToRevive();
+        }
+
+        private boolean isRemoval() {
             return !register.present() || register.body().isFinal();
         }
 
@@ -188,7 +192,7 @@ public final class LostWrites {
         List<LostWrite> lost = new ArrayList<>();
         long after = log.after();
         for (StoredDelta delta : old.deltas(log.origin(), after, BATCH_BYTES)) {
-            lost.addAll(inconclusiveWrites(delta));
+            lost.addAll(undecidedWrites(delta));
             after = delta.seq();
         }
         if (after > log.after() && after < log.last()) {
@@ -197,8 +201,8 @@ public final class LostWrites {
         return lost;
     }
 
-    /** Returns the inconclusive writes of a delta that no later write replaced in the old store. */
-    private List<LostWrite> inconclusiveWrites(StoredDelta delta) {
+    /** Returns the writes of a delta that survive in the old store, except those that the registers have decided. */
+    private List<LostWrite> undecidedWrites(StoredDelta delta) {
         List<LostWrite> writes;
         try {
             writes = DeltaReader.read(delta).registers().stream()
@@ -212,15 +216,19 @@ public final class LostWrites {
         List<StoredRegister> surviving = old.registers(keys);
         List<StoredRegister> held = fresh.registers(keys);
         HybridTimestamp horizon = fresh.state().horizon();
-        List<LostWrite> inconclusive = new ArrayList<>();
+        List<LostWrite> undecided = new ArrayList<>();
         for (int i = 0; i < writes.size(); i++) {
-            LostWrite write = writes.get(i);
-            if (surviving.get(i).register().stamp().equals(write.stamp())
-                    && isInconclusive(write.register(), held.get(i).register(), horizon)) {
-                inconclusive.add(write);
+            LwwRegister register = writes.get(i).register();
+            LwwRegister current = held.get(i).register();
+            boolean overridden = !current.stamp().equals(register.stamp())
+                    && !isRecoveredAs(register, current)
+                    && current.winsOver(register);
+            if (surviving.get(i).register().stamp().equals(register.stamp())
+                    && (overridden || isInconclusive(register, current, horizon))) {
+                undecided.add(writes.get(i));
             }
         }
-        return inconclusive;
+        return undecided;
     }
 
     /** Returns the deltas that could not be read and whose origin has inconclusive writes. Call it at the end. */

@@ -242,8 +242,8 @@ class Rules {
     }
 
     /** Whether a write from a lost disk is moved above the horizon, where it wins over any purged tombstone. */
-    boolean mayRedate(boolean removal) {
-        return removal;
+    boolean mayRedate(boolean safe) {
+        return safe;
     }
 
     /** Returns the time of a write from a lost disk that is newer than every purged tombstone of its key. */

@@ -245,7 +245,7 @@ final class WriteApplier {
 
     /**
      * A recovered write keeps its time, so that it cannot override a newer write that has yet to arrive. If a newer
-     * tombstone may have been purged, only a removal is applied, and it moves above the horizon (ADR 0046).
+     * tombstone may have been purged, it is withheld, or moved above the horizon if that is safe (ADR 0046).
      */
     private Optional<HybridTimestamp> recoveredTime(LostWrite lost, LwwRegister old, HybridTimestamp floor) {
         if (!rules.outranks(lost.register().body(), old.body()) && !rules.mayReapply(lost.stamp(), old.stamp())) {
@@ -253,7 +253,7 @@ final class WriteApplier {
         }
         HybridTimestamp time = lost.stamp().time();
         if (old.isNever() && time.compareTo(floor) < 0) {
-            return rules.mayRedate(lost.isRemoval()) ? Optional.of(floor) : Optional.empty();
+            return rules.mayRedate(lost.isSafeToRedate()) ? Optional.of(floor) : Optional.empty();
         }
         return Optional.of(rules.recoveredTime(time, floor));
     }

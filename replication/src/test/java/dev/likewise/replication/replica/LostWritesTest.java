@@ -104,12 +104,14 @@ class LostWritesTest {
         assertThat(findings(lost())).hasSize(2_000).doesNotHaveDuplicates();
     }
 
+    /** The newer register may only be the tombstone of a split, in which case another cell needs the write. */
     @Test
-    void skipsWritesThatTheClusterHasReplaced() {
+    void writeThatTheClusterHasReplacedIsFoundOnlyIfUnreplicated() {
         threeLikes();
-        fresh.step(Steps.at(++millis), Steps.unlike("p", "v"));
+        replicate(1);
+        fresh.step(Steps.at(++millis), Steps.unlike("p", "u"), Steps.unlike("p", "v"));
 
-        assertThat(findings(lost())).containsExactly("u NEWER", "w NEWER");
+        assertThat(findings(lost())).containsExactly("w NEWER", "v UNREPLICATED");
     }
 
     /** The stores swap roles, so that the original has the greater replica id and wins against its copy. */
@@ -219,6 +221,19 @@ class LostWritesTest {
         assertThat(fresh.register(like.key()).isNever()).isTrue();
         assertThat(fresh.register(unlike.key()).stamp().time())
                 .isEqualTo(fresh.view().horizon().next());
+    }
+
+    /** Each shard has its own horizon, so a comment can be recovered while its index entry is below one. */
+    @Test
+    void erasureRequestsIndexEntriesAndSketchesAreNeverWithheld() {
+        purge();
+        for (Relation relation : List.of(Relation.ERASURE, Relation.WROTE, Relation.VIEWERS)) {
+            RegisterKey key = new RegisterKey(new Subject(relation, "s"), "e");
+            LwwRegister lost = CountingRule.tap(LwwRegister.NEVER, true, stamp(0, old.id));
+            fresh.step(Steps.at(++millis), new Input.LocalWrite(new LostWrite(key, lost, Finding.INCONCLUSIVE)));
+
+            assertThat(fresh.register(key).present()).as(relation.toString()).isTrue();
+        }
     }
 
     @Test

@@ -387,7 +387,7 @@ public enum BrokenRule {
     /** A recovered like at or below the horizon is moved above it, like a removal. */
     RECOVERY_REVIVES(new Rules() {
         @Override
-        boolean mayRedate(boolean removal) {
+        boolean mayRedate(boolean safe) {
             return true;
         }
     }),

@@ -221,7 +221,7 @@ final class DisasterInvariants implements World.Checker {
         }
         int shard = world.shardOf(tap.key());
         LwwRegister tombstone = purged.getOrDefault(tap.key(), LwwRegister.NEVER);
-        if (!tap.isRemoval() && ExpectedShard.beats(tombstone, tap.register())) {
+        if (!isRemoval(tap) && ExpectedShard.beats(tombstone, tap.register())) {
             throw new InvariantViolation(
                     "recovery never revives a write that a purged tombstone has removed",
                     node,
@@ -234,7 +234,7 @@ final class DisasterInvariants implements World.Checker {
         if (time.equals(tap.stamp().time()) || tied) {
             return;
         }
-        if (!tap.isRemoval()
+        if (!isRemoval(tap)
                 || !result.before().isNever()
                 || isAboveHorizon(node, tap, tap.stamp().time())) {
             throw new InvariantViolation(
@@ -252,7 +252,7 @@ final class DisasterInvariants implements World.Checker {
         HybridTimestamp time = register.body().isRanked()
                 ? HybridTimestamp.min(register.since(), tap.stamp().time())
                 : tap.stamp().time();
-        if (tap.isRemoval() || isAboveHorizon(node, tap, time)) {
+        if (isRemoval(tap) || isAboveHorizon(node, tap, time)) {
             throw new InvariantViolation(
                     "recovery withholds neither a removal nor a write above the horizon",
                     node,
@@ -260,6 +260,10 @@ final class DisasterInvariants implements World.Checker {
                     describe(tap));
         }
         excused.merge(tap.key(), register, DisasterInvariants::newer);
+    }
+
+    private static boolean isRemoval(LostWrites.LostWrite tap) {
+        return !tap.present() || tap.register().body().isFinal();
     }
 
     private boolean isAboveHorizon(SimNode node, LostWrites.LostWrite tap, HybridTimestamp time) {

@@ -41,9 +41,7 @@ final class TapRecovery {
             LostWrites lost = lostTaps(quarantined, shard);
             for (Optional<List<LostWrites.LostWrite>> some = lost.next(); some.isPresent(); some = lost.next()) {
                 for (LostWrites.LostWrite tap : some.get()) {
-                    if (tap.finding() == LostWrites.Finding.INCONCLUSIVE) {
-                        withheld(tap);
-                    } else if (tap.finding() != LostWrites.Finding.RECOVERED) {
+                    if (tap.finding() != LostWrites.Finding.RECOVERED) {
                         taps.add(new Input.LocalWrite(tap));
                     }
                 }

@@ -119,7 +119,7 @@ class OldDiskTest {
                         http.get(ap.adminUrl() + "/v1/admin/health").toString())
                 .contains("To accept them, import " + report.unreplicatedFile()));
 
-        likewise("import", report.unreplicatedFile().toString(), "--admin", ap.adminUrl());
+        likewise("import", "--force", report.unreplicatedFile().toString(), "--admin", ap.adminUrl());
         awaitCount("p", USERS, us, eu, ap);
         awaitCount("removed", 0, us, eu, ap);
         assertThat(client.ask(ap.url() + "/v1/me/blocked", "ann").body()).contains("troll");

@@ -53,7 +53,7 @@ class SimCommandTest {
         Swarm.Failure found = Swarm.firstDetection(Mutation.NO_CORRECTION).orElseThrow();
         String arguments = "--seed " + found.seed() + " --mutation no-correction";
 
-        SimRun run = SimRun.of("--seed 1 --seeds 50 --mutation no-correction");
+        SimRun run = SimRun.of(arguments + " --seeds 50");
 
         assertThat(run.status()).isEqualTo(1);
         assertThat(run.lines())

@@ -47,7 +47,7 @@ public record QuarantinedStore(
      * @param file the full report, one JSON object per line
      * @param by the replica that recovered the writes
      * @param recovered writes that were applied
-     * @param superseded writes that were overtaken during the recovery, or belong to an erased user or post
+     * @param superseded unreplicated writes that a newer write has replaced, or that belong to an erased user or post
      * @param withheld writes that were not applied, because the cluster may have removed them and purged the tombstone
      * @param unreplicated those of the withheld writes that the cluster never received, and that can be imported
      * @param unverifiedDeltas deltas that could not be compared, so writes in them may be lost

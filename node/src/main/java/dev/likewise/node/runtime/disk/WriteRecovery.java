@@ -183,8 +183,6 @@ public final class WriteRecovery implements AutoCloseable {
                 // A cell map that no member has seen would start a split that the others do not know about.
                 if (left.isEmpty() || tap.key().subject().relation().isClusterLocal()) {
                     report.erased();
-                } else if (tap.finding() == LostWrites.Finding.INCONCLUSIVE) {
-                    report.withheld(tap);
                 } else if (tap.finding() == LostWrites.Finding.RECOVERED) {
                     report.recovered(tap);
                 } else if (!batch.resubmit(left.get(), importLine)) {
@@ -228,7 +226,10 @@ public final class WriteRecovery implements AutoCloseable {
             }
             if (accepted == SubmitResult.MISDIRECTED) {
                 permits.release();
-                report.misdirected(tap);
+                // After a split, all old registers of the moved users are inconclusive, because this cell dropped them.
+                if (tap.finding() != LostWrites.Finding.INCONCLUSIVE) {
+                    report.misdirected(tap);
+                }
             }
             return !failed && stopping.getCount() > 0;
         }

@@ -146,7 +146,7 @@ final class WriteRecoveryReport implements AutoCloseable {
     }
 
     /** Adds a write that is not applied, because a newer removal may have been purged. */
-    synchronized void withheld(LostWrites.LostWrite tap) {
+    private void withheld(LostWrites.LostWrite tap) {
         withheld++;
         line(() -> describe(tap, WITHHELD));
     }

@@ -123,9 +123,8 @@ class BackupTest {
             assertThat(quarantined.reason()).isEqualTo("restored from a backup of " + backup.at());
             QuarantinedStore.RecoveryReport report = quarantined.report().orElseThrow();
             assertThat(report.by()).isEqualTo(again.view().self().toString());
-            assertThat(report.recovered())
-                    .as("the likes of the backup, except those that us has made later")
-                    .isEqualTo(40);
+            assertThat(report.recovered()).isEqualTo(40);
+            assertThat(report.superseded()).isEqualTo(10);
             assertThat(report.withheld()).isZero();
         }
     }

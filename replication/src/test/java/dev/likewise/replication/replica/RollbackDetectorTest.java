@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 /** A replica checks every position that a peer reports for its log, however that position arrives. */
 class RollbackDetectorTest {
     private static final ReplicaId B = TestReplica.id("b");
-    private static final ReplicaId C = TestReplica.id("c");
     private static final LogPosition OTHER = new LogPosition(2, 99);
     private static final LogPosition BEYOND = new LogPosition(4, 1);
 

@@ -63,6 +63,7 @@ import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.replica.Stepper;
+import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
@@ -693,6 +694,11 @@ final class NodeInstance implements AutoCloseable {
         @Override
         public ReplicaId self() {
             return engine.self();
+        }
+
+        @Override
+        public Stability stability() {
+            return links.stability();
         }
 
         @Override

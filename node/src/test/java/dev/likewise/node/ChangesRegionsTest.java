@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.feature.changes.Change;
@@ -171,6 +172,35 @@ class ChangesRegionsTest {
                             .counts())
                     .isEqualTo(Map.of("a", 1L));
             assertThat(eu.view().members().retired()).isEmpty();
+        }
+    }
+
+    @Test
+    void exportWaitsForAMemberThatMayHaveMoreOfARetiredLog() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us = cluster.bootstrap("us");
+            Node ap = cluster.bootstrap("ap");
+            Node eu = cluster.bootstrap("eu");
+            ReplicaId lost = us.view().self();
+            tap(us, "p", "ann", true).get();
+            cluster.awaitConverged();
+            eu.faults().orElseThrow().putLinkFault("us", PARTITIONED);
+            eu.faults().orElseThrow().putLinkFault("ap", PARTITIONED);
+            tap(us, "p", "bob", true).get();
+            await().until(() -> read("/v1/export?of=likes", null, ap).changes().size() == 2);
+            String cursor = read("/v1/changes?of=likes", "0", us).cursor();
+            String export = "/v1/export?of=likes&not_before=" + cursor;
+            cluster.stop("us");
+            eu.retirements().retire(lost).toCompletableFuture().get();
+            await().until(() -> get(eu, "/v1/changes?after=" + cursor).statusCode() == 410);
+
+            HttpResponse<String> refused = get(eu, export);
+            eu.faults().orElseThrow().healLink("ap");
+
+            assertThat(refused.statusCode()).isEqualTo(503);
+            assertThat(refused.body()).contains("waiting for " + ap.view().self());
+            await().until(() -> get(eu, export).statusCode() == 200);
+            assertThat(read(export, null, eu).changes()).hasSize(2);
         }
     }
 

@@ -8,6 +8,7 @@ import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.json.JsonText.Omit;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.stability.Stability;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -55,6 +56,9 @@ public interface NodeView extends ServerView {
 
     /** Returns the durable views of all shards, indexed by shard. */
     List<ShardView> shards();
+
+    /** Returns what this node and the other members are known to have. */
+    Stability stability();
 
     /** Returns, for each replica, a comma-separated list of its applied sequence numbers in the shards of a post. */
     @Override

@@ -37,6 +37,7 @@ import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.ShardView.TombstoneGauges;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
+import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.IdempotencyRecord;
@@ -49,6 +50,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -477,6 +479,11 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
     }
 
     @Override
+    public Stability stability() {
+        return new Stability(SELF, members, shards(), Set.of(), Map.of());
+    }
+
+    @Override
     public List<ShardView> shards() {
         List<ShardView> views = new ArrayList<>();
         for (int shard = 0; shard < SHARDS; shard++) {
@@ -492,6 +499,7 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
                     new TombstoneGauges(2L * shard, shard, 3L * shard),
                     VersionVector.EMPTY,
                     ForkTips.NONE,
+                    0,
                     Map.of()));
         }
         return views;

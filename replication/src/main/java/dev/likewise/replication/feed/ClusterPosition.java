@@ -106,6 +106,10 @@ public record ClusterPosition(
         return open.containsKey(hash(origin));
     }
 
+    boolean isClosed(ReplicaId origin) {
+        return closed.contains(hash(origin));
+    }
+
     boolean hasClosedLogsOf(ClusterPosition end) {
         return closed.equals(end.closed) && closedDigest == end.closedDigest;
     }

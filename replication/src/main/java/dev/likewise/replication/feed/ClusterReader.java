@@ -9,6 +9,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.replication.feed.ClusterPosition.OriginPosition;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.store.ShardReadSnapshot;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredDelta;
@@ -17,6 +18,7 @@ import dev.likewise.replication.store.UnreadableRow;
 import dev.likewise.replication.store.UnreadableRowException;
 import dev.likewise.replication.wire.DeltaReader.DecodedDelta;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -57,6 +59,9 @@ public final class ClusterReader {
     private final CursorVerifier verifier;
     private final Set<UnreadableRow> skipped = new HashSet<>();
 
+    /** All members, and the origins of all applied deltas. */
+    private final SortedSet<ReplicaId> known;
+
     /** The retired replicas whose counter entries have been derived in all shards. */
     private final SortedSet<ReplicaId> retired;
 
@@ -70,7 +75,7 @@ public final class ClusterReader {
         this.shards = shards.stream().map(shard -> shard.skipping(skipped::add)).toList();
         this.durable = List.copyOf(durable);
         // A relayed delta can arrive before the member table that names its origin.
-        SortedSet<ReplicaId> known = origins();
+        known = origins();
         known.addAll(members.asMap().keySet());
         verifier = new CursorVerifier(self, known, this.shards, this.durable);
         retired = new TreeSet<>(members.retired());
@@ -145,10 +150,14 @@ public final class ClusterReader {
             }
         }
         SortedSet<Long> closed = new TreeSet<>();
+        retired.forEach(origin -> closed.add(ClusterPosition.hash(origin)));
+        return new ClusterPosition(open, closed, digestOf(retired));
+    }
+
+    /** Digests the ends of retired logs, because late deltas and other branches of them also change registers. */
+    private long digestOf(Collection<ReplicaId> origins) {
         long digest = 0;
-        for (ReplicaId origin : retired) {
-            closed.add(ClusterPosition.hash(origin));
-            // Late deltas and other branches of a retired replica's log also change registers.
+        for (ReplicaId origin : origins) {
             for (ShardView view : durable) {
                 digest = digest(digest, view.applied().of(origin));
                 for (LogPosition tip : view.forks().of(origin)) {
@@ -156,7 +165,7 @@ public final class ClusterReader {
                 }
             }
         }
-        return new ClusterPosition(open, closed, digest);
+        return digest;
     }
 
     private static long digest(long digest, LogPosition position) {
@@ -232,20 +241,65 @@ public final class ClusterReader {
     }
 
     /**
-     * Whether this node has yet to receive deltas, or a retirement, that a consumer at this position has already read.
-     * An export from this node would then temporarily revert likes.
+     * Returns what this node must wait for before it exports to a consumer at this position, or empty if it need not
+     * wait. An earlier export would temporarily revert likes that the consumer has read.
+     *
+     * <p>An active log reaches the position eventually. A retired log may never do so, and neither may any log after a
+     * rollback. The node then waits only until no member can have more of the log than it has itself (ADR 0048).
      */
-    public boolean isBehind(ClusterPosition position) {
-        return (position.isAheadOf(end()) || lacksRetirement(position))
-                && !verifier.hasLostPosition(position)
-                && !verifier.hasLostMark(position.marks());
+    public Optional<String> awaitedBeforeExport(ClusterPosition position, Stability stability) {
+        boolean isRolledBack = verifier.hasLostPosition(position) || verifier.hasLostMark(position.marks());
+        Optional<String> inTransit = isRolledBack ? Optional.empty() : inTransit(position);
+        if (inTransit.isPresent()) {
+            return inTransit;
+        }
+        List<ReplicaId> open = known.stream().filter(position::isOpen).toList();
+        List<ReplicaId> closed = known.stream().filter(position::isClosed).toList();
+        List<ReplicaId> doubtful = new ArrayList<>(open);
+        doubtful.removeIf(origin -> !isAhead(position, origin) && !mayBeOnAnotherBranch(position, origin));
+        // A cursor has only a digest of the closed logs, which does not show who has more of them.
+        if (digestOf(closed) != position.closedDigest()) {
+            doubtful.addAll(closed);
+        }
+        boolean hasUnknownOrigin = open.size() < position.open().size()
+                || closed.size() < position.closed().size();
+        SortedSet<String> awaited = new TreeSet<>(hasUnknownOrigin ? stability.unmetPeers() : Set.of());
+        if (hasUnknownOrigin || !doubtful.isEmpty()) {
+            stability.mayHaveMoreOf(doubtful).forEach(member -> awaited.add(member.toString()));
+        }
+        return awaited.isEmpty()
+                ? Optional.empty()
+                : Optional.of(String.join(", ", awaited) + ", which may still have them");
     }
 
-    private boolean lacksRetirement(ClusterPosition position) {
-        return members.asMap().keySet().stream()
-                .anyMatch(origin -> !origin.equals(self)
-                        && !retired.contains(origin)
-                        && position.closed().contains(ClusterPosition.hash(origin)));
+    /** Describes something in the position that has yet to arrive here, and will unless its origin is retired. */
+    private Optional<String> inTransit(ClusterPosition position) {
+        for (ReplicaId origin : known) {
+            if (!members.isRetired(origin) && isAhead(position, origin)) {
+                return Optional.of("the writes of " + origin);
+            }
+            if (position.isClosed(origin) && !origin.equals(self) && !retired.contains(origin)) {
+                return Optional.of("the retirement of " + origin);
+            }
+        }
+        // A cluster that was restored from a backup has retired all of the cursor's origins that it will ever know.
+        List<ReplicaId> open = known.stream().filter(position::isOpen).toList();
+        return open.size() < position.open().size() && open.stream().anyMatch(members::isActive)
+                ? Optional.of("the writes of a member that it has not met")
+                : Optional.empty();
+    }
+
+    private boolean mayBeOnAnotherBranch(ClusterPosition position, ReplicaId origin) {
+        return verifier.isReplaced(position, origin)
+                || durable.stream().anyMatch(view -> view.forks().isForked(origin));
+    }
+
+    private boolean isAhead(ClusterPosition position, ReplicaId origin) {
+        return position.isOpen(origin)
+                && durable.stream()
+                        .anyMatch(view ->
+                                position.positionIn(origin, view.shard()).seq()
+                                        > view.applied().seq(origin));
     }
 
     private List<ShardLog> unseen(ClusterPosition after) {

@@ -54,8 +54,12 @@ final class CursorVerifier {
     boolean hasLostPosition(ClusterPosition cursor) {
         List<ReplicaId> known = origins.stream().filter(cursor::isOpen).toList();
         return (known.isEmpty() && !cursor.open().isEmpty())
-                || known.stream()
-                        .anyMatch(origin -> durable.stream().anyMatch(view -> isReplaced(cursor, origin, view)));
+                || known.stream().anyMatch(origin -> isReplaced(cursor, origin));
+    }
+
+    /** Whether this node has another branch of an open log than the consumer has read. */
+    boolean isReplaced(ClusterPosition cursor, ReplicaId origin) {
+        return durable.stream().anyMatch(view -> isReplaced(cursor, origin, view));
     }
 
     /** Compares chains. A delta that is trimmed or has not arrived yet cannot be compared. */

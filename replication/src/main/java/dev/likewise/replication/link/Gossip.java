@@ -15,6 +15,7 @@ import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.wire.Frames;
 import dev.likewise.replication.wire.Message;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ public final class Gossip {
         this.members = new Membership(self, addresses, members);
         this.unmet = new TreeSet<>(settings.peers());
         // Members that this node knew before its restart count as met.
-        members.active().forEach(member -> unmet.removeAll(members.get(member).gossip()));
+        members.asMap().values().forEach(member -> unmet.removeAll(member.gossip()));
     }
 
     /** Returns an id for a connection that the driver has accepted. */
@@ -289,6 +290,8 @@ public final class Gossip {
         members.pollChange().ifPresent(table -> {
             driver.membersChanged(table);
             for (ReplicaId retired : table.retired()) {
+                // The peer setting may still list a retired member, which this node can no longer meet.
+                unmet.removeAll(table.get(retired).gossip());
                 links.to(retired).ifPresent(link -> refuse(now, link, Handshake.retired(retired, table)));
             }
         });
@@ -436,6 +439,13 @@ public final class Gossip {
         Map<ReplicaId, String> summaries = new TreeMap<>();
         links.peers().forEach(peer -> links.to(peer).ifPresent(link -> summaries.put(peer, link.peerReports.health())));
         return summaries;
+    }
+
+    /** Returns what this node and its connected peers are known to have. */
+    public Stability stability() {
+        Map<ReplicaId, Stability.MemberReport> reports = new TreeMap<>();
+        links.peers().forEach(peer -> links.to(peer).ifPresent(link -> reports.put(peer, link.peerReports.last())));
+        return new Stability(self, members.table(), views.get(), unmet, reports);
     }
 
     /** Lets the shards purge once all configured peers are met. Until then, an unknown member may need a tombstone. */

@@ -12,6 +12,7 @@ import dev.likewise.replication.proto.ShardReport;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.stability.Stability.MemberReport;
 import dev.likewise.replication.wire.Frames;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,7 +39,13 @@ final class Reports {
      * @param allPeersContacted whether it has contacted all its configured peers
      * @param health its health summary; may be empty
      */
-    record ReportedState(MemberTable members, List<ShardView> views, boolean allPeersContacted, String health) {}
+    record ReportedState(MemberTable members, List<ShardView> views, boolean allPeersContacted, String health) {
+        /** Whether the view of a shard is older than the last retirement. */
+        boolean isRetiring() {
+            int retired = members.retired().size();
+            return views.stream().anyMatch(view -> view.retired() < retired);
+        }
+    }
 
     /** Builds this side's reports, and retains them until the peer acknowledges one. */
     static final class Writer {
@@ -57,7 +64,8 @@ final class Reports {
             ReportFrame.Builder report = ReportFrame.newBuilder()
                     .setNumber(++number)
                     .setWallMicros(now.wallMicros())
-                    .setAllPeersContacted(known.allPeersContacted());
+                    .setAllPeersContacted(known.allPeersContacted())
+                    .setRetiring(known.isRetiring());
             addMembers(report, known.members());
             if (!known.health().equals(seen.health())) {
                 report.setHealth(known.health());
@@ -134,6 +142,7 @@ final class Reports {
         private final List<PeerView> views;
         private final Set<ReplicaId> retired = new TreeSet<>();
         private boolean allPeersContacted;
+        private boolean retiring;
         private long number;
         private long receivedAt;
         private String health = "";
@@ -166,6 +175,7 @@ final class Reports {
             if (report.hasHealth()) {
                 health = report.getHealth();
             }
+            retiring = report.getRetiring();
             number = report.getNumber();
             receivedAt = ticks;
             return List.copyOf(shards);
@@ -220,6 +230,10 @@ final class Reports {
 
         List<PeerView> views() {
             return List.copyOf(views);
+        }
+
+        MemberReport last() {
+            return new MemberReport(receivedAt, retiring, views);
         }
 
         /** The peer's last health summary; empty if it has sent none. */

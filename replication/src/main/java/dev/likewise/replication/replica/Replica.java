@@ -152,6 +152,7 @@ public final class Replica implements Stepper {
                 purging.gauges(),
                 unapplied,
                 state.forks(),
+                retired.count(),
                 peers.progress());
     }
 

@@ -47,6 +47,7 @@ final class RetiredCounterEntries {
     /** The retired replicas whose pass has not ended. */
     private final Set<ReplicaId> underived = new TreeSet<>();
 
+    private int count;
     private Pass pass;
 
     /** @param derived the replicas whose pass has ended, from the store */
@@ -59,9 +60,15 @@ final class RetiredCounterEntries {
 
     /** Handles a new member table. */
     void members(MemberTable table) {
+        count = table.retired().size();
         underived.addAll(table.retired());
         underived.remove(self);
         underived.removeAll(derived);
+    }
+
+    /** The number of retired replicas in the last member table. */
+    int count() {
+        return count;
     }
 
     /** Whether the entries of any retired replica have yet to be derived. */

@@ -24,6 +24,7 @@ import java.util.TreeSet;
  * @param tombstones the result of the last sweep of the purge queue
  * @param unapplied positions in other logs that the shard knows of but has not applied
  * @param forks the tips of forked logs
+ * @param retired the number of replicas that the shard knows to be retired, and from which it accepts nothing
  * @param peers what each peer has applied, even while it is disconnected; a peer is missing until its first link
  */
 public record ShardView(
@@ -38,8 +39,9 @@ public record ShardView(
         TombstoneGauges tombstones,
         VersionVector unapplied,
         ForkTips forks,
+        int retired,
         Map<ReplicaId, PeerProgress> peers) {
-    /** A shard that is not pending and knows no tombstones, forks or unapplied positions. */
+    /** A shard that is not pending and knows no tombstones, forks, retired replicas or unapplied positions. */
     public ShardView(
             int shard,
             VersionVector applied,
@@ -60,6 +62,7 @@ public record ShardView(
                 TombstoneGauges.NONE,
                 VersionVector.EMPTY,
                 ForkTips.NONE,
+                0,
                 Map.of());
     }
 
@@ -94,6 +97,7 @@ public record ShardView(
                 tombstones,
                 unapplied,
                 forks,
+                retired,
                 Map.of());
     }
 

@@ -2,28 +2,39 @@ package dev.likewise.replication.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.feed.ClusterPosition.OriginPosition;
 import dev.likewise.replication.feed.ClusterReader.ChangeBatch;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredDelta;
 import dev.likewise.replication.wire.DeltaBuilder;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class ClusterReaderTest {
     private static final ReplicaId SELF = ReplicaId.parse("us/us-1/a");
     private static final ReplicaId REMOTE = ReplicaId.parse("eu/eu-1/a");
+    private static final ReplicaId UNKNOWN = ReplicaId.of("ap", "ap-1", "1");
     private static final Subject POST = Subject.post("sunrise");
 
     /** A sibling can relay a delta before it reports the member that wrote it. */
@@ -44,5 +55,71 @@ class ClusterReaderTest {
 
         assertThat(first.subjects()).containsExactly(POST);
         assertThat(second.subjects()).isEmpty();
+    }
+
+    /** A restored cluster has retired all members of the backup, and never hears of those that joined after it. */
+    @Test
+    void exportOfARestoredClusterDoesNotWaitForAMemberThatJoinedAfterTheBackup() {
+        ClusterPosition cursor = cursor(Set.of(REMOTE, UNKNOWN), Set.of());
+
+        assertThat(awaitedBeforeExport(cursor, ClusterMember.UNKNOWN.asRetired(), VersionVector.EMPTY))
+                .isEmpty();
+        assertThat(awaitedBeforeExport(cursor, ClusterMember.UNKNOWN, VersionVector.EMPTY))
+                .contains("the writes of a member that it has not met");
+    }
+
+    @Test
+    void exportWaitsForAMemberThatMayHaveAClosedLogWhichThisNodeDoesNotKnow() {
+        assertThat(awaitedBeforeExport(
+                        cursor(Set.of(REMOTE), Set.of(UNKNOWN)), ClusterMember.UNKNOWN, VersionVector.EMPTY))
+                .hasValueSatisfying(awaited -> assertThat(awaited).startsWith(REMOTE.toString()));
+    }
+
+    @Test
+    void exportWaitsForAMemberThatMayHaveTheBranchWhichTheConsumerHasRead() {
+        SortedMap<Long, List<OriginPosition>> open = new TreeMap<>();
+        open.put(ClusterPosition.hash(REMOTE), List.of(new OriginPosition(1, (char) 1)));
+        VersionVector otherBranch = VersionVector.EMPTY.with(REMOTE, new LogPosition(1, 2));
+
+        assertThat(awaitedBeforeExport(
+                        new ClusterPosition(open, new TreeSet<>(), 0), ClusterMember.UNKNOWN, otherBranch))
+                .hasValueSatisfying(awaited -> assertThat(awaited).startsWith(REMOTE.toString()));
+    }
+
+    /** Returns a cursor at the start of the open logs. */
+    private static ClusterPosition cursor(Set<ReplicaId> open, Set<ReplicaId> closed) {
+        SortedMap<Long, List<OriginPosition>> positions = new TreeMap<>();
+        open.forEach(origin -> positions.put(ClusterPosition.hash(origin), List.of(OriginPosition.NONE)));
+        return new ClusterPosition(
+                positions,
+                new TreeSet<>(closed.stream().map(ClusterPosition::hash).toList()),
+                closed.size());
+    }
+
+    /** Asks a node that has no link to the only other member that it knows. */
+    private static Optional<String> awaitedBeforeExport(
+            ClusterPosition cursor, ClusterMember remote, VersionVector applied) {
+        MemberTable members =
+                MemberTable.EMPTY.with(SELF, ClusterMember.UNKNOWN).with(REMOTE, remote);
+        List<ShardView> views = List.of(new ShardView(
+                0,
+                applied,
+                VersionVector.EMPTY,
+                HybridTimestamp.ZERO,
+                HybridTimestamp.ZERO,
+                Map.of(),
+                0,
+                false,
+                ShardView.TombstoneGauges.NONE,
+                VersionVector.EMPTY,
+                ForkTips.NONE,
+                members.retired().size(),
+                Map.of()));
+        return new ClusterReader(
+                        SELF,
+                        members,
+                        List.of(MemoryNodeStore.create(1, MemoryFaults.NONE).shard(0)),
+                        views)
+                .awaitedBeforeExport(cursor, new Stability(SELF, members, views, Set.of(), Map.of()));
     }
 }

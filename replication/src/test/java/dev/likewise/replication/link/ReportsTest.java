@@ -76,6 +76,16 @@ class ReportsTest {
     }
 
     @Test
+    void reportSaysWhetherAShardHasYetToLearnOfARetirement() {
+        reader.apply(write(MemberTable.EMPTY.with(B, ClusterMember.UNKNOWN), views()), 1);
+        assertThat(reader.last().retiring()).isFalse();
+
+        reader.apply(write(MemberTable.EMPTY.with(B, ClusterMember.UNKNOWN.asRetired()), views()), 2);
+
+        assertThat(reader.last().retiring()).isTrue();
+    }
+
+    @Test
     void allMetIsPermanentAndAppliesToEveryShard() {
         reader.apply(write(MemberTable.EMPTY, views()), 1);
         assertThat(reader.views()).noneMatch(PeerView::allPeersContacted);

@@ -35,6 +35,12 @@ final class Counters {
         PARTITIONS("partitions"),
         /** Exports started by consumers of the change feed. */
         EXPORTS("exports"),
+        /** Requests for an export that a node refused because it was behind the consumer. */
+        EXPORTS_DEFERRED("exports_deferred"),
+        /** Erasure requests that were completed. */
+        ERASURES("erasures"),
+        /** Batches of imported lines. */
+        IMPORTS("imports"),
         /** Deltas applied by any node, including local deltas. */
         DELTAS("deltas"),
         /** Deltas in received frames, including duplicates. */

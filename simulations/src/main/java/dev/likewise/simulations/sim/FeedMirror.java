@@ -1,8 +1,11 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.GoneException;
@@ -42,6 +45,15 @@ final class FeedMirror {
 
     /** Null before the first page of an export. */
     private ClusterPosition at;
+
+    /** The last cursor of the change feed, which an export must not precede. Null before the first one. */
+    private ClusterPosition notBefore;
+
+    /** For each shard, what the node had applied when the last export began. */
+    private List<VersionVector> exported = List.of();
+
+    /** The same for the export from which {@link #notBefore} descends. */
+    private List<VersionVector> exportedBefore = List.of();
 
     /** The shard that is being exported, or the number of shards once the export is complete. */
     private int exportShard;
@@ -133,6 +145,14 @@ final class FeedMirror {
 
     private boolean export(ClusterReader reader, int limit) {
         if (at == null) {
+            if (notBefore != null
+                    && reader.awaitedBeforeExport(notBefore, node.process().stability())
+                            .isPresent()) {
+                world.counters.increment(Counter.EXPORTS_DEFERRED);
+                return false;
+            }
+            exported = node.process().views().stream().map(ShardView::applied).toList();
+            requireNotOlder();
             world.counters.add(Counter.EXPORTS, 1);
             at = reader.end();
             registers.clear();
@@ -167,10 +187,43 @@ final class FeedMirror {
             at = checkpoint(reader, page.next());
             page.writes().forEach(this::merge);
         }
+        notBefore = at;
+        exportedBefore = exported;
         if (!more) {
             requireResumable(reader, at);
         }
         return more;
+    }
+
+    /** Returns how much of a log the consumer had read. Of a closed log, that is what its last export included. */
+    private long readUpTo(ReplicaId origin, int shard) {
+        long seq = notBefore.positionIn(origin, shard).seq();
+        return notBefore.isOpen(origin)
+                ? seq
+                : Math.min(seq, exportedBefore.get(shard).seq(origin));
+    }
+
+    /** Checks that the export has each delta that the consumer has read and that another member still has. */
+    private void requireNotOlder() {
+        MemberTable members = node.process().members();
+        for (SimNode other : world.nodes) {
+            boolean isIntact = !other.isAbsent() && members.isActive(other.id) && !world.duplicated.contains(other.id);
+            for (int shard = 0; shard < exportedBefore.size() && isIntact; shard++) {
+                VersionVector kept = other.store().shard(shard).state().applied();
+                for (ReplicaId origin : kept.asMap().keySet()) {
+                    long due = Math.min(readUpTo(origin, shard), kept.seq(origin));
+                    // A position is ambiguous in a log that two disks have written. After any rollback, a node cannot
+                    // wait for a position in an active log either, because that log may never reach it again.
+                    boolean isComparable =
+                            members.isRetired(origin) ? !world.duplicated.contains(origin) : world.duplicated.isEmpty();
+                    require(
+                            !isComparable || exported.get(shard).seq(origin) >= due,
+                            "an export includes every surviving write that its consumer has read",
+                            "it ends at #" + exported.get(shard).seq(origin) + " of " + origin + " in shard " + shard
+                                    + ", but the consumer and " + other.id + " have #" + due);
+                }
+            }
+        }
     }
 
     /** A real consumer keeps only the bytes of its cursor. */
@@ -261,7 +314,8 @@ final class FeedMirror {
             return false;
         }
         catchUp();
-        return !readerAt(world, node).orElseThrow().lacksWritesOf(at);
+        return exportShard == world.shards()
+                && !readerAt(world, node).orElseThrow().lacksWritesOf(at);
     }
 
     private void require(boolean holds, String invariant, String detail) {

@@ -5,11 +5,12 @@ import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import dev.likewise.replication.replica.ReplicaSettings.RetentionSettings;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
+import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.List;
 
 /**
- * Scenarios in which change feed consumers read writes that only one disk has, and that disk is then rolled back. No
- * peer can detect such a rollback, so the replica is not retired and the consumers' cursors are the only evidence.
+ * Scenarios in which change feed consumers have read writes of a disk that is then lost or rolled back. No peer can
+ * detect the rollback of writes that it never had, so the consumers' cursors are the only evidence.
  */
 final class FeedScenarios {
     private static final long WAIT_MILLIS = 10_000;
@@ -34,7 +35,22 @@ final class FeedScenarios {
                     "rolled-back-log-trimmed-during-export",
                     "an export includes a like that a rollback erases, and the log is trimmed before the next page",
                     trimming(3),
-                    FeedScenarios::trimmedDuringExport));
+                    FeedScenarios::trimmedDuringExport),
+            Scenario.ofDisasters(
+                    "export-behind-a-retired-log",
+                    "a node learns of a retirement before it has the retired log, and consumers ask it for an export",
+                    Plan.faultFree(3),
+                    cluster -> exportBehindRetiredLog(cluster, false)),
+            Scenario.ofDisasters(
+                    "export-behind-a-closed-log",
+                    "consumers export after a retirement, and then move to a node that lacks part of the retired log",
+                    Plan.faultFree(3),
+                    cluster -> exportBehindRetiredLog(cluster, true)),
+            Scenario.ofDisasters(
+                    "export-before-a-retirement-is-known",
+                    "a node retires a replica whose writes still reach a third node, and is asked for an export",
+                    Plan.faultFree(3),
+                    FeedScenarios::exportBeforeRetirementIsKnown));
 
     private FeedScenarios() {}
 
@@ -102,6 +118,44 @@ final class FeedScenarios {
         mirrors.forEach(FeedMirror::catchUp);
         cluster.converge();
         cluster.requireCounts(3);
+    }
+
+    private static void exportBehindRetiredLog(Cluster cluster, boolean exportsAfterRetirement) {
+        List<FeedMirror> mirrors = cluster.simulation.mirrors;
+        ReplicaId lost = cluster.world.node(0).id;
+        like(cluster, "everywhere");
+        cluster.partition(0, 2);
+        cluster.world.network.partitions.stall(1, 2, 0);
+        like(cluster, "late");
+        mirrors.forEach(FeedMirror::catchUp);
+        cluster.lose(0);
+        cluster.retire(1, lost);
+        cluster.run(2_000);
+        cluster.require(
+                "node 2 knows of the retirement, but lacks the like",
+                cluster.shard(2).state().derived().contains(lost) && !cluster.likes(2, "late"));
+        for (int node : exportsAfterRetirement ? List.of(1, 2) : List.of(2)) {
+            mirrors.forEach(mirror -> mirror.moveTo(cluster.world.node(node)));
+            mirrors.forEach(FeedMirror::catchUp);
+        }
+        cluster.require("node 2 refuses both exports", cluster.counter(Counter.EXPORTS_DEFERRED) == 2);
+        cluster.converge();
+        cluster.requireMemberCounts(2);
+    }
+
+    private static void exportBeforeRetirementIsKnown(Cluster cluster) {
+        List<FeedMirror> mirrors = cluster.simulation.mirrors;
+        cluster.isolate(2);
+        cluster.retire(2, cluster.world.node(0).id);
+        like(cluster, "late");
+        cluster.run(200);
+        cluster.require("node 1 has the like", cluster.likes(1, "late"));
+        mirrors.forEach(FeedMirror::catchUp);
+        mirrors.forEach(mirror -> mirror.moveTo(cluster.world.node(2)));
+        mirrors.forEach(FeedMirror::catchUp);
+        cluster.require("node 2 refuses both exports", cluster.counter(Counter.EXPORTS_DEFERRED) == 2);
+        cluster.converge();
+        cluster.requireCounts(1);
     }
 
     /** Replicates one like, then partitions node 0 and returns a copy of its disk. */

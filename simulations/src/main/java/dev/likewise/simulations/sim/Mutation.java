@@ -331,6 +331,7 @@ enum Mutation {
                             view.tombstones(),
                             view.unapplied(),
                             view.forks(),
+                            view.retired(),
                             view.peers()),
                     outcome.faults(),
                     outcome.tally(),

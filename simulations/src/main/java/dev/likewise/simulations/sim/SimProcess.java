@@ -13,6 +13,7 @@ import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
+import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
@@ -107,6 +108,10 @@ final class SimProcess implements LinkDriver {
 
     List<ShardView> views() {
         return List.copyOf(views);
+    }
+
+    Stability stability() {
+        return gossip.stability();
     }
 
     /** The view of a shard that was published last. */

@@ -58,6 +58,7 @@ public final class ChangesFeature implements Feature {
     private static final int RETRY_SECONDS = 1;
 
     private final EventLog log;
+    private final NodeView view;
     private final OwnCell cell;
     private final ChangeStreams streams;
     private final LikeServices likes;
@@ -71,7 +72,7 @@ public final class ChangesFeature implements Feature {
         this.cell = cell;
         this.streams = new ChangeStreams(services.supervisor());
         this.log = log;
-
+        this.view = view;
         this.cursors = new Cursor(services.view().cursorScope());
         this.shards = view.placement().shards();
     }
@@ -254,13 +255,14 @@ public final class ChangesFeature implements Feature {
                 .filter(position -> position.isWithin(of));
     }
 
-    private static void requireNotBehind(ClusterReader reader, ClusterPosition position) {
-        if (reader.isBehind(position)) {
+    private void requireNotBehind(ClusterReader reader, ClusterPosition position) {
+        reader.awaitedBeforeExport(position, view.stability()).ifPresent(awaited -> {
             throw new ServiceException(
                             ErrorCode.NOT_READABLE,
-                            "this node is missing changes that you have read from another node; use that node, or wait. If its disk is lost, retire it")
+                            "this node may lack changes that you have read, and is waiting for " + awaited
+                                    + "; use another node, or wait. If a member's disk is lost, retire it")
                     .retryAfter(RETRY_SECONDS);
-        }
+        });
     }
 
     private Optional<ClusterPosition> position(String cursor) {

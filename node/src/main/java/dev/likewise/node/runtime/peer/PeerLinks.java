@@ -15,6 +15,7 @@ import dev.likewise.replication.link.Gossip.LinkStatus;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.stability.Stability;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -71,6 +72,7 @@ public final class PeerLinks implements Retirements {
     private volatile List<PeerStatus> status = List.of();
     private final Supplier<String> health;
     private volatile Map<ReplicaId, String> healthOfPeers = Map.of();
+    private volatile Stability stability;
     private volatile long droppedFrames;
     /** Released once this node's clock has been compared with those of all reachable peers. */
     private final CountDownLatch clockCompared = new CountDownLatch(1);
@@ -115,6 +117,7 @@ public final class PeerLinks implements Retirements {
         this.clockWatch = new ClockWatch(node.self().region(), settings.maxClockDriftMicros());
         this.inbox = inbox;
         this.node = node;
+        this.stability = new Stability(node.self(), MemberTable.EMPTY, List.of(), Set.of(), Map.of());
     }
 
     /**
@@ -213,6 +216,7 @@ public final class PeerLinks implements Retirements {
         statusTicks = now.ticks();
         status = board.map(gossip.status(), now.ticks());
         healthOfPeers = gossip.healthOfPeers();
+        stability = gossip.stability();
         checkClock();
         droppedFrames = table.droppedFrames();
         if (status.stream().allMatch(PeerLinks::isCompared)) {
@@ -318,6 +322,11 @@ public final class PeerLinks implements Retirements {
     /** Returns the last health summary from each connected peer, as of at most four ticks ago. */
     public Map<ReplicaId, String> healthOfPeers() {
         return healthOfPeers;
+    }
+
+    /** Returns the current state of this node, with the reports of its peers as of at most four ticks ago. */
+    public Stability stability() {
+        return stability.with(node.members().get(), node.views().get());
     }
 
     /** Frames dropped since the start because peers did not read; not those that faults dropped. */

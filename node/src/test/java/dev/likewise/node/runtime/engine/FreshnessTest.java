@@ -144,6 +144,7 @@ class FreshnessTest {
                     ShardView.TombstoneGauges.NONE,
                     VersionVector.EMPTY,
                     ForkTips.NONE,
+                    0,
                     Map.of(peer, progress)));
         }
     }

@@ -60,6 +60,7 @@ class ShardViewsTest {
                 TombstoneGauges.NONE,
                 VersionVector.EMPTY,
                 ForkTips.NONE,
+                0,
                 Map.of()));
     }
 }

@@ -521,7 +521,7 @@ paths:
           in: query
           description: >-
             Your last cursor for `/v1/changes`. A node that lacks changes before it responds with 503, because its
-            export would be older than your data.
+            export would be older than your data. If their origin is retired, it does so until no member can have them.
           schema:
             type: string
         - name: unsynced
@@ -5643,16 +5643,25 @@ components:
           description: Registers, counter entries, log entries and stored responses that contain the id.
     ErasureProgress:
       type: object
-      required: [erasures, behind, gone_within_ms]
+      required: [erasures, waiting_for, unreachable, gone_within_ms]
       properties:
         erasures:
           type: array
           description: In the order of the request, users first.
           items:
             $ref: "#/components/schemas/Erasure"
-        behind:
+        waiting_for:
           type: array
-          description: An erasure request stays open until these regions have reported.
+          description: >-
+            The replicas that the open requests are waiting for, including those in `unreachable`. A node that does not
+            process a request itself names the one that does.
+          items:
+            type: string
+        unreachable:
+          type: array
+          description: >-
+            While a request is open, the members that this node cannot reach. A configured peer that it has never
+            reached is listed by its address.
           items:
             type: string
         gone_within_ms:

@@ -168,7 +168,6 @@ final class NodeInstance implements AutoCloseable {
                 () -> joining,
                 Clock.systemUTC(),
                 supervisor);
-        eraser = new Eraser(config, engine, cell, home.files(), clock, supervisor);
         dataWatch = new DataWatch(
                 home.files().dir(),
                 () -> (RocksNodeStore) engine.store(),
@@ -184,6 +183,7 @@ final class NodeInstance implements AutoCloseable {
         LocalNode local = new LocalNode(self, engine::members, engine::views);
         links = new PeerLinks(
                 PeerSettings.of(config), local, clock::now, this::gossip, new Inbox(), this::healthSummary, supervisor);
+        eraser = new Eraser(config, engine, links::stability, cell, home.files(), clock, supervisor);
         split = new Split(
                 cell,
                 engine,

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -340,6 +341,42 @@ class ErasureAcrossRegionsTest {
     }
 
     @Test
+    void erasureCompletesWhileThePostKeepsGettingLikes() throws Exception {
+        TestCluster.tap(eu, POST, "before", true).get();
+        us.erasures().erase(List.of(OF_POST)).toCompletableFuture().get();
+
+        AtomicInteger users = new AtomicInteger();
+        Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> {
+            for (Node node : nodes) {
+                TestCluster.tap(node, POST, "u" + users.incrementAndGet(), true).get();
+            }
+            return stateOf(us, OF_POST) == ErasureState.REMOVED;
+        });
+
+        nodes.forEach(node -> assertThat(node.reads().registers(List.of(RegisterKey.like(POST, "before"))))
+                .noneMatch(stored -> stored.register().present()));
+    }
+
+    @Test
+    void erasureCompletesAfterARestartWithARetiredNodeAmongThePeers() throws Exception {
+        ReplicaId retired = us.view().self();
+        String address = "127.0.0.1:" + us.gossipAddress().getPort();
+        cluster.stop("us");
+        eu.erasures().erase(List.of(OF_USER)).toCompletableFuture().get();
+        eventually(() -> assertThat(
+                        ap.erasures().status(BOTH).toCompletableFuture().get().waitingFor())
+                .containsExactly(eu.view().self().toString(), retired.toString()));
+        cluster.stop("ap");
+        eu.retirements().retire(retired).toCompletableFuture().get();
+        cluster.stop("eu");
+
+        Node restarted = cluster.start(cluster.config("eu").with("peer", address));
+        cluster.start(cluster.config("ap"));
+
+        eventually(() -> assertThat(stateOf(restarted, OF_USER)).isEqualTo(ErasureState.REMOVED));
+    }
+
+    @Test
     void slowClockDoesNotCompleteAnErasureWhileARegionIsUnreachable() throws Exception {
         cluster.awaitConverged();
         Instant linked = Instant.now();
@@ -433,6 +470,16 @@ class ErasureAcrossRegionsTest {
 
     private void awaitStates(ErasureState expected) {
         nodes.forEach(node -> eventually(() -> assertThat(traces(node)).allMatch(one -> one.state() == expected)));
+    }
+
+    private static ErasureState stateOf(Node node, Erasure erasure) throws Exception {
+        return node.erasures()
+                .status(List.of(erasure))
+                .toCompletableFuture()
+                .get()
+                .erasures()
+                .get(0)
+                .state();
     }
 
     private static List<ErasureState> states(Node node) throws Exception {

@@ -126,13 +126,12 @@ class ArchitectureTest {
                     "BatchRoute",
                     "RedisWrites",
                     "Importer",
-                    "Eraser",
-                    "DataRemover"))
+                    "Eraser"))
             .should()
             .accessTargetWhere(methodsOf(Writes.class, "submit.*|sendTap")
                     .or(methodsOf(WriteSubmitter.class, "submit.*"))
                     .or(methodsOf(WriteWindow.class, "add"))
-                    .or(methodsOf(BackdatedWrites.class, "write|change|drop"))
+                    .or(methodsOf(BackdatedWrites.class, "write|change|drop|submit"))
                     .or(DescribedPredicate.describe(
                             "a TapExecutor",
                             access -> access.getTargetOwner().getSimpleName().endsWith("TapExecutor")

@@ -43,8 +43,8 @@ import picocli.CommandLine.Option;
             "Removes all likes, comments and settings of users or posts in all regions. This cannot be undone. The ids"
                     + " later disappear from logs, feeds and files as well; see docs/how-to/operate/erasure.md."
                     + " Erasing does not block a user, so revoke the tokens of bots first.",
-            "Exits with status 0 once the likes are removed, or with status 1 while a region is unreachable, in which"
-                    + " case the node completes the erasure later."
+            "Exits with status 0 once all nodes have removed the data. If a node is unreachable, it names that node and"
+                    + " exits with status 1, and the cluster completes the erasure later."
         },
         footer = {
             "",
@@ -200,19 +200,31 @@ public final class EraseCommand extends ClientCommand {
         confirmation.require(
                 shell, "would remove " + what + ", permanently and in all regions.", "erase", "nothing was removed");
         String audit = recordProofs(erasures.stream().map(Erasure::proof).toList(), output);
+        List<String> acceptedBy = replicas(cells);
         submit(cells, erasures, false);
         ErasureRequests after = new Polling(shell.time(), timeoutOr(WAIT))
                 .until(
                         now -> hasEnded(now)
+                                || isLost(now)
                                 || (likes(now) + comments(now) == 0
-                                        && (splitting || !now.behind().isEmpty())),
+                                        && (splitting || !now.unreachable().isEmpty())),
                         () -> submit(cells, erasures, true));
+        // A replacement may have only the proof of an earlier erasure of the same id.
+        if (isLost(after) || !replicas(cells).equals(acceptedBy)) {
+            throw new Failure(
+                    ExitCode.NO,
+                    "the node was replaced, and may have lost the erasure request: run this command again");
+        }
         if (output.isJson()) {
             output.json(json(before, after, false));
         } else {
             print(output, what, after, splitting, audit);
         }
         return hasEnded(after) ? ExitCode.OK : ExitCode.NO;
+    }
+
+    private static List<String> replicas(CellNodes cells) {
+        return cells.parts().stream().map(part -> part.node().self()).toList();
     }
 
     /** Calls every cell, because a post has likes in all of them and a user has comments in the first. */
@@ -233,10 +245,17 @@ public final class EraseCommand extends ClientCommand {
                     one.likes() + other.likes(),
                     one.comments() + other.comments()));
         }
-        List<String> behind = Stream.concat(a.behind().stream(), b.behind().stream())
-                .distinct()
-                .toList();
-        return new ErasureRequests(sums, behind, Math.max(a.goneWithinMs(), b.goneWithinMs()));
+        return combine(sums, List.of(a, b));
+    }
+
+    private static ErasureRequests combine(List<ErasureProgress> erasures, List<ErasureRequests> parts) {
+        Function<Function<ErasureRequests, List<String>>, List<String>> union = names ->
+                parts.stream().map(names).flatMap(List::stream).distinct().toList();
+        return new ErasureRequests(
+                erasures,
+                union.apply(ErasureRequests::waitingFor),
+                union.apply(ErasureRequests::unreachable),
+                parts.stream().mapToLong(ErasureRequests::goneWithinMs).max().orElseThrow());
     }
 
     /** Sends the erasures in batches and combines the responses. */
@@ -245,9 +264,7 @@ public final class EraseCommand extends ClientCommand {
                 erasures,
                 Erasures.REQUESTS_MAX,
                 piece -> node.erase(piece, dryRun).value());
-        ErasureRequests last = parts.get(parts.size() - 1);
-        return new ErasureRequests(
-                parts.stream().flatMap(part -> part.erasures().stream()).toList(), last.behind(), last.goneWithinMs());
+        return combine(parts.stream().flatMap(part -> part.erasures().stream()).toList(), parts);
     }
 
     /** Calls a function for each batch of a list. */
@@ -276,6 +293,11 @@ public final class EraseCommand extends ClientCommand {
         return requests.erasures().stream().allMatch(one -> one.state() == ErasureState.REMOVED);
     }
 
+    /** Whether the node has lost a request that it had accepted, because its disk was replaced. */
+    private static boolean isLost(ErasureRequests requests) {
+        return requests.erasures().stream().anyMatch(one -> one.state() == ErasureState.UNKNOWN);
+    }
+
     private static String describeIds(List<Erasure> erasures) {
         List<String> parts = new ArrayList<>();
         for (ErasureKind kind : ErasureKind.values()) {
@@ -293,13 +315,22 @@ public final class EraseCommand extends ClientCommand {
         } else if (likes(requests) + comments(requests) > 0) {
             output.verdict(
                     false, "the node is still removing " + describeData(requests) + "; it continues in the background");
-        } else if (splitting && requests.behind().isEmpty()) {
+        } else if (!requests.unreachable().isEmpty()) {
+            output.verdict(
+                    false, "removed " + what + " here, but cannot reach " + String.join(", ", requests.unreachable()));
+            output.line("The erasure request stays open, and completes when each of them reconnects or is retired.");
+        } else if (splitting) {
             output.verdict(false, "removed " + what + ", but a cell is splitting");
             output.line("The erasure request stays open and completes after the split.");
         } else {
-            String unreachable = requests.behind().isEmpty() ? "a node" : String.join(", ", requests.behind());
-            output.verdict(false, "removed " + what + ", but not in " + unreachable + ", which is unreachable");
-            output.line("The erasure request stays open. Its likes are removed when it reconnects.");
+            output.verdict(
+                    false,
+                    "removed " + what + " here, but is waiting for "
+                            + (requests.waitingFor().isEmpty()
+                                    ? "the next pass"
+                                    : String.join(", ", requests.waitingFor())));
+            output.line("The erasure request stays open until all nodes have the removals and have reached each of"
+                    + " their peers; see '" + Shell.program() + " cluster peers' on those nodes.");
         }
         long days = Math.max(1, (long)
                 Math.ceil(requests.goneWithinMs() / (double) Duration.ofDays(1).toMillis()));
@@ -315,7 +346,8 @@ public final class EraseCommand extends ClientCommand {
         json.put("likes", likes(before));
         json.put("comments", comments(before));
         json.put("ended", hasEnded(after));
-        json.put("behind", after.behind());
+        json.put("waiting_for", after.waitingFor());
+        json.put("unreachable", after.unreachable());
         json.put("gone_within_ms", after.goneWithinMs());
         json.put("erasures", after.erasures());
         return json;

@@ -158,7 +158,7 @@ final class ProofAudit {
     private static String describe(ErasureFindings one, Found found) {
         return switch (one.state()) {
             case UNKNOWN -> "unknown proof on this node";
-            case OPEN -> "the request is waiting for an unreachable node";
+            case OPEN -> "not all nodes have confirmed the removal; 'erase' names them";
             case REMOVED ->
                 one.likes() > 0 ? "the id has new likes" : "likes removed; tombstones and logs have not expired yet";
             case IN_FILES -> "remains only in data files, until " + found.last().scrubBy() + " or --repair";

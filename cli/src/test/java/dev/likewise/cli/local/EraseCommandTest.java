@@ -101,7 +101,7 @@ class EraseCommandTest {
 
         CommandRun.of("fault", "eu", "--heal", "--admin", us.admin());
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
-        assertThat(run.out()).contains("removed 2 likes of 2 users, but not in eu, which is unreachable");
+        assertThat(run.out()).contains("removed 2 likes of 2 users here, but cannot reach eu/eu-1/");
         List<String> all = Files.readAllLines(proofs);
         assertThat(all).as("the proofs of an earlier run stay").hasSize(3).startsWith(PROOF_OF_ANN);
         Files.write(proofs, all.subList(1, 3));

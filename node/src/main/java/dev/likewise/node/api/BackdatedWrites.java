@@ -48,7 +48,8 @@ public final class BackdatedWrites {
                         .toList());
     }
 
-    private static List<WriteResult> submit(Writes writes, List<PendingWrite> all) throws InterruptedException {
+    /** Like {@link #write}, for any writes that have no completion handlers yet. */
+    public static List<WriteResult> submit(Writes writes, List<PendingWrite> all) throws InterruptedException {
         List<CompletableFuture<WriteResult>> futures =
                 all.stream().map(BackdatedWrites::futureOf).toList();
         List<WriteResult> results = new ArrayList<>(all.size());

@@ -26,7 +26,8 @@ final class FakeErasures implements Erasures {
                 erasures.stream()
                         .map(one -> new ErasureProgress(one.proof(), state, 3, 2))
                         .toList(),
-                List.of("eu"),
+                List.of("eu/eu-1/1"),
+                List.of("eu/eu-1/1"),
                 1_000));
     }
 

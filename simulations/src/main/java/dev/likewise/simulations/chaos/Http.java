@@ -78,12 +78,12 @@ public final class Http {
     }
 
     /**
-     * Calls the admin API.
+     * Calls the admin API, and returns the response, which is a missing node if there is no body.
      *
      * @param body JSON
      * @throws IOException unless the status is 2xx
      */
-    public void call(String method, String url, String body) throws IOException, InterruptedException {
+    public JsonNode call(String method, String url, String body) throws IOException, InterruptedException {
         HttpRequest request = request(url)
                 .timeout(ADMIN_TIMEOUT)
                 .header("Content-Type", "application/json")
@@ -93,6 +93,7 @@ public final class Http {
         if (response.statusCode() / 100 != 2) {
             throw new IOException(method + " " + url + ": " + response.statusCode() + " " + response.body());
         }
+        return json(response.body());
     }
 
     /** Reads a stream line by line, until it breaks or the subscriber cancels. */

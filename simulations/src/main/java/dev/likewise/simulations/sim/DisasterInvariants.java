@@ -4,6 +4,7 @@ import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
@@ -113,6 +114,7 @@ final class DisasterInvariants implements World.Checker {
                 }
             }
             touched.forEach(subject -> RowInvariants.audit(node, shard, subject));
+            world.erasures.committed(node, outcome);
         });
     }
 
@@ -123,13 +125,21 @@ final class DisasterInvariants implements World.Checker {
                 .forEach((subject, entries) -> CountInvariants.requireNotNegative(node, shard, subject, entries));
         for (StepOutcome.ReplicaFault fault : outcome.faults()) {
             world.trace.log(node.index, shard, () -> "reports " + EventTrace.fault(fault));
-            if (fault.kind().requiresQuarantine()
-                    && !isSuspect(node.id)
-                    && donors.getOrDefault(node.id, Set.of()).stream().noneMatch(this::isSuspect)) {
+            if (fault.kind().requiresQuarantine() && !hasSuspectData(node)) {
                 throw new InvariantViolation(
                         "a member with an intact disk never has to re-bootstrap", node, shard, EventTrace.fault(fault));
             }
         }
+    }
+
+    /** Whether a node may differ from what the members believe that it has. */
+    boolean isSuspect(SimNode node) {
+        return node.isAlone() || hasSuspectData(node);
+    }
+
+    private boolean hasSuspectData(SimNode node) {
+        return isSuspect(node.id)
+                || donors.getOrDefault(node.id, Set.of()).stream().anyMatch(this::isSuspect);
     }
 
     /** Whether a replica's data, and a snapshot of it, may lack what the cluster has purged. */
@@ -221,7 +231,7 @@ final class DisasterInvariants implements World.Checker {
         }
         int shard = world.shardOf(tap.key());
         LwwRegister tombstone = purged.getOrDefault(tap.key(), LwwRegister.NEVER);
-        if (!isRemoval(tap) && ExpectedShard.beats(tombstone, tap.register())) {
+        if (!mayBeRedated(tap) && ExpectedShard.beats(tombstone, tap.register())) {
             throw new InvariantViolation(
                     "recovery never revives a write that a purged tombstone has removed",
                     node,
@@ -234,7 +244,7 @@ final class DisasterInvariants implements World.Checker {
         if (time.equals(tap.stamp().time()) || tied) {
             return;
         }
-        if (!isRemoval(tap)
+        if (!mayBeRedated(tap)
                 || !result.before().isNever()
                 || isAboveHorizon(node, tap, tap.stamp().time())) {
             throw new InvariantViolation(
@@ -252,7 +262,7 @@ final class DisasterInvariants implements World.Checker {
         HybridTimestamp time = register.body().isRanked()
                 ? HybridTimestamp.min(register.since(), tap.stamp().time())
                 : tap.stamp().time();
-        if (isRemoval(tap) || isAboveHorizon(node, tap, time)) {
+        if (mayBeRedated(tap) || isAboveHorizon(node, tap, time)) {
             throw new InvariantViolation(
                     "recovery withholds neither a removal nor a write above the horizon",
                     node,
@@ -262,8 +272,13 @@ final class DisasterInvariants implements World.Checker {
         excused.merge(tap.key(), register, DisasterInvariants::newer);
     }
 
-    private static boolean isRemoval(LostWrites.LostWrite tap) {
-        return !tap.present() || tap.register().body().isFinal();
+    /** Removals cannot revive anything. Neither can an erasure's registers, or the index through which it searches. */
+    private static boolean mayBeRedated(LostWrites.LostWrite tap) {
+        Relation relation = tap.key().subject().relation();
+        return !tap.present()
+                || tap.register().body().isFinal()
+                || relation == Relation.ERASURE
+                || relation == Relation.WROTE;
     }
 
     private boolean isAboveHorizon(SimNode node, LostWrites.LostWrite tap, HybridTimestamp time) {
@@ -286,7 +301,10 @@ final class DisasterInvariants implements World.Checker {
         List<SimNode> members = members();
         boolean work = members.stream()
                 .allMatch(node -> node.process() != null && node.process().storeHealthy());
-        if (!work || !world.disasters.isStable() || !workload.isIdle()) {
+        if (!work
+                || !world.disasters.isStable()
+                || !workload.isIdle()
+                || members.stream().anyMatch(world.erasures::isOpenAt)) {
             return false;
         }
         for (int shard = 0; shard < world.shards(); shard++) {
@@ -325,6 +343,7 @@ final class DisasterInvariants implements World.Checker {
             }
         }
         ConvergenceInvariants.requireCounts(members);
+        members.forEach(world.erasures::checkConverged);
         requireLastTaps(
                 members.get(0),
                 "no tap with the durability region is lost with one disk",

@@ -255,8 +255,8 @@ final class Disasters {
                 : random.pick(List.of(StartMode.JOINING, StartMode.BOOTSTRAP));
     }
 
-    /** Called when a node has acknowledged a tap as durable in the region. Sometimes destroys its disk immediately. */
-    void respondedInRegion(SimNode node) {
+    /** Sometimes destroys a node's disk right after an event, such as a response that promised a second copy. */
+    void mayLose(SimNode node, String event) {
         if (!plan.equals(Plan.NOTHING) && random.chance(LOST_AFTER_RESPONSE_PERCENT)) {
             world.time.after(0, () -> {
                 if (!stopped
@@ -266,7 +266,7 @@ final class Disasters {
                         && members().size() > 1) {
                     world.counters.increment(Counter.LOST_AFTER_RESPONSE);
                     world.trace.log(
-                            InvariantViolation.ANY, () -> "DISASTER: lose " + node.id + " right after a response");
+                            InvariantViolation.ANY, () -> "DISASTER: lose " + node.id + " right after " + event);
                     lose(node);
                 }
             });
@@ -437,5 +437,34 @@ final class Disasters {
     /** Stops injecting disasters. */
     void heal() {
         stopped = true;
+        if (world.erasures.anyRequested()) {
+            removeDeadPeers();
+        }
+    }
+
+    /**
+     * An erasure waits for every configured peer. If one was destroyed before any member learned its address, the
+     * operator has to remove it from the settings.
+     */
+    private void removeDeadPeers() {
+        for (SimNode node : members()) {
+            if (node.process() != null && world.erasures.isOpenAt(node)) {
+                List<String> dead = world.nodes.stream()
+                        .filter(SimNode::isAbsent)
+                        .map(absent -> SimNode.addressOf(absent.index))
+                        .filter(node.process().stability().unmetPeers()::contains)
+                        .filter(address -> node.process().members().asMap().values().stream()
+                                .noneMatch(member -> member.gossip().contains(address)))
+                        .toList();
+                if (!dead.isEmpty()) {
+                    node.peers = node.peers.stream()
+                            .filter(peer -> !dead.contains(peer))
+                            .toList();
+                    node.stop();
+                    node.boot();
+                }
+            }
+        }
+        world.time.afterMillis(ISOLATED_MAX_MILLIS, this::removeDeadPeers);
     }
 }

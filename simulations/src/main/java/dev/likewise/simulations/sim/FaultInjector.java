@@ -6,7 +6,7 @@ import dev.likewise.simulations.sim.Plan.Faults.Kind;
 
 /** Injects the faults that a {@link Faults} describes, until {@link #heal} ends them. */
 final class FaultInjector {
-    private static final long WRONG_CENTURY_MICROS = -40L * 365 * 86_400 * 1_000_000;
+    static final long WRONG_CENTURY_MICROS = -40L * 365 * 86_400 * 1_000_000;
 
     private final World world;
     private final Faults plan;

@@ -6,12 +6,18 @@ import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.node.api.PendingWrite;
+import dev.likewise.node.api.Reads;
+import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.ChangeBatch;
@@ -29,11 +35,14 @@ import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.replica.Now;
+import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.replica.Replica;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
+import dev.likewise.replication.stability.Stability;
+import dev.likewise.replication.stability.Stability.MemberReport;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.ShardReader;
@@ -50,6 +59,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -492,6 +503,63 @@ enum Mutation {
             return broken.build();
         }
     },
+    /** An erasure completes when its node has the writes of all members, whether or not they have its removals. */
+    REMOVALS_NOT_AWAITED(null, Mode.DISASTERS) {
+        @Override
+        Stability stability(Stability correct) {
+            return withApplied(correct, VersionVector::merge);
+        }
+    },
+    /** An erasure completes when all members have its removals, although it lacks some of their writes. */
+    WRITES_NOT_AWAITED(null, "erasure-lacks-a-retired-log") {
+        @Override
+        Stability stability(Stability correct) {
+            return withApplied(correct, Mutation::shared);
+        }
+    },
+    /** An erasure removes a user's index entry together with the comment to which it leads. */
+    INDEX_REMOVED_EARLY(null, "erasure-loses-a-deletion") {
+        @Override
+        List<PendingWrite> erasureWrites(List<PendingWrite> correct, Reads node) {
+            List<PendingWrite> writes = new ArrayList<>(correct);
+            correct.stream()
+                    .filter(write -> write.key().subject().relation().holdsComments())
+                    .flatMap(write -> node.rowsOf(write.key().element(), Relation.WROTE, Optional.empty(), 1).stream())
+                    .forEach(entry ->
+                            writes.add(PendingWrite.of(TapRequest.plain(entry.key(), false, TapRequest.Age.now()))));
+            return writes;
+        }
+    },
+    /** An erasure writes its proof only when it removes the request. */
+    PROOF_NOT_AWAITED(null, Mode.DISASTERS) {
+        @Override
+        List<PendingWrite> erasureWrites(List<PendingWrite> correct, Reads node) {
+            List<PendingWrite> writes = new ArrayList<>(correct);
+            writes.removeIf(write -> write.key().subject().equals(Erasure.PROOFS));
+            correct.stream()
+                    .filter(write -> write.key().subject().relation() == Relation.ERASURE)
+                    .flatMap(write -> Erasure.namedBy(write.key()).stream())
+                    .map(erasure -> TapRequest.plain(Erasure.proofKey(erasure.proof()), true, TapRequest.Age.now()))
+                    .forEach(proof -> writes.add(0, PendingWrite.of(proof)));
+            return writes;
+        }
+    },
+    /** A node takes its copy of a retired log for complete, although another member has more of it. */
+    RETIRED_LOG_CLOSED_EARLY(null, "export-behind-a-retired-log") {
+        @Override
+        Stability stability(Stability correct) {
+            return withApplied(correct, Mutation::shared);
+        }
+    },
+    /** A node trusts the report of a member that may still be receiving deltas from a retired replica. */
+    RETIREMENT_NOT_CONFIRMED(null, "export-before-a-retirement-is-known") {
+        @Override
+        Stability stability(Stability correct) {
+            return withReports(
+                    correct,
+                    (own, peer) -> peer.withMembership(correct.members().retired(), peer.allPeersContacted()));
+        }
+    },
     /** The taps in a quarantined store are not recovered. */
     NO_TAP_RECOVERY(null, Mode.DISASTERS) {
         @Override
@@ -582,6 +650,16 @@ enum Mutation {
         return published;
     }
 
+    /** Returns what a node believes that the members have. */
+    Stability stability(Stability correct) {
+        return correct;
+    }
+
+    /** Returns the writes that a node submits for a pass of an erasure. */
+    List<PendingWrite> erasureWrites(List<PendingWrite> correct, Reads node) {
+        return correct;
+    }
+
     /** A page of the change feed. */
     ChangeBatch changes(ClusterReader reader, ClusterPosition after, int limit) {
         return reader.page(after, limit);
@@ -662,6 +740,37 @@ enum Mutation {
 
     /** Observes an input before it reaches a shard. */
     void delivered(SimProcess process, int shard, Input input) {}
+
+    private static Stability withReports(Stability correct, BiFunction<ShardView, PeerView, PeerView> change) {
+        Map<ReplicaId, MemberReport> reports = new TreeMap<>(correct.reports());
+        reports.replaceAll((member, report) -> new MemberReport(
+                report.receivedAt(),
+                report.retiring(),
+                correct.views().stream()
+                        .map(own -> change.apply(own, report.shards().get(own.shard())))
+                        .toList()));
+        return new Stability(correct.self(), correct.members(), correct.views(), correct.unmetPeers(), reports);
+    }
+
+    /** Replaces each reported applied vector with a function of it and the node's own. */
+    private static Stability withApplied(Stability correct, BinaryOperator<VersionVector> change) {
+        return withReports(
+                correct,
+                (own, peer) -> new PeerView(
+                        change.apply(own.applied(), peer.applied()),
+                        peer.purged(),
+                        peer.includedUntil(),
+                        peer.pending(),
+                        peer.retired(),
+                        peer.allPeersContacted()));
+    }
+
+    /** Returns the deltas that both vectors include. */
+    private static VersionVector shared(VersionVector a, VersionVector b) {
+        Map<ReplicaId, LogPosition> both = new TreeMap<>(a.asMap());
+        both.replaceAll((origin, position) -> position.seq() <= b.seq(origin) ? position : b.of(origin));
+        return VersionVector.of(both);
+    }
 
     private static ReplicaSettings with(ReplicaSettings correct, int window, long relayGrace, long resend) {
         return new ReplicaSettings(

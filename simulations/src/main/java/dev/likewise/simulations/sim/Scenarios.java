@@ -159,6 +159,7 @@ final class Scenarios {
                     RestoreScenarios.ALL,
                     AntiEntropyScenarios.ALL,
                     FeedScenarios.ALL,
+                    ErasureScenarios.ALL,
                     RegionScenarios.ALL,
                     CommentScenarios.ALL)
             .flatMap(List::stream)

@@ -5,14 +5,18 @@ import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.PendingWrite;
+import dev.likewise.node.api.Reads;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.proto.Frame;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
+import dev.likewise.replication.replica.StepOutcome.WriteResult.WriteResultKind;
 import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.simulations.sim.Counters.Counter;
@@ -21,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * One process of a node, which runs the production links, drivers and replicas on virtual time. It follows the driver
@@ -32,6 +37,7 @@ final class SimProcess implements LinkDriver {
     final SimNode node;
     final SeededRandom random;
     final SimRegion simRegion;
+    final SimEraser eraser;
     private final World world;
     private final Gossip gossip;
     private final List<ShardView> views = new ArrayList<>();
@@ -64,6 +70,7 @@ final class SimProcess implements LinkDriver {
                 links.redialMaxMillis());
         ClusterMember addresses = new ClusterMember(0, List.of(node.address()), List.of(), false);
         recovery = new TapRecovery(world, this);
+        eraser = new SimEraser(world, this);
         simRegion = new SimRegion(world, this);
         gossip = new Gossip(
                 settings, node.id, addresses, members, this::views, random.generator(), this, simRegion.region);
@@ -75,6 +82,9 @@ final class SimProcess implements LinkDriver {
         }
         tickLinks();
         tickShards();
+        if (world.erasures != null && world.erasures.anyRequested()) {
+            eraser.start();
+        }
     }
 
     private void tickLinks() {
@@ -111,7 +121,7 @@ final class SimProcess implements LinkDriver {
     }
 
     Stability stability() {
-        return gossip.stability();
+        return world.mutation.stability(gossip.stability());
     }
 
     /** The view of a shard that was published last. */
@@ -262,6 +272,42 @@ final class SimProcess implements LinkDriver {
         run(() -> deliver(world.shardOf(tap.key()), tap));
     }
 
+    /** Whether features may read and write. A real node whose clock is decades off rejects all writes. */
+    boolean servesFeatures() {
+        return acceptsWrites()
+                && storeHealthy
+                && world.time.now() >= pausedUntil
+                && node.clock.skewMicros() != FaultInjector.WRONG_CENTURY_MICROS;
+    }
+
+    Reads reads() {
+        return new StoreReads(node.store(), world.plan.placement());
+    }
+
+    /**
+     * Submits the writes of a feature.
+     *
+     * @param done told whether all have succeeded, unless the process ends first
+     */
+    void write(List<PendingWrite> writes, Consumer<Boolean> done) {
+        List<Boolean> results = new ArrayList<>();
+        Consumer<Boolean> ended = succeeded -> {
+            results.add(succeeded);
+            if (results.size() == writes.size()) {
+                after(0, () -> done.accept(!results.contains(false)));
+            }
+        };
+        for (PendingWrite write : writes) {
+            deliver(write.onCompletion(
+                    Runnable::run,
+                    (result, durability) -> ended.accept(result.kind() != WriteResultKind.CLOCK_REFUSED),
+                    reason -> ended.accept(false)));
+        }
+        if (writes.isEmpty()) {
+            done.accept(true);
+        }
+    }
+
     /** Requests that a subject's shards purge its counter entries, as a node does when it erases a post. */
     void purgeEntries(Subject subject) {
         for (int shard : world.plan.placement().shardsOf(subject)) {
@@ -272,6 +318,9 @@ final class SimProcess implements LinkDriver {
     void respond(StepOutcome durable) {
         for (StepOutcome.WriteReply reply : durable.replies()) {
             reply.write().recovered().ifPresent(lost -> recovery.responded(lost, reply.result()));
+            if (reply.write() instanceof PendingWrite write) {
+                write.complete(reply.result(), Durability.NODE);
+            }
         }
         simRegion.durable(durable);
     }
@@ -279,6 +328,8 @@ final class SimProcess implements LinkDriver {
     void fail(Input.LocalWrite tap, Attempt.State how) {
         if (tap instanceof Attempt attempt) {
             attempt.end(how);
+        } else if (tap instanceof PendingWrite write) {
+            write.fail(how.name());
         } else {
             recovery.failed();
         }

@@ -271,7 +271,7 @@ final class SimRegion implements Region.Host {
             world.regionInvariants.responded(node, attempt, durability);
             attempt.respond(durability);
             if (durability == Durability.REGION && world.disasters != null) {
-                world.disasters.respondedInRegion(node);
+                world.disasters.mayLose(node, "a response");
             }
         }
     }

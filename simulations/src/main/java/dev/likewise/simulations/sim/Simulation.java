@@ -17,7 +17,7 @@ class Simulation {
     private static final long SETTLE_MILLIS = 1_000;
     private static final long QUIET_MILLIS = 1_000;
 
-    private static final int ERASED_POSTS = 40;
+    private static final int PURGE_REQUESTS = 40;
 
     final World world;
     final Workload workload;
@@ -49,7 +49,7 @@ class Simulation {
         bootLater(world.nodes.subList(world.plan.bootstrapNodes(), world.nodes.size()), joins);
         SeededRandom reading = joins.split();
         pageCheckers.forEach(checker -> checker.start(reading.split()));
-        erasePosts(joins.split());
+        purgeCounterEntries(joins.split());
         mirrors.forEach(mirror -> mirror.start(joins.split()));
         workload.start();
         faults.start();
@@ -69,8 +69,8 @@ class Simulation {
     }
 
     /** Requests at random times that nodes purge a post's counter entries; the nodes must decide when that is safe. */
-    final void erasePosts(SeededRandom random) {
-        int requests = random.chance(50) ? ERASED_POSTS : 0;
+    final void purgeCounterEntries(SeededRandom random) {
+        int requests = random.chance(50) ? PURGE_REQUESTS : 0;
         for (int i = 0; i < requests; i++) {
             SimNode node = random.pick(world.nodes);
             Subject post = Subject.post("p" + random.below(world.plan.work().posts()));
@@ -266,6 +266,7 @@ class Simulation {
     /** A schedule in which {@link Disasters} destroys disks and retires replicas, in addition to all other faults. */
     private static final class WithDisasters extends Simulation {
         private static final int BOUND_FACTOR = 4;
+        private static final int ERASURES_PERCENT = 40;
 
         private final Disasters.Plan plan;
         private final DisasterInvariants invariants;
@@ -276,6 +277,7 @@ class Simulation {
             plan = disasters;
             invariants = new DisasterInvariants(world, workload);
             world.checker = invariants;
+            world.erasures = new ErasureInvariants(world, invariants);
             world.disasters = new Disasters(world, disasters, invariants, random.split());
             boots = random.split();
             // A new node must find a peer, whichever nodes are gone by then. A spare would block purging while absent.
@@ -291,8 +293,11 @@ class Simulation {
             world.nodes.subList(machines, world.nodes.size()).forEach(SimNode::destroy);
             boot();
             bootLater(world.nodes.subList(world.plan.bootstrapNodes(), machines), boots);
-            erasePosts(boots.split());
+            purgeCounterEntries(boots.split());
             mirrors.forEach(mirror -> mirror.start(boots.split()));
+            if (boots.chance(ERASURES_PERCENT)) {
+                new ErasureWorkload(world).start(boots.split());
+            }
             workload.start();
             faults.start();
             world.disasters.start();

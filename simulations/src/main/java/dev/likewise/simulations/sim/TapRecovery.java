@@ -1,5 +1,6 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.node.feature.erasure.ErasureRecoveryFilter;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
@@ -8,6 +9,7 @@ import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Recovers the taps that exist only in the store of a previous incarnation, as soon as the node has joined. The
@@ -37,12 +39,14 @@ final class TapRecovery {
     private void begin(SimNode.DiskImage quarantined) {
         failed = false;
         List<Input.LocalWrite> taps = new ArrayList<>();
+        Function<LostWrites.LostWrite, Optional<LostWrites.LostWrite>> withoutErased =
+                new ErasureRecoveryFilter(process.reads(), quarantined.store()).forNextBatch();
         for (int shard = 0; shard < quarantined.store().shards(); shard++) {
             LostWrites lost = lostTaps(quarantined, shard);
             for (Optional<List<LostWrites.LostWrite>> some = lost.next(); some.isPresent(); some = lost.next()) {
                 for (LostWrites.LostWrite tap : some.get()) {
                     if (tap.finding() != LostWrites.Finding.RECOVERED) {
-                        taps.add(new Input.LocalWrite(tap));
+                        withoutErased.apply(tap).map(Input.LocalWrite::new).ifPresent(taps::add);
                     }
                 }
             }

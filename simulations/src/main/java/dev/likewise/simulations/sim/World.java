@@ -73,6 +73,9 @@ final class World {
     /** Destroys disks and retires replicas; null in schedules without disasters. */
     Disasters disasters;
 
+    /** Null in schedules without disasters, whose invariants expect no writes other than the users' taps. */
+    ErasureInvariants erasures;
+
     World(Plan plan, Mutation mutation, SeededRandom random, boolean traced) {
         this.plan = plan;
         this.mutation = mutation;

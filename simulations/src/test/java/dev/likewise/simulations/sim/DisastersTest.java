@@ -28,6 +28,9 @@ class DisastersTest {
             assertThat(counters.of(counter)).as(counter.name()).isPositive();
         }
         assertThat(counters.of(Counter.RECOVERED)).isPositive();
+        assertThat(counters.of(Counter.ERASURES)).isPositive();
+        assertThat(counters.of(Counter.IMPORTS)).isPositive();
+        assertThat(counters.of(Counter.EXPORTS_DEFERRED)).isPositive();
         assertThat(counters.of(Counter.LOST_WHILE_REBOOTSTRAPPING)).isPositive();
         for (Counter counter : new Counter[] {
             Counter.FORWARDED, Counter.DECLINED, Counter.FAILOVERS, Counter.REPLAYS, Counter.LOST_AFTER_RESPONSE

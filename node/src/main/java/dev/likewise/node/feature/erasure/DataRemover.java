@@ -1,31 +1,23 @@
 package dev.likewise.node.feature.erasure;
 
 import dev.likewise.crdt.Comment;
-import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
-import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.ErasureRule;
 import dev.likewise.crdt.Relation.IdType;
-import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.BackdatedWrites;
-import dev.likewise.node.api.OwnCell;
-import dev.likewise.node.api.Reads;
-import dev.likewise.node.runtime.engine.Engine;
+import dev.likewise.node.api.PendingWrite;
+import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
-import dev.likewise.replication.store.ElementRow;
-import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.PresentElement;
-import dev.likewise.replication.store.UnreadableRow;
-import dev.likewise.replication.store.UnreadableRowException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,17 +25,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
- * Finds and removes everything that this node stores about some users or posts. Not thread-safe; all methods block.
+ * Finds everything that this node stores about some users or posts, and emits the writes that remove it. The writes may
+ * be applied in any order. Not thread-safe; blocks on disk reads.
  *
- * <p>Some registers are the only path to others: a user's index leads to the user's comments, and a comment leads to
- * its replies and likes. Because a partitioned region may still add to these, such a register is kept until the
- * <i>final</i> pass of a request, and is removed only after everything it leads to is durably removed.
+ * <p>Some registers are <i>paths</i> to others: a user's index leads to the user's comments, and a comment leads to its
+ * replies and likes. A path is removed only when it leads to nothing, so that another node can always take over.
  */
 final class DataRemover {
-    private static final int PAGE = 1_000;
+    private static final int THREADS_CACHED = 10_000;
 
     private static final List<Relation> OF_POST = erasedByKey(Relation::subject, IdType.POST);
     private static final List<Relation> OF_USER = erasedByKey(Relation::subject, IdType.USER);
@@ -51,124 +42,39 @@ final class DataRemover {
     private static final List<Relation> OF_COMMENT = erasedByKey(Relation::subject, IdType.COMMENT_ID);
     private static final List<Relation> WITH_COMMENT = erasedByKey(Relation::element, IdType.COMMENT_ID);
 
-    private final Engine engine;
-    private final OwnCell cell;
-    private final ShardPlacement placement;
-    private final Supplier<HybridTimestamp> now;
+    /** The result of one pass for one id. */
+    enum Remainder {
+        /** The pass has changed a comment or something attached to one, which other members may still be copying. */
+        COPIES,
+        /** Only paths remain. */
+        PATHS,
+        NOTHING
+    }
 
-    // Removals are batched, because each write waits for an fsync.
-    private final List<RegisterKey> removals = new ArrayList<>();
-    private final Map<RegisterKey, RegisterMutator> changes = new LinkedHashMap<>();
+    private final RegisterScan store;
+    private final Set<Erasure> erasures;
+    private final HybridTimestamp now;
+    private final Consumer<PendingWrite> writes;
+
+    /** For recently scanned threads, the erased users whom they mentioned. Bots often reply in the same threads. */
+    private final Map<Subject, Set<String>> mentionsByThread = new HashMap<>();
+
+    private long removals;
+
+    // The state of the current call of removeData.
+    private boolean removesPaths;
+    private boolean foundCopies;
+    private boolean keptPaths;
 
     /**
-     * @param now supplies the timestamps of the writes
+     * @param erasures all erasures for which {@link #removeData} will be called
+     * @param now the timestamp of the writes
      */
-    DataRemover(Engine engine, OwnCell cell, ShardPlacement placement, Supplier<HybridTimestamp> now) {
-        this.engine = engine;
-        this.cell = cell;
-        this.placement = placement;
+    DataRemover(RegisterScan store, Set<Erasure> erasures, HybridTimestamp now, Consumer<PendingWrite> writes) {
+        this.store = store;
+        this.erasures = erasures;
         this.now = now;
-    }
-
-    /** Receives each item of a scan. */
-    private interface Visitor<T> {
-        void visit(T found) throws InterruptedException;
-    }
-
-    /**
-     * Removes the data of users.
-     *
-     * @param finalPass whether this node has received everything that was written before the requests
-     */
-    void users(Set<String> users, boolean finalPass) throws InterruptedException {
-        List<RegisterKey> index = new ArrayList<>();
-        for (String user : users) {
-            removeRowsOf(user);
-            for (Relation relation : OF_USER) {
-                removeAll(new Subject(relation, user));
-            }
-            Subject wrote = Subject.writtenBy(user);
-            forEachElement(wrote, comment -> {
-                index.add(new RegisterKey(wrote, comment.element()));
-                if (index.size() >= PAGE) {
-                    deleteComments(index, users, finalPass);
-                }
-            });
-        }
-        deleteComments(index, users, finalPass);
-        flush();
-    }
-
-    private void removeRowsOf(String user) throws InterruptedException {
-        // A single seek checks all 32 reaction relations, which sort last. Most users have no rows in them.
-        ElementRow beforeReactions = new ElementRow(
-                user,
-                HybridTimestamp.ZERO,
-                new Subject(Relation.of(Relation.reaction(0).id() - 1), user));
-        boolean hasReactions = engine.store().elementRows(Optional.of(beforeReactions), 1).stream()
-                .anyMatch(row -> row.element().equals(user));
-        for (Relation relation : WITH_USER) {
-            if (hasReactions || !relation.isReaction()) {
-                forEachRow(user, relation, this::remove);
-            }
-        }
-    }
-
-    /** Deletes the comments that the index entries refer to, and clears the list. */
-    private void deleteComments(List<RegisterKey> index, Set<String> users, boolean last) throws InterruptedException {
-        Set<Subject> threads = new HashSet<>();
-        for (RegisterKey row : index) {
-            String user = row.subject().id();
-            for (RegisterKey key : keysOfComment(row.element())) {
-                if (key.subject().relation() == Relation.REPLY) {
-                    threads.add(key.subject());
-                }
-                Optional<Comment> undeleted = register(key).flatMap(Comment::undeleted);
-                // Any user can submit the id of another user's comment, so only the body identifies the author.
-                if (undeleted.isEmpty() || undeleted.get().author().equals(user)) {
-                    removeDependents(key, relation -> relation.erasure() == ErasureRule.WITH_TEXT);
-                    if (undeleted.isPresent()) {
-                        change(key, Comment.delete(user));
-                    }
-                }
-            }
-        }
-        // Flush first, because a key can have only one pending change and a deleted reply needs no second one.
-        flush();
-        for (Subject thread : threads) {
-            removeMentions(thread, users);
-        }
-        if (last && !index.isEmpty()) {
-            flush();
-            write(index, 0);
-        }
-        index.clear();
-    }
-
-    /** Scanning the thread is sufficient, because a reply can only mention the author of another reply in it. */
-    private void removeMentions(Subject thread, Set<String> users) throws InterruptedException {
-        forEachElement(thread, reply -> {
-            String mention =
-                    Comment.undeleted(reply.register()).map(Comment::mention).orElse("");
-            if (users.contains(mention)) {
-                change(new RegisterKey(thread, reply.element()), Comment.unmention(mention));
-            }
-        });
-    }
-
-    /** Removes the registers that name a comment, such as its pin and its reports, in the selected relations. */
-    private void removeDependents(RegisterKey comment, Predicate<Relation> selected) throws InterruptedException {
-        String id = comment.element();
-        for (Relation relation : OF_COMMENT) {
-            if (selected.test(relation)) {
-                removeAll(new Subject(relation, id));
-            }
-        }
-        for (Relation relation : WITH_COMMENT) {
-            if (selected.test(relation)) {
-                forEachRow(id, relation, this::remove);
-            }
-        }
+        this.writes = writes;
     }
 
     /** Returns the relations that need no special treatment and have this type of id in a part of their key. */
@@ -181,162 +87,168 @@ final class DataRemover {
     }
 
     /**
-     * Removes the data of posts.
+     * Makes one pass over the data of a user or post.
      *
-     * @param last see {@link #users}
+     * @param paths whether to remove the paths that lead to nothing, which is safe once all members agree on that
      */
-    void posts(Set<String> posts, boolean last) throws InterruptedException {
-        List<RegisterKey> comments = new ArrayList<>();
-        List<RegisterKey> replies = new ArrayList<>();
-        for (String post : posts) {
-            for (Relation relation : OF_POST) {
-                removeAll(new Subject(relation, post));
-            }
-            Subject top = Subject.comments(post);
-            forEachElement(top, comment -> {
-                Subject thread = Subject.replies(comment.element());
-                forEachElement(thread, reply -> {
-                    replies.add(detach(thread, reply, last));
-                    if (replies.size() >= PAGE) {
-                        removeDetached(replies, last);
-                    }
-                });
-                comments.add(detach(top, comment, last));
-                if (comments.size() >= PAGE) {
-                    removeDetached(replies, last);
-                    removeDetached(comments, last);
-                }
-            });
+    Remainder removeData(Erasure erasure, boolean paths) {
+        removesPaths = paths;
+        foundCopies = false;
+        keptPaths = false;
+        if (erasure.kind() == ErasureKind.USER) {
+            removeUser(erasure.id());
+        } else {
+            removePost(erasure.id());
         }
-        removeDetached(replies, last);
-        removeDetached(comments, last);
+        return foundCopies ? Remainder.COPIES : keptPaths ? Remainder.PATHS : Remainder.NOTHING;
     }
 
-    /** Removes everything attached to a comment of an erased post, except its replies. Returns the comment's key. */
-    private RegisterKey detach(Subject subject, PresentElement comment, boolean last) throws InterruptedException {
-        RegisterKey key = new RegisterKey(subject, comment.element());
-        removeDependents(key, relation -> true);
-        Optional<String> author = Comment.undeleted(comment.register()).map(Comment::author);
-        forEachRow(key.element(), Relation.WROTE, row -> {
-            if (author.isEmpty() || author.get().equals(row.subject().id())) {
-                remove(row);
+    private void removeUser(String user) {
+        boolean hasReactions = store.hasReactions(user);
+        for (Relation relation : WITH_USER) {
+            if (hasReactions || !relation.isReaction()) {
+                store.forEachRow(user, relation, this::remove);
             }
+        }
+        OF_USER.forEach(relation -> store.forEachKey(new Subject(relation, user), this::remove));
+        Subject index = Subject.writtenBy(user);
+        store.forEachElement(index, entry -> {
+            boolean found = deleteComments(entry.element(), user);
+            foundCopies |= found;
+            removePath(new RegisterKey(index, entry.element()), found);
         });
-        if (!last && author.isPresent()) {
-            change(key, Comment.delete());
-        }
-        return key;
     }
 
-    /** Flushes pending writes and, in the final pass, then removes these comments. Clears the list. */
-    private void removeDetached(List<RegisterKey> comments, boolean last) throws InterruptedException {
-        flush();
-        if (last) {
-            write(comments, 0);
+    /** Deletes a user's comments with this id, and the mentions in their threads. Returns whether it found anything. */
+    private boolean deleteComments(String id, String user) {
+        List<RegisterKey> keys = store.keysOfComment(id);
+        boolean found = false;
+        boolean mayBeOwn = keys.isEmpty();
+        for (RegisterKey key : keys) {
+            // Any user can submit the id of another user's comment, so only the body identifies the author.
+            Optional<String> author = store.authorOf(key);
+            mayBeOwn |= author.isEmpty();
+            if (author.equals(Optional.of(user))) {
+                change(key, Comment.delete(user));
+                found = true;
+            }
         }
-        comments.clear();
-    }
-
-    /** Returns the number of counted likes of a user or post. */
-    long likes(Erasure erasure) throws InterruptedException {
-        if (erasure.kind() == Erasure.ErasureKind.POST) {
-            return ownReads().counterEntries(Subject.post(erasure.id())).count();
+        if (found || mayBeOwn) {
+            found |= removeDependents(id, relation -> relation.erasure() == ErasureRule.WITH_TEXT);
         }
-        long[] likes = {0};
-        forEachRow(erasure.id(), Relation.LIKE, key -> likes[0]++);
-        forEachRow(erasure.id(), Relation.COMMENT_LIKE, key -> likes[0]++);
-        return likes[0];
-    }
-
-    /** Returns the number of undeleted comments and replies of a user, or of undeleted top-level comments of a post. */
-    long comments(Erasure erasure) throws InterruptedException {
-        String id = erasure.id();
-        if (erasure.kind() == Erasure.ErasureKind.POST) {
-            PnVector entries = ownReads().storedEntries(Subject.comments(id));
-            return Math.max(0, entries.raw() - entries.raw(CommentStatus.DELETED.kind()));
+        for (RegisterKey key : keys) {
+            found |= key.subject().relation() == Relation.REPLY
+                    && removeMentions(key.subject()).contains(user);
         }
-        long[] comments = {0};
-        forEachElement(
-                Subject.writtenBy(id),
-                row -> comments[0] += keysOfComment(row.element()).stream()
-                        .flatMap(key -> register(key).flatMap(Comment::undeleted).stream())
-                        .filter(comment -> comment.author().equals(id))
-                        .count());
-        return comments[0];
+        return found;
     }
 
     /**
-     * Returns the keys of the comments with this id. There are several only if regions accepted it in different
-     * locations.
+     * Removes the mentions of all erased users from a thread, and returns those users. Scanning the thread is
+     * sufficient, because a reply can only mention the author of another reply in it.
      */
-    private List<RegisterKey> keysOfComment(String id) throws InterruptedException {
-        List<RegisterKey> keys = new ArrayList<>();
-        forEachRow(id, Relation.COMMENT, keys::add);
-        forEachRow(id, Relation.REPLY, keys::add);
-        return keys;
+    private Set<String> removeMentions(Subject thread) {
+        if (mentionsByThread.size() >= THREADS_CACHED) {
+            mentionsByThread.clear();
+        }
+        return mentionsByThread.computeIfAbsent(thread, absent -> {
+            Set<String> mentioned = new HashSet<>();
+            store.forEachElement(
+                    thread,
+                    reply -> Comment.undeleted(reply.register())
+                            .map(Comment::mention)
+                            .filter(user -> erasures.contains(new Erasure(ErasureKind.USER, user)))
+                            .ifPresent(user -> {
+                                mentioned.add(user);
+                                change(new RegisterKey(thread, reply.element()), Comment.unmention(user));
+                            }));
+            return mentioned;
+        });
     }
 
-    private Reads ownReads() {
-        return cell.reads(cell.range()).orElseThrow(() -> new IllegalStateException("the cell's range is changing"));
+    /** Removes what names a comment in the selected relations, such as its reports. Returns whether there was any. */
+    private boolean removeDependents(String id, Predicate<Relation> selected) {
+        long before = removals;
+        OF_COMMENT.stream()
+                .filter(selected)
+                .forEach(relation -> store.forEachKey(new Subject(relation, id), this::remove));
+        WITH_COMMENT.stream().filter(selected).forEach(relation -> store.forEachRow(id, relation, this::remove));
+        return removals > before;
     }
 
-    /** Returns empty if the register is unreadable, which the store has then already reported. */
-    private Optional<LwwRegister> register(RegisterKey key) {
-        try {
-            return Optional.of(engine.reads().registers(List.of(key)).get(0).register());
-        } catch (UnreadableRowException e) {
-            return Optional.empty();
+    private void removePost(String post) {
+        OF_POST.forEach(relation -> store.forEachKey(new Subject(relation, post), this::remove));
+        Subject top = Subject.comments(post);
+        store.forEachElement(top, comment -> {
+            Subject thread = Subject.replies(comment.element());
+            long replies = store.forEachElement(thread, reply -> removeComment(thread, reply, false));
+            removeComment(top, comment, replies > 0);
+        });
+    }
+
+    /** Deletes a comment of an erased post, and removes its register once nothing else refers to it. */
+    private void removeComment(Subject subject, PresentElement comment, boolean hasReplies) {
+        RegisterKey key = new RegisterKey(subject, comment.element());
+        boolean found = removeDependents(key.element(), relation -> true);
+        if (Comment.undeleted(comment.register()).isPresent()) {
+            change(key, Comment.delete());
+            found = true;
+        }
+        foundCopies |= found;
+        List<RegisterKey> indexEntries = indexEntriesOnlyOf(key);
+        for (RegisterKey entry : indexEntries) {
+            removePath(entry, found);
+        }
+        removePath(key, found || hasReplies || !indexEntries.isEmpty());
+    }
+
+    /** Returns the index entries of a comment, except those that lead to a comment with the same id elsewhere. */
+    private List<RegisterKey> indexEntriesOnlyOf(RegisterKey comment) {
+        List<RegisterKey> entries = new ArrayList<>();
+        store.forEachRow(comment.element(), Relation.WROTE, entries::add);
+        entries.removeIf(
+                entry -> !store.register(entry).map(LwwRegister::present).orElse(true));
+        if (!entries.isEmpty()) {
+            store.keysOfComment(comment.element()).stream()
+                    .filter(other -> !other.equals(comment))
+                    .flatMap(other -> store.authorOf(other).stream())
+                    .forEach(author -> entries.remove(new RegisterKey(Subject.writtenBy(author), comment.element())));
+        }
+        return entries;
+    }
+
+    private void removePath(RegisterKey path, boolean leadsToData) {
+        if (removesPaths && !leadsToData) {
+            remove(path);
+        } else {
+            keptPaths = true;
         }
     }
 
-    private void removeAll(Subject subject) throws InterruptedException {
-        List<RegisterKey> unreadable = new ArrayList<>();
-        forEachElement(
-                subject,
-                row -> row.key().filter(cell.range()::contains).ifPresent(unreadable::add),
-                present -> remove(new RegisterKey(subject, present.element())));
-        for (RegisterKey key : unreadable) {
-            remove(key);
+    private void change(RegisterKey key, RegisterMutator change) {
+        writes.accept(PendingWrite.of(key, change, TapRequest.Age.now()));
+    }
+
+    /** A damaged element index can have rows without a register, which must not count as removals. */
+    private void remove(RegisterKey key) {
+        Optional<LwwRegister> current = store.register(key);
+        // An unreadable register is overwritten too: its key has the ids, and it may be present on other nodes.
+        if (current.map(LwwRegister::present).orElse(true)) {
+            write(key, current, 0);
+            removals++;
         }
     }
 
-    private void remove(RegisterKey key) throws InterruptedException {
-        removals.add(key);
-        flushIfFull();
+    /** Makes a request or a proof present. */
+    void put(RegisterKey key) {
+        write(key, store.register(key), 1);
     }
 
-    private void change(RegisterKey key, RegisterMutator change) throws InterruptedException {
-        changes.put(key, change);
-        flushIfFull();
-    }
-
-    private void flushIfFull() throws InterruptedException {
-        if (removals.size() + changes.size() >= PAGE) {
-            flush();
-        }
-    }
-
-    private void flush() throws InterruptedException {
-        write(removals, 0);
-        removals.clear();
-        BackdatedWrites.change(engine.writes(), changes);
-        changes.clear();
-    }
-
-    /** Writes registers at the current time, or just after their timestamps if a clock was ahead. */
-    void write(List<RegisterKey> keys, int weight) throws InterruptedException {
-        HybridTimestamp time = now.get();
-        List<BackdatedWrite> writes = new ArrayList<>();
-        for (RegisterKey key : keys) {
-            Optional<LwwRegister> current = register(key);
-            LwwRegister register = current.orElse(LwwRegister.NEVER);
-            // An unreadable register is overwritten too: its key has the ids, and it may be present on other nodes.
-            if (weight > 0 || current.isEmpty() || register.present()) {
-                HybridTimestamp latest = HybridTimestamp.max(CountingRule.lastTime(register), timeInId(key));
-                writes.add(new BackdatedWrite(key, weight, HybridTimestamp.max(time, latest.next())));
-            }
-        }
-        BackdatedWrites.write(engine.writes(), writes);
+    /** Writes a register at the current time, or just after its timestamp if a clock was ahead. */
+    private void write(RegisterKey key, Optional<LwwRegister> current, int weight) {
+        HybridTimestamp latest =
+                HybridTimestamp.max(CountingRule.lastTime(current.orElse(LwwRegister.NEVER)), timeInId(key));
+        writes.accept(PendingWrite.of(new BackdatedWrite(key, weight, HybridTimestamp.max(now, latest.next()))));
     }
 
     /**
@@ -345,40 +257,5 @@ final class DataRemover {
      */
     private static HybridTimestamp timeInId(RegisterKey key) {
         return key.subject().relation().holdsComments() ? Comment.timeIn(key.element()) : HybridTimestamp.ZERO;
-    }
-
-    private void forEachRow(String element, Relation relation, Visitor<RegisterKey> visitor)
-            throws InterruptedException {
-        Optional<ElementRow> after = Optional.empty();
-        do {
-            List<ElementRow> rows = engine.store().elementRows(element, relation, after, PAGE);
-            for (ElementRow row : rows) {
-                if (cell.range().contains(row.key())) {
-                    visitor.visit(row.key());
-                }
-            }
-            after = rows.size() < PAGE ? Optional.empty() : Optional.of(rows.get(PAGE - 1));
-        } while (after.isPresent());
-    }
-
-    private void forEachElement(Subject subject, Visitor<PresentElement> visitor) throws InterruptedException {
-        forEachElement(subject, row -> {}, visitor);
-    }
-
-    private void forEachElement(Subject subject, Consumer<UnreadableRow> skipped, Visitor<PresentElement> visitor)
-            throws InterruptedException {
-        for (int number : placement.shardsOf(subject)) {
-            ShardReader shard = engine.store().shard(number).skipping(skipped);
-            String after = "";
-            do {
-                List<PresentElement> elements = shard.presentElements(subject, after, PAGE);
-                for (PresentElement member : elements) {
-                    if (cell.range().contains(new RegisterKey(subject, member.element()))) {
-                        visitor.visit(member);
-                    }
-                }
-                after = elements.size() < PAGE ? "" : elements.get(PAGE - 1).element();
-            } while (!after.isEmpty());
-        }
     }
 }

@@ -1,60 +1,56 @@
 package dev.likewise.node.feature.erasure;
 
-import dev.likewise.crdt.CellMap;
-import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.MemberTable;
-import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
 import dev.likewise.node.api.OwnCell;
+import dev.likewise.node.api.PendingWrite;
+import dev.likewise.node.api.Reads;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings;
 import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
+import dev.likewise.node.feature.erasure.ErasureRounds.PassContext;
 import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.engine.SystemClock;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
-import dev.likewise.replication.replica.Input.BackdatedWrite;
-import dev.likewise.replication.store.ShardReader.PresentElement;
+import dev.likewise.replication.stability.Stability;
+import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes requests to erase a user or post. Thread-safe.
- *
- * <p>Each request is processed by one node: the node that wrote it, or its successor. If all nodes processed it, each
- * would remove the same likes, and counts would briefly be far too low. That node removes everything it stores under
- * the id in repeated passes. It completes the request after a pass that began when it had received all writes of all
- * nodes up to the time of the request. A partitioned region therefore keeps the request open, and its likes are removed
- * when they arrive.
- *
- * <p>While its cell is splitting, a node removes only the registers of its own half and completes no request, because
- * the other half must still find the request open after the split.
- *
- * <p>All state is in replicated registers, so nothing is lost on restart.
+ * Runs the erasures of a node: it accepts requests, drives {@link ErasureRounds} in the background, and schedules the
+ * scrubs. Thread-safe.
  */
 public final class Eraser implements Erasures {
     private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
-    private static final int PAGE = 1_000;
+    private static final int BATCH = 1_000;
     private static final Duration PASS_INTERVAL = Duration.ofMillis(250);
 
     /** How often a node without open requests looks for one, for example one that it takes over from another node. */
@@ -62,20 +58,14 @@ public final class Eraser implements Erasures {
 
     private static final Duration SCRUB_INTERVAL = Duration.ofSeconds(1);
 
-    /**
-     * While a region is behind, the pause after a pass is this multiple of its duration, because a partition can last
-     * for days.
-     */
+    /** Unless a round ends, the pause after a pass is this multiple of its duration. A partition can last for days. */
     private static final int PAUSE_FACTOR = 10;
-
-    /** The longest that a peer whose clock is far ahead can keep a request open. */
-    private static final long AHEAD_MAX_MICROS = TimeUnit.HOURS.toMicros(1);
 
     private final Engine engine;
     private final OwnCell cell;
     private final ShardPlacement placement;
     private final SystemClock clock;
-    private final long driftMicros;
+    private final Supplier<Stability> stability;
     private final long goneWithinMillis;
     private final Scrubber scrubber;
     private final Worker passes;
@@ -87,14 +77,27 @@ public final class Eraser implements Erasures {
     /** When the next pass is due, in ticks. */
     private volatile long nextPassAt;
 
+    /** The members that the current round is waiting for. */
+    private volatile Set<ReplicaId> awaited = Set.of();
+
+    // Used only by the passes.
+    private NodeStore store;
+    private ErasureRounds rounds;
+
     public Eraser(
-            NodeConfig config, Engine engine, OwnCell cell, DataFiles files, SystemClock clock, Supervisor supervisor) {
+            NodeConfig config,
+            Engine engine,
+            Supplier<Stability> stability,
+            OwnCell cell,
+            DataFiles files,
+            SystemClock clock,
+            Supervisor supervisor) {
         Settings settings = config.settings();
         this.engine = engine;
         this.cell = cell;
         this.placement = config.placement();
         this.clock = clock;
-        this.driftMicros = config.replica().maxClockDriftMicros();
+        this.stability = stability;
         this.goneWithinMillis = goneWithinMillis(settings);
         this.scrubber = new Scrubber(engine, files, clock, settings.audit().scrubMillis(), supervisor.unreadableRows());
         this.nextPassAt = clock.ticks();
@@ -138,7 +141,9 @@ public final class Eraser implements Erasures {
     @Override
     public CompletionStage<ErasureRequests> erase(List<Erasure> erasures) {
         return runOn(requests, () -> {
-            removal().write(erasures.stream().map(Erasure::requestKey).toList(), 1);
+            List<PendingWrite> writes = new ArrayList<>();
+            new ErasureRounds(engine.store(), placement).request(erasures, context(), writes::add);
+            BackdatedWrites.submit(engine.writes(), writes);
             nextPassAt = clock.ticks();
             startPasses.run();
             LOG.info("Accepted {} erasure requests", erasures.size());
@@ -182,149 +187,137 @@ public final class Eraser implements Erasures {
         });
     }
 
-    private ErasureRequests progress(List<Erasure> erasures) throws InterruptedException {
+    private PassContext context() {
+        return new PassContext(stability.get(), cell.range(), cell.isSplitting(), clock.wallMicros());
+    }
+
+    private ErasureRequests progress(List<Erasure> erasures) {
+        PassContext node = context();
+        RegisterScan scan = new RegisterScan(engine.store(), placement, node.range());
         List<ErasureProgress> all = new ArrayList<>();
+        Set<ReplicaId> workers = new HashSet<>();
         for (Erasure erasure : erasures) {
             String proof = erasure.proof();
             List<StoredRegister> found =
                     engine.reads().registers(List.of(erasure.requestKey(), Erasure.proofKey(proof)));
-            ErasureState state = found.get(0).register().present()
+            LwwRegister request = found.get(0).register();
+            ErasureState state = request.present()
                     ? ErasureState.OPEN
                     : found.get(1).register().present() ? ErasureState.REMOVED : ErasureState.UNKNOWN;
-            all.add(new ErasureProgress(
-                    proof, state, removal().likes(erasure), removal().comments(erasure)));
+            if (request.present()) {
+                node.workerFor(request.stamp().replica()).ifPresent(workers::add);
+            }
+            all.add(new ErasureProgress(proof, state, likes(erasure, scan), comments(erasure, scan)));
         }
-        return new ErasureRequests(all, List.copyOf(engine.freshness().behind()), goneWithinMillis);
+        SortedSet<String> unreachable =
+                workers.isEmpty() ? new TreeSet<>() : node.stability().unreachable();
+        if (workers.remove(engine.self())) {
+            workers.addAll(awaited);
+        }
+        SortedSet<String> waitingFor = new TreeSet<>(unreachable);
+        workers.forEach(member -> waitingFor.add(member.toString()));
+        return new ErasureRequests(all, List.copyOf(waitingFor), List.copyOf(unreachable), goneWithinMillis);
+    }
+
+    /** Returns the number of counted likes of a user or post. */
+    private long likes(Erasure erasure, RegisterScan scan) {
+        return erasure.kind() == ErasureKind.POST
+                ? ownReads().counterEntries(Subject.post(erasure.id())).count()
+                : scan.forEachRow(erasure.id(), Relation.LIKE, key -> {})
+                        + scan.forEachRow(erasure.id(), Relation.COMMENT_LIKE, key -> {});
+    }
+
+    /** Returns the number of undeleted comments and replies of a user, or of undeleted top-level comments of a post. */
+    private long comments(Erasure erasure, RegisterScan scan) {
+        if (erasure.kind() == ErasureKind.POST) {
+            PnVector entries = ownReads().storedEntries(Subject.comments(erasure.id()));
+            return Math.max(0, entries.raw() - entries.raw(CommentStatus.DELETED.kind()));
+        }
+        long[] comments = {0};
+        scan.forEachElement(
+                Subject.writtenBy(erasure.id()),
+                entry -> comments[0] += scan.keysOfComment(entry.element()).stream()
+                        .flatMap(key -> scan.authorOf(key).stream())
+                        .filter(erasure.id()::equals)
+                        .count());
+        return comments[0];
+    }
+
+    private Reads ownReads() {
+        return cell.reads(cell.range()).orElseThrow(() -> new IllegalStateException("the cell's range is changing"));
     }
 
     /** Returns false if no request is open. */
     private boolean passIfDue() throws InterruptedException {
-        long startedAt = clock.ticks();
-        boolean pauses = startedAt < nextPassAt && (!engine.freshness().behind().isEmpty() || cell.isSplitting());
-        if (pauses || engine.writes().refusal().isPresent()) {
+        if (engine.writes().refusal().isPresent()) {
             return true;
         }
-        long due = nextPassAt;
         try {
             if (Stream.of(ErasureKind.values()).noneMatch(this::hasOpenRequests)) {
                 return false;
             }
-            CellMap map = cell.map();
-            HybridTimestamp receivedUntil = cell.isSplitting()
-                    ? HybridTimestamp.ZERO
-                    : engine.freshness().asOfTimestamp();
-            for (ErasureKind kind : ErasureKind.values()) {
-                pass(kind, receivedUntil, map);
+            if (store != engine.store()) {
+                store = engine.store();
+                rounds = new ErasureRounds(store, placement);
+            }
+            PassContext node = context();
+            awaited = rounds.awaited(node);
+            if ((awaited.isEmpty() && rounds.hasRound()) || clock.ticks() >= nextPassAt) {
+                passAndPause(node);
             }
         } catch (NotWrittenException | StoreException | IllegalStateException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
             engine.rethrowIfUnreported(e);
             LOG.debug("Erasure requests remain open: {}", e.getMessage());
-        }
-        // If passAt has changed, a new request arrived during the pass and must not be delayed.
-        if (nextPassAt == due) {
-            nextPassAt = clock.ticks() + PAUSE_FACTOR * (clock.ticks() - startedAt);
         }
         return true;
     }
 
+    /** Reads the store, because the count lane can announce a completion that has not arrived. */
     private boolean hasOpenRequests(ErasureKind kind) {
-        return !engine.reads().counterEntries(kind.requests()).withNonZeroNet().isEmpty();
+        return !engine.reads().storedEntries(kind.requests()).withNonZeroNet().isEmpty();
     }
 
-    /**
-     * @param receivedUntil before the pass began, this node had received all writes of all nodes up to this time
-     * @param map the cell map before the pass began
-     */
-    private void pass(ErasureKind kind, HybridTimestamp receivedUntil, CellMap map) throws InterruptedException {
-        if (!hasOpenRequests(kind)) {
-            return;
-        }
-        List<PresentElement> openRequests = engine.reads().elementsAfter(kind.requests(), "", PAGE);
-        while (!openRequests.isEmpty()) {
-            Map<Boolean, List<PresentElement>> ownByCaughtUp = openRequests.stream()
-                    .filter(request ->
-                            isResponsibleFor(request.register().stamp().replica()))
-                    .collect(Collectors.partitioningBy(request -> isCaughtUp(request, receivedUntil)));
-            remove(kind, ownByCaughtUp.get(false), false);
-            remove(kind, ownByCaughtUp.get(true), true);
-            // If the map has changed, a split may have begun and the pass may have skipped the other half.
-            if (cell.map().equals(map)) {
-                complete(kind, ownByCaughtUp.get(true));
+    private void passAndPause(PassContext node) {
+        long startedAt = clock.ticks();
+        long due = nextPassAt;
+        try {
+            pass(node);
+        } finally {
+            // If nextPassAt has changed, a new request arrived during the pass and must not be delayed.
+            if (nextPassAt == due) {
+                nextPassAt = clock.ticks() + PAUSE_FACTOR * (clock.ticks() - startedAt);
             }
-            openRequests = engine.reads()
-                    .elementsAfter(
-                            kind.requests(),
-                            openRequests.get(openRequests.size() - 1).element(),
-                            PAGE);
         }
     }
 
-    /**
-     * Returns whether this node processes the requests that a replica wrote. During a split, each half needs its own
-     * node.
-     */
-    private boolean isResponsibleFor(ReplicaId writer) {
-        MemberTable members = engine.members();
-        Stream<ReplicaId> candidates = Stream.concat(Stream.of(members.successorOf(writer)), members.active().stream());
-        return candidates
-                .filter(member ->
-                        !cell.isSplitting() || members.get(member).cell().equals(cell.name()))
-                .findFirst()
-                .equals(Optional.of(engine.self()));
-    }
-
-    /** Allows for clock drift, because a like that preceded the request can have a later timestamp. */
-    private boolean isCaughtUp(PresentElement request, HybridTimestamp receivedUntil) {
-        return receivedUntil.micros() > request.register().stamp().time().micros() + driftMicros;
-    }
-
-    private void remove(ErasureKind kind, List<PresentElement> openRequests, boolean finalPass)
-            throws InterruptedException {
-        Set<String> ids = openRequests.stream().map(PresentElement::element).collect(Collectors.toSet());
-        if (kind == ErasureKind.USER) {
-            removal().users(ids, finalPass);
-        } else {
-            removal().posts(ids, finalPass);
+    private void pass(PassContext node) {
+        // Writes are batched, because each batch waits for an fsync.
+        List<PendingWrite> batch = new ArrayList<>();
+        int completed = rounds.pass(node, write -> {
+            batch.add(write);
+            if (batch.size() == BATCH) {
+                flush(batch);
+            }
+        });
+        flush(batch);
+        rounds.passIsDurable();
+        awaited = rounds.awaited(context());
+        if (completed > 0) {
+            LOG.info("Completed {} erasure requests", completed);
         }
     }
 
-    private DataRemover removal() {
-        return new DataRemover(engine, cell, placement, this::now);
-    }
-
-    /**
-     * Completes requests. The proofs are written first, so after a crash in between the next pass repeats both writes.
-     */
-    private void complete(ErasureKind kind, List<PresentElement> openRequests) throws InterruptedException {
-        List<RegisterKey> proofs = new ArrayList<>();
-        List<BackdatedWrite> completions = new ArrayList<>();
-        for (PresentElement request : openRequests) {
-            Erasure erasure = new Erasure(kind, request.element());
-            proofs.add(Erasure.proofKey(erasure.proof()));
-            // Not the current time, because a request that was repeated during this pass must stay open.
-            completions.add(new BackdatedWrite(
-                    erasure.requestKey(), 0, request.register().stamp().time().next()));
+    private void flush(List<PendingWrite> batch) {
+        try {
+            BackdatedWrites.submit(engine.writes(), batch);
+            batch.clear();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NotWrittenException("the node is shutting down");
         }
-        removal().write(proofs, 1);
-        BackdatedWrites.write(engine.writes(), completions);
-        if (!openRequests.isEmpty()) {
-            LOG.info("Completed {} {} erasure requests", openRequests.size(), kind.label());
-        }
-    }
-
-    /**
-     * Returns the wall-clock time, or the newest timestamp received from a peer if that is later. With a slow clock, a
-     * request would otherwise appear older than the last contact with a partitioned region, and would complete without
-     * that region.
-     */
-    private HybridTimestamp now() {
-        long wall = clock.wallMicros();
-        long latest = engine.views().stream()
-                .flatMap(shard -> shard.receivedUntil().values().stream())
-                .mapToLong(HybridTimestamp::micros)
-                .max()
-                .orElse(wall);
-        return HybridTimestamp.ofMicros(Math.max(wall, Math.min(latest, wall + AHEAD_MAX_MICROS)));
     }
 
     /**

@@ -40,9 +40,9 @@ public interface Erasures {
     enum ErasureState {
         /** This node has neither a request nor a proof. */
         UNKNOWN,
-        /** The request is open: likes are being removed, or some node has not been heard from since the request. */
+        /** The request is open: data is being removed, or a member has yet to confirm that it has the removals. */
         OPEN,
-        /** The likes are removed. Tombstones, logged deltas or idempotency records may still contain the id. */
+        /** All members have removed the data. Tombstones, logs or idempotency records may still contain the id. */
         REMOVED,
         /** No row contains the id, but files may until the next scrub. Reported only by an audit. */
         IN_FILES,
@@ -54,11 +54,14 @@ public interface Erasures {
      * The response to {@code POST /v1/admin/erasures}.
      *
      * @param erasures in request order, users first
-     * @param behind the regions that are behind; a request stays open until they have caught up
+     * @param waitingFor the replicas that the open requests among them are waiting for, including {@code unreachable}
+     * @param unreachable the members that this node cannot reach while one of the requests is open, as replica ids, or
+     *     as addresses if it has never reached them
      * @param goneWithinMs how long this node's files may contain an id after its request completes, given the node's
      *     settings
      */
-    record ErasureRequests(List<ErasureProgress> erasures, List<String> behind, long goneWithinMs) {}
+    record ErasureRequests(
+            List<ErasureProgress> erasures, List<String> waitingFor, List<String> unreachable, long goneWithinMs) {}
 
     /**
      * The progress of one erasure.

@@ -58,7 +58,7 @@ public record ImportRoute(Writes writes, OwnCell cell, Reads reads, NodeView vie
         pool.runBulk(responder, () -> {
             List<DumpLine> lines = decode(body);
             requireOwnCell(lines);
-            Importer importer = new Importer(lines, dumpedMicros, reads, view, clock.millis());
+            Importer importer = new Importer(lines, dumpedMicros, reads, view::shards, clock.millis());
             if (!dryRun) {
                 write(importer);
             }

@@ -9,7 +9,6 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.BackdatedWrites;
-import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.feature.comments.CommentIds;
@@ -18,18 +17,20 @@ import dev.likewise.node.feature.transfer.CommentLocator.Location;
 import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
 import dev.likewise.node.feature.viewers.StoredSketches;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
+import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Imports one batch of lines (ADR 0027). The constructor compares each line with the stored register, and
  * {@link #write} then writes those that are missing. Not thread-safe; blocks on disk I/O.
  */
-final class Importer {
+public final class Importer {
     /** How far the source's clock may be ahead of this node's. */
     private static final long SKEW_MILLIS = 1_000;
     /** An update of a post's settings writes the author first, and the hide-count flag within this interval. */
@@ -58,8 +59,10 @@ final class Importer {
 
     /**
      * @param dumpedMicros the time at which the source was dumped
+     * @param shards supplies the durable views of the node's shards
      */
-    Importer(List<DumpLine> lines, long dumpedMicros, Reads reads, NodeView view, long nowMillis) {
+    public Importer(
+            List<DumpLine> lines, long dumpedMicros, Reads reads, Supplier<List<ShardView>> shards, long nowMillis) {
         this.reads = reads;
         this.nowMillis = nowMillis;
         comments = new CommentLocator(reads);
@@ -67,8 +70,7 @@ final class Importer {
         List<StoredRegister> current =
                 reads.registers(plans.stream().map(plan -> plan.write.key()).toList());
         // Read after the registers, so that the horizon covers any tombstone that was purged before that read.
-        horizon =
-                view.shards().stream().map(shard -> shard.horizon()).reduce(HybridTimestamp.ZERO, HybridTimestamp::max);
+        horizon = shards.get().stream().map(ShardView::horizon).reduce(HybridTimestamp.ZERO, HybridTimestamp::max);
         tooOld = horizon.micros() > dumpedMicros;
         anyErased = Erasure.anyRequested(reads);
         for (int i = 0; i < lines.size(); i++) {
@@ -258,17 +260,31 @@ final class Importer {
      * @throws BackdatedWrites.NotWrittenException if the node is overloaded or is not accepting writes
      */
     void write(Writes writes) throws InterruptedException {
+        for (List<Plan> batch : planBatches()) {
+            write(writes, batch);
+        }
+    }
+
+    /** Returns what {@link #write} would write. Each batch must be durable before the next one is submitted. */
+    public List<List<BackdatedWrite>> batches() {
+        return planBatches().stream()
+                .map(batch -> batch.stream().map(plan -> plan.write).toList())
+                .toList();
+    }
+
+    private List<List<Plan>> planBatches() {
         List<Plan> lines = new ArrayList<>();
         List<Plan> erasureRequests = new ArrayList<>();
         plans.stream()
                 .filter(plan -> plan.needsWrite)
                 .forEach(plan -> (isErasureRequest(plan.write) ? erasureRequests : lines).add(plan));
         // Index entries go first, so that an erasure can find every comment even if the file lacks its entries.
-        BackdatedWrites.write(
-                writes, lines.stream().flatMap(plan -> indexEntries(plan.write)).toList());
-        write(writes, lines);
+        List<Plan> index = lines.stream()
+                .flatMap(plan -> indexEntries(plan.write))
+                .map(Plan::new)
+                .toList();
         // Erasure requests go last, so that they also erase the other lines of this batch.
-        write(writes, erasureRequests);
+        return List.of(index, lines, erasureRequests);
     }
 
     private static boolean isErasureRequest(BackdatedWrite write) {

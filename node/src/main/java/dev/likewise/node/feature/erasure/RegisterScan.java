@@ -1,0 +1,107 @@
+package dev.likewise.node.feature.erasure;
+
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.UserRange;
+import dev.likewise.replication.store.ElementRow;
+import dev.likewise.replication.store.NodeStore;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardReader.PresentElement;
+import dev.likewise.replication.store.UnreadableRow;
+import dev.likewise.replication.store.UnreadableRowException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Visits the present registers of this node's cell, a page at a time, so that a visitor may write. A scan that returns
+ * a number returns how many items it has visited. Thread-safe; blocks on disk reads.
+ */
+record RegisterScan(NodeStore store, ShardPlacement placement, UserRange range) {
+    private static final int PAGE = 1_000;
+
+    /** Returns empty if the register is unreadable, which the store has then already reported. */
+    Optional<LwwRegister> register(RegisterKey key) {
+        try {
+            return Optional.of(store.shard(placement.shardOf(key)).register(key).register());
+        } catch (UnreadableRowException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the author of a comment, unless it is deleted. */
+    Optional<String> authorOf(RegisterKey comment) {
+        return register(comment).flatMap(Comment::undeleted).map(Comment::author);
+    }
+
+    /** Returns the keys of the comments with this id. Regions may have accepted it in different locations. */
+    List<RegisterKey> keysOfComment(String id) {
+        List<RegisterKey> keys = new ArrayList<>();
+        forEachRow(id, Relation.COMMENT, keys::add);
+        forEachRow(id, Relation.REPLY, keys::add);
+        return keys;
+    }
+
+    /** Checks all 32 reaction relations with a single seek, because they sort last. Most users have no rows in them. */
+    boolean hasReactions(String user) {
+        Subject before = new Subject(Relation.of(Relation.reaction(0).id() - 1), user);
+        return store.elementRows(Optional.of(new ElementRow(user, HybridTimestamp.ZERO, before)), 1).stream()
+                .anyMatch(row -> row.element().equals(user));
+    }
+
+    /** Visits the keys that have this element in a relation. */
+    long forEachRow(String element, Relation relation, Consumer<RegisterKey> visitor) {
+        long visited = 0;
+        Optional<ElementRow> after = Optional.empty();
+        do {
+            List<ElementRow> rows = store.elementRows(element, relation, after, PAGE);
+            for (ElementRow row : rows) {
+                if (range.contains(row.key())) {
+                    visitor.accept(row.key());
+                    visited++;
+                }
+            }
+            after = rows.size() < PAGE ? Optional.empty() : Optional.of(rows.get(PAGE - 1));
+        } while (after.isPresent());
+        return visited;
+    }
+
+    /** Visits the keys of a subject, including those whose registers are unreadable. */
+    void forEachKey(Subject subject, Consumer<RegisterKey> visitor) {
+        List<RegisterKey> unreadable = new ArrayList<>();
+        forEachElement(
+                subject,
+                row -> row.key().filter(range::contains).ifPresent(unreadable::add),
+                present -> visitor.accept(new RegisterKey(subject, present.element())));
+        unreadable.forEach(visitor);
+    }
+
+    long forEachElement(Subject subject, Consumer<PresentElement> visitor) {
+        return forEachElement(subject, row -> {}, visitor);
+    }
+
+    private long forEachElement(Subject subject, Consumer<UnreadableRow> skipped, Consumer<PresentElement> visitor) {
+        long visited = 0;
+        for (int number : placement.shardsOf(subject)) {
+            ShardReader shard = store.shard(number).skipping(skipped);
+            String after = "";
+            do {
+                List<PresentElement> elements = shard.presentElements(subject, after, PAGE);
+                for (PresentElement element : elements) {
+                    if (range.contains(new RegisterKey(subject, element.element()))) {
+                        visitor.accept(element);
+                        visited++;
+                    }
+                }
+                after = elements.size() < PAGE ? "" : elements.get(PAGE - 1).element();
+            } while (!after.isEmpty());
+        }
+        return visited;
+    }
+}

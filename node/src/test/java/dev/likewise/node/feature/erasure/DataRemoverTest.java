@@ -1,0 +1,89 @@
+package dev.likewise.node.feature.erasure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.CountingRule;
+import dev.likewise.crdt.CountingRule.RegisterMutator;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.ReportedText;
+import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.UserRange;
+import dev.likewise.node.feature.erasure.DataRemover.Remainder;
+import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
+import dev.likewise.replication.memory.MemoryNodeStore;
+import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.Commit.ElementRowWrite;
+import dev.likewise.replication.store.Commit.RegisterWrite;
+import dev.likewise.replication.store.ElementRow;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRegister;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** States of the store that the simulator does not produce. */
+class DataRemoverTest {
+    private static final Stamp STAMP = new Stamp(HybridTimestamp.ofMicros(1), ReplicaId.of("us", "us-1", "1"));
+    private static final RegisterKey COMMENT = new RegisterKey(Subject.comments("p1"), "c");
+    private static final RegisterKey INDEX_ENTRY = new RegisterKey(Subject.writtenBy("ann"), "c");
+
+    private final MemoryNodeStore store = MemoryNodeStore.create(1, MemoryFaults.NONE);
+    private final List<RegisterKey> written = new ArrayList<>();
+
+    private void put(RegisterKey key, RegisterMutator write) {
+        StoredRegister stored =
+                StoredRegister.of(write.apply(LwwRegister.NEVER, STAMP).orElseThrow(), 0);
+        commit(List.of(new RegisterWrite(key, StoredRegister.NONE, stored)), List.of());
+    }
+
+    private void putStrayRow(RegisterKey key) {
+        commit(List.of(), List.of(new ElementRowWrite(ElementRow.of(key, STAMP.time()), true)));
+    }
+
+    private void commit(List<RegisterWrite> registers, List<ElementRowWrite> rows) {
+        store.commit(
+                List.of(new Commit(0, registers, Map.of(), List.of(), Map.of(), List.of(), rows, ShardState.EMPTY)));
+    }
+
+    private Remainder erase(ErasureKind kind, String id) {
+        Erasure erasure = new Erasure(kind, id);
+        RegisterScan scan = new RegisterScan(store, new ShardPlacement(1, 1), UserRange.ALL);
+        return new DataRemover(scan, Set.of(erasure), STAMP.time(), write -> written.add(write.key()))
+                .removeData(erasure, true);
+    }
+
+    @Test
+    void reportedTextIsRemovedAlthoughAnotherUserHasACommentWithTheSameId() {
+        ReportedText copy = new ReportedText("ann", "hello");
+        put(INDEX_ENTRY, CountingRule.put(0, Body.NONE));
+        put(COMMENT, Comment.DELETED.add(STAMP.time()));
+        put(
+                new RegisterKey(Subject.comments("p2"), "c"),
+                new Comment(CommentStatus.VISIBLE, "bob", "hi").add(STAMP.time()));
+        put(copy.key("c"), CountingRule.put(0, copy.body()));
+
+        assertThat(erase(ErasureKind.USER, "ann")).isEqualTo(Remainder.COPIES);
+        assertThat(written).containsExactly(copy.key("c"));
+    }
+
+    @Test
+    void strayRowsOfTheElementIndexDoNotKeepAnErasureOpen() {
+        put(COMMENT, Comment.DELETED.add(STAMP.time()));
+        putStrayRow(RegisterKey.queued("c"));
+        putStrayRow(INDEX_ENTRY);
+
+        assertThat(erase(ErasureKind.POST, "p1")).isEqualTo(Remainder.NOTHING);
+        assertThat(written).containsExactly(COMMENT);
+    }
+}

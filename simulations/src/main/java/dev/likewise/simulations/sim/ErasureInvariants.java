@@ -1,0 +1,253 @@
+package dev.likewise.simulations.sim;
+
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ReportedText;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.PendingWrite;
+import dev.likewise.node.feature.erasure.Erasure;
+import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
+import dev.likewise.replication.replica.StepOutcome;
+import dev.likewise.replication.store.Commit.RegisterWrite;
+import dev.likewise.simulations.sim.Counters.Counter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The invariants of erasure. When any node completes a request, every member has the proof and none has any data of the
+ * id, and this is still true after convergence. An erasure changes nothing else, and always completes.
+ *
+ * <p>Which data belongs to an id is decided here, from what {@link ErasureWorkload} has written, and not by the
+ * production code.
+ */
+final class ErasureInvariants {
+    private final World world;
+    private final DisasterInvariants disasters;
+    private final Set<Erasure> requested = new LinkedHashSet<>();
+    private final Set<Erasure> completed = new LinkedHashSet<>();
+
+    /** For each machine, the requests that it has ever had. */
+    private final Map<SimNode, Set<Erasure>> known = new HashMap<>();
+
+    /** For each comment id, its key and its post. */
+    private final Map<String, RegisterKey> keys = new HashMap<>();
+
+    private final Map<String, String> posts = new HashMap<>();
+
+    /** For each user, the comments that any node has stored with that author. */
+    private final Map<String, Set<RegisterKey>> written = new HashMap<>();
+
+    private final Set<RegisterKey> changedByErasers = new HashSet<>();
+    private final Set<RegisterKey> recovered = new HashSet<>();
+
+    ErasureInvariants(World world, DisasterInvariants disasters) {
+        this.world = world;
+        this.disasters = disasters;
+    }
+
+    void created(RegisterKey comment, String post) {
+        keys.put(comment.element(), comment);
+        posts.put(comment.element(), post);
+    }
+
+    String postOf(String comment) {
+        return posts.get(comment);
+    }
+
+    void requested(Erasure erasure) {
+        requested.add(erasure);
+    }
+
+    boolean anyRequested() {
+        return !requested.isEmpty();
+    }
+
+    boolean isCompleted(Erasure erasure) {
+        return completed.contains(erasure);
+    }
+
+    /** Whether a machine has had a request, or has joined after its completion. */
+    boolean knows(SimNode node, Erasure erasure) {
+        return known.getOrDefault(node, Set.of()).contains(erasure)
+                || (completed.contains(erasure) && !disasters.isSuspect(node));
+    }
+
+    // ---- at all times ----
+
+    /** Checks the writes of a pass before they are submitted. */
+    void emitted(SimNode node, List<PendingWrite> writes) {
+        for (PendingWrite write : writes) {
+            RegisterKey key = write.key();
+            LwwRegister held = register(node, key);
+            changedByErasers.add(key);
+            world.trace.log(node.index, world.shardOf(key), () -> "erasure writes " + EventTrace.key(key));
+            if (key.subject().relation() != Relation.ERASURE
+                    && requested.stream().noneMatch(erasure -> mayChange(erasure, key, held))) {
+                throw new InvariantViolation(
+                        "an erasure changes only the data of its id", node, world.shardOf(key), describe(key, held));
+            }
+        }
+    }
+
+    void committed(SimNode node, StepOutcome outcome) {
+        for (RegisterWrite write : outcome.commit().orElseThrow().registers()) {
+            if (write.key().subject().relation().holdsComments()) {
+                Comment.undeleted(write.after().register())
+                        .ifPresent(comment -> written.computeIfAbsent(comment.author(), first -> new LinkedHashSet<>())
+                                .add(write.key()));
+            }
+            requested.stream()
+                    .filter(erasure -> erasure.requestKey().equals(write.key()))
+                    .forEach(known.computeIfAbsent(node, first -> new HashSet<>())::add);
+        }
+        for (StepOutcome.WriteReply reply : outcome.replies()) {
+            RegisterKey key = reply.write().key();
+            if (reply.write().recovered().isPresent()) {
+                recovered.add(key);
+            } else if (reply.result().before().present()
+                    && !reply.result().register().present()) {
+                requested.stream()
+                        .filter(erasure -> erasure.requestKey().equals(key))
+                        .forEach(erasure -> completes(node, erasure));
+            }
+        }
+    }
+
+    private void completes(SimNode worker, Erasure erasure) {
+        world.trace.log(worker.index, () -> "completes the erasure of " + erasure.id());
+        world.counters.increment(Counter.ERASURES);
+        completed.add(erasure);
+        for (SimNode node : world.nodes) {
+            if (!node.isAbsent() && !disasters.isSuspect(node)) {
+                requireNoData("when an erasure completes, no member has data of its id", node, erasure);
+                // A joining node that the worker does not know yet may still be waiting for its snapshots.
+                if (worker.process().members().isActive(node.id)
+                        && !register(node, Erasure.proofKey(erasure.proof())).present()) {
+                    throw new InvariantViolation(
+                            "when an erasure completes, every member has its proof",
+                            node,
+                            InvariantViolation.ANY,
+                            erasure.id());
+                }
+            }
+        }
+    }
+
+    // ---- after convergence ----
+
+    /** Whether a node has a request that is not completed. */
+    boolean isOpenAt(SimNode node) {
+        return requested.stream()
+                .anyMatch(erasure -> register(node, erasure.requestKey()).present());
+    }
+
+    void checkConverged(SimNode node) {
+        completed.forEach(erasure -> requireNoData("erased data never returns", node, erasure));
+    }
+
+    // ---- the data of an id ----
+
+    private void requireNoData(String invariant, SimNode node, Erasure erasure) {
+        HybridTimestamp provenAt =
+                register(node, Erasure.proofKey(erasure.proof())).stamp().time();
+        for (int shard = 0; shard < world.shards(); shard++) {
+            node.store().shard(shard).forEachRegister((key, stored) -> {
+                LwwRegister held = stored.register();
+                // A retired node may accept writes after the completion, and nothing distinguishes them from new ones.
+                boolean isNew = recovered.contains(key) && held.stamp().time().compareTo(provenAt) > 0;
+                if (held.present() && isDataOf(erasure, key, held) && !isNew && !isCutOff(erasure, key)) {
+                    throw new InvariantViolation(
+                            invariant, node, world.shardOf(key), erasure.id() + ": " + describe(key, held));
+                }
+            });
+        }
+    }
+
+    private boolean isDataOf(Erasure erasure, RegisterKey key, LwwRegister register) {
+        String id = erasure.id();
+        Relation relation = key.subject().relation();
+        if (relation == Relation.ERASURE) {
+            return false;
+        }
+        if (key.subject().id().equals(id) || key.element().equals(id)) {
+            return true;
+        }
+        if (erasure.kind() == ErasureKind.POST) {
+            return key.comment().map(posts::get).filter(id::equals).isPresent();
+        }
+        return relation.holdsComments()
+                ? Comment.undeleted(register)
+                        .filter(comment ->
+                                comment.author().equals(id) || comment.mention().equals(id))
+                        .isPresent()
+                : relation == Relation.REPORTED_TEXT
+                        && ReportedText.in(register.body())
+                                .filter(copy -> copy.author().equals(id))
+                                .isPresent();
+    }
+
+    /** The reports of an erased user's comment are removed too, although they do not name the user. */
+    private boolean mayChange(Erasure erasure, RegisterKey key, LwwRegister register) {
+        return isDataOf(erasure, key, register)
+                || (key.subject().relation() == Relation.REPORT
+                        && commentsOf(erasure).contains(keys.get(key.subject().id())));
+    }
+
+    private Set<RegisterKey> commentsOf(Erasure user) {
+        return written.getOrDefault(user.id(), Set.of());
+    }
+
+    /**
+     * Whether a register can only be found through one that no member has, although no erasure has removed it. Shards
+     * replicate independently, so a disk can be lost with a comment or its index entry while the rest survives. This
+     * is a known limitation.
+     */
+    private boolean isCutOff(Erasure erasure, RegisterKey key) {
+        List<RegisterKey> path = new ArrayList<>();
+        Relation relation = key.subject().relation();
+        if (erasure.kind() == ErasureKind.POST) {
+            key.comment().map(keys::get).ifPresent(comment -> {
+                path.add(comment);
+                if (comment.subject().relation() == Relation.REPLY) {
+                    path.add(keys.get(comment.subject().id()));
+                }
+            });
+        } else if (relation == Relation.REPORTED_TEXT) {
+            path.add(indexEntry(erasure, key.subject().id()));
+        } else if (relation.holdsComments() && commentsOf(erasure).contains(key)) {
+            path.add(indexEntry(erasure, key.element()));
+        } else if (relation.holdsComments()) {
+            return commentsOf(erasure).stream()
+                    .filter(parent -> parent.subject().equals(key.subject()))
+                    .allMatch(parent -> isLost(parent) || isLost(indexEntry(erasure, parent.element())));
+        }
+        return path.stream().anyMatch(this::isLost);
+    }
+
+    private static RegisterKey indexEntry(Erasure user, String comment) {
+        return new RegisterKey(Subject.writtenBy(user.id()), comment);
+    }
+
+    private boolean isLost(RegisterKey key) {
+        return !changedByErasers.contains(key)
+                && world.nodes.stream()
+                        .filter(node -> !node.isAbsent() && !disasters.isSuspect(node))
+                        .noneMatch(node -> register(node, key).present());
+    }
+
+    private LwwRegister register(SimNode node, RegisterKey key) {
+        return node.store().shard(world.shardOf(key)).register(key).register();
+    }
+
+    private static String describe(RegisterKey key, LwwRegister register) {
+        return EventTrace.key(key) + " " + EventTrace.register(register);
+    }
+}

@@ -1,0 +1,205 @@
+package dev.likewise.simulations.sim;
+
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.feature.erasure.Erasure;
+import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Scenarios in which one shard lags behind the others during an erasure, so that the request, the removals and the
+ * proof reach the members in different orders. {@link ErasureInvariants} checks that no data remains.
+ */
+final class ErasureScenarios {
+    private static final long REPLICATION_MILLIS = 300;
+
+    /** Many times longer than an erasure takes if nothing holds it up. */
+    private static final long WAIT_MILLIS = 10_000;
+
+    private static final Erasure USER = new Erasure(ErasureKind.USER, "ann");
+    private static final Erasure POST = new Erasure(ErasureKind.POST, "p");
+
+    static final List<Scenario> ALL = List.of(
+            scenario(
+                    "erasure-loses-its-removals",
+                    "a node erases a post, and loses its disk when only the request has replicated",
+                    ErasureScenarios::losesRemovals),
+            scenario(
+                    "erasure-loses-a-deletion",
+                    "a node erases a user, and loses its disk when all but the deletion of a comment has replicated",
+                    ErasureScenarios::losesDeletion),
+            scenario(
+                    "erasure-lacks-a-retired-log",
+                    "a user is erased at a node that lacks a like of a retired replica, which another member has",
+                    ErasureScenarios::lacksRetiredLog),
+            scenario(
+                    "copies-during-an-erasure",
+                    "a region that lacks the deletion of an erased user's reply responds to it and reports it",
+                    ErasureScenarios::copies),
+            scenario(
+                    "edit-during-an-erasure",
+                    "an edit in another region restores the mention that an erasure has just removed",
+                    ErasureScenarios::editRestoresMention),
+            scenario(
+                    "import-during-an-erasure",
+                    "an old dump is imported before the request arrives, while it is open, and after it is complete",
+                    ErasureScenarios::imports));
+
+    private ErasureScenarios() {}
+
+    private static Scenario scenario(String name, String description, Consumer<Cluster> play) {
+        return Scenario.ofDisasters(name, description, Plan.faultFree(3).with(new ShardPlacement(16, 1)), play);
+    }
+
+    private static void losesRemovals(Cluster cluster) {
+        RegisterKey like = RegisterKey.like(POST.id(), "bob");
+        new ErasureWorkload(cluster.world).like(cluster.world.node(0), POST.id(), "bob");
+        cluster.run(REPLICATION_MILLIS);
+        eraseAndLoseWorker(cluster, POST, like);
+    }
+
+    private static void losesDeletion(Cluster cluster) {
+        RegisterKey comment =
+                new ErasureWorkload(cluster.world).comment(cluster.world.node(0), Cluster.POST, USER.id());
+        cluster.run(REPLICATION_MILLIS);
+        requireOwnShard(cluster, comment, new RegisterKey(Subject.writtenBy(USER.id()), comment.element()));
+        eraseAndLoseWorker(cluster, USER, comment);
+    }
+
+    /** Erases at node 0, whose changes to one key's shard reach no other node, and then destroys that node. */
+    private static void eraseAndLoseWorker(Cluster cluster, Erasure erasure, RegisterKey stalled) {
+        cluster.require("node 1 has the data", registerAt(cluster, 1, stalled).present());
+        stall(cluster, 0, 1, erasure, stalled);
+        stall(cluster, 0, 2, erasure, stalled);
+        eraseAndExpectToWait(cluster, 0, erasure, 1, 2);
+        ReplicaId lost = cluster.world.node(0).id;
+        cluster.lose(0);
+        cluster.retire(1, lost);
+        complete(cluster, erasure);
+    }
+
+    private static void lacksRetiredLog(Cluster cluster) {
+        ReplicaId lost = cluster.world.node(0).id;
+        cluster.partition(0, 2);
+        stall(cluster, 1, 2, USER, RegisterKey.like(Cluster.POST, USER.id()));
+        new ErasureWorkload(cluster.world).like(cluster.world.node(0), Cluster.POST, USER.id());
+        cluster.run(REPLICATION_MILLIS);
+        cluster.lose(0);
+        cluster.retire(1, lost);
+        eraseAndExpectToWait(cluster, 2, USER, 1);
+        complete(cluster, USER);
+        cluster.requireMemberCounts(0);
+    }
+
+    private static void copies(Cluster cluster) {
+        ErasureWorkload users = new ErasureWorkload(cluster.world);
+        RegisterKey reply = replyOfUser(cluster, users);
+        stall(cluster, 0, 1, USER, reply);
+        stall(cluster, 2, 1, USER, reply);
+        eraseAndExpectToWait(cluster, 0, USER, 1);
+        RegisterKey response = users.reply(cluster.world.node(1), reply, "cy").orElseThrow();
+        users.report(cluster.world.node(1), reply, "cy");
+        cluster.run(REPLICATION_MILLIS);
+        cluster.require(
+                "the response mentions the user",
+                !commentAt(cluster, 1, response).mention().isEmpty());
+        complete(cluster, USER);
+        cluster.require(
+                "the response remains", commentAt(cluster, 1, response).author().equals("cy"));
+    }
+
+    private static void editRestoresMention(Cluster cluster) {
+        ErasureWorkload users = new ErasureWorkload(cluster.world);
+        RegisterKey reply = replyOfUser(cluster, users);
+        RegisterKey response = users.reply(cluster.world.node(1), reply, "cy").orElseThrow();
+        cluster.run(REPLICATION_MILLIS);
+        stall(cluster, 0, 1, USER, response);
+        stall(cluster, 2, 1, USER, response);
+        stall(cluster, 1, 0, USER, response);
+        stall(cluster, 2, 0, USER, response);
+        eraseAndExpectToWait(cluster, 0, USER, 1);
+        users.edit(cluster.world.node(1), response);
+        cluster.run(REPLICATION_MILLIS);
+        cluster.require(
+                "the edit wins", !commentAt(cluster, 2, response).mention().isEmpty());
+        complete(cluster, USER);
+        cluster.require(
+                "the edit remains", commentAt(cluster, 0, response).text().equals("edited"));
+    }
+
+    private static void imports(Cluster cluster) {
+        ErasureWorkload users = new ErasureWorkload(cluster.world);
+        cluster.isolate(2);
+        eraseAndExpectToWait(cluster, 0, USER, 2);
+        users.importDump(cluster.world.node(1), "open", USER.id());
+        users.importDump(cluster.world.node(2), Cluster.POST, USER.id());
+        cluster.run(REPLICATION_MILLIS);
+        cluster.require("node 2 accepts the import", cluster.count(2) == 1);
+        complete(cluster, USER);
+        users.importDump(cluster.world.node(2), Cluster.POST, USER.id());
+        users.importDump(cluster.world.node(2), Cluster.POST, "bob");
+        cluster.run(REPLICATION_MILLIS);
+        cluster.converge();
+        cluster.requireCounts(1);
+    }
+
+    private static RegisterKey replyOfUser(Cluster cluster, ErasureWorkload users) {
+        RegisterKey top = users.comment(cluster.world.node(0), Cluster.POST, "bob");
+        cluster.run(REPLICATION_MILLIS);
+        RegisterKey reply = users.reply(cluster.world.node(0), top, USER.id()).orElseThrow();
+        cluster.run(REPLICATION_MILLIS);
+        return reply;
+    }
+
+    /** Stalls the shard of a key in one direction. The request and the proof must be in other shards. */
+    private static void stall(Cluster cluster, int from, int to, Erasure erasure, RegisterKey key) {
+        requireOwnShard(cluster, key, erasure.requestKey());
+        requireOwnShard(cluster, key, Erasure.proofKey(erasure.proof()));
+        cluster.world.network.partitions.stall(from, to, cluster.world.shardOf(key));
+    }
+
+    private static void requireOwnShard(Cluster cluster, RegisterKey key, RegisterKey other) {
+        cluster.require(
+                key + " is not in the shard of " + other, cluster.world.shardOf(key) != cluster.world.shardOf(other));
+    }
+
+    private static void eraseAndExpectToWait(Cluster cluster, int worker, Erasure erasure, int... members) {
+        SimEraser eraser = cluster.world.node(worker).process().eraser;
+        eraser.request(erasure);
+        cluster.run(WAIT_MILLIS);
+        Set<ReplicaId> awaited = eraser.awaited();
+        cluster.require(
+                "the erasure names exactly the members that hold it up, and not " + awaited,
+                awaited.equals(Arrays.stream(members)
+                        .mapToObj(member -> cluster.world.node(member).id)
+                        .collect(Collectors.toSet())));
+    }
+
+    private static void complete(Cluster cluster, Erasure erasure) {
+        cluster.healLinks();
+        cluster.await("the erasure completes", WAIT_MILLIS, () -> cluster.world.erasures.isCompleted(erasure));
+        cluster.converge();
+    }
+
+    private static Comment commentAt(Cluster cluster, int node, RegisterKey key) {
+        return Comment.in(registerAt(cluster, node, key)).orElseThrow();
+    }
+
+    private static LwwRegister registerAt(Cluster cluster, int node, RegisterKey key) {
+        return cluster.world
+                .node(node)
+                .process()
+                .reads()
+                .registers(List.of(key))
+                .get(0)
+                .register();
+    }
+}

@@ -200,7 +200,7 @@ class PeerLinksTest {
         // A new peer may get the port of an earlier one. A redial of that port would make a second link to it.
         try (TestNode eu = TestNode.start("eu/eu-1/a", TestNode.NO_REDIALS, TestNode.settings())) {
             for (int i = 0; i < 100; i++) {
-                try (TestNode us = TestNode.start("us/us-1/b" + i, eu.address)) {
+                try (TestNode us = TestNode.start("us/us-" + i + "/b", eu.address)) {
                     await().pollInterval(1, TimeUnit.MILLISECONDS).until(() -> us.noted(LinkEventKind.UP) == 1);
                 }
             }

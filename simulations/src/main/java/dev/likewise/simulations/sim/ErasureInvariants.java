@@ -45,7 +45,7 @@ final class ErasureInvariants {
     /** For each user, the comments that any node has stored with that author. */
     private final Map<String, Set<RegisterKey>> written = new HashMap<>();
 
-    private final Set<RegisterKey> changedByErasers = new HashSet<>();
+    private final Set<RegisterKey> removedByErasers = new HashSet<>();
     private final Set<RegisterKey> recovered = new HashSet<>();
 
     ErasureInvariants(World world, DisasterInvariants disasters) {
@@ -74,10 +74,10 @@ final class ErasureInvariants {
         return completed.contains(erasure);
     }
 
-    /** Whether a machine has had a request, or has joined after its completion. */
+    /** Whether a machine has had a request, or has the proof because it has joined since. */
     boolean knows(SimNode node, Erasure erasure) {
         return known.getOrDefault(node, Set.of()).contains(erasure)
-                || (completed.contains(erasure) && !disasters.isSuspect(node));
+                || register(node, Erasure.proofKey(erasure.proof())).present();
     }
 
     // ---- at all times ----
@@ -87,7 +87,9 @@ final class ErasureInvariants {
         for (PendingWrite write : writes) {
             RegisterKey key = write.key();
             LwwRegister held = register(node, key);
-            changedByErasers.add(key);
+            if (!write.present()) {
+                removedByErasers.add(key);
+            }
             world.trace.log(node.index, world.shardOf(key), () -> "erasure writes " + EventTrace.key(key));
             if (key.subject().relation() != Relation.ERASURE
                     && requested.stream().noneMatch(erasure -> mayChange(erasure, key, held))) {
@@ -237,7 +239,7 @@ final class ErasureInvariants {
     }
 
     private boolean isLost(RegisterKey key) {
-        return !changedByErasers.contains(key)
+        return !removedByErasers.contains(key)
                 && world.nodes.stream()
                         .filter(node -> !node.isAbsent() && !disasters.isSuspect(node))
                         .noneMatch(node -> register(node, key).present());

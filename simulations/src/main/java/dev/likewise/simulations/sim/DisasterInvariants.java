@@ -125,7 +125,7 @@ final class DisasterInvariants implements World.Checker {
                 .forEach((subject, entries) -> CountInvariants.requireNotNegative(node, shard, subject, entries));
         for (StepOutcome.ReplicaFault fault : outcome.faults()) {
             world.trace.log(node.index, shard, () -> "reports " + EventTrace.fault(fault));
-            if (fault.kind().requiresQuarantine() && !hasSuspectData(node)) {
+            if (fault.kind().requiresQuarantine() && !isSuspect(node)) {
                 throw new InvariantViolation(
                         "a member with an intact disk never has to re-bootstrap", node, shard, EventTrace.fault(fault));
             }
@@ -134,12 +134,19 @@ final class DisasterInvariants implements World.Checker {
 
     /** Whether a node may differ from what the members believe that it has. */
     boolean isSuspect(SimNode node) {
-        return node.isAlone() || hasSuspectData(node);
+        return node.hasStartedAlone() || hasSuspectData(node.id);
     }
 
-    private boolean hasSuspectData(SimNode node) {
-        return isSuspect(node.id)
-                || donors.getOrDefault(node.id, Set.of()).stream().anyMatch(this::isSuspect);
+    /** A replica inherits the gaps of its donors, and of theirs. */
+    private boolean hasSuspectData(ReplicaId replica) {
+        Set<ReplicaId> sources = new HashSet<>(Set.of(replica));
+        boolean grown = true;
+        while (grown) {
+            grown = sources.addAll(sources.stream()
+                    .flatMap(source -> donors.getOrDefault(source, Set.of()).stream())
+                    .toList());
+        }
+        return sources.stream().anyMatch(this::isSuspect);
     }
 
     /** Whether a replica's data, and a snapshot of it, may lack what the cluster has purged. */

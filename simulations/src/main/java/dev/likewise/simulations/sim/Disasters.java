@@ -89,6 +89,9 @@ final class Disasters {
     /** Replicas whose disks are destroyed, and that their successors retire unless they are destroyed first. */
     private final List<ReplicaId> leftToSuccessors = new ArrayList<>();
 
+    /** The number of destroyed machines that are about to restart with an empty disk. */
+    private int returning;
+
     private boolean stopped;
 
     Disasters(World world, Plan plan, DisasterInvariants invariants, SeededRandom random) {
@@ -223,17 +226,24 @@ final class Disasters {
         if (node.retiresPreviousIncarnations) {
             lost.addAll(leftToSuccessors);
         }
+        Set<ReplicaId> retiredHere = node.store().members().retired();
         invariants.destroy(node::destroy);
         boolean comesBack = random.coin();
         // A node that returns retires its previous incarnation itself, provided that its first peer knows of it.
         if (!comesBack || !knownToAll) {
             lost.add(node.id);
+            // The disk may have been the only one that knew of a retirement, such as that of a restored backup.
+            retiredHere.stream()
+                    .filter(id -> world.nodes.stream().noneMatch(other -> other.id.equals(id)))
+                    .forEach(lost::add);
             afterMillis(1, 2_000, this::retireLost);
         } else {
             leftToSuccessors.add(node.id);
         }
         if (comesBack) {
+            returning++;
             afterMillis(1, 3_000, () -> {
+                returning--;
                 // A copied disk may have taken the machine in the meantime.
                 if (node.isAbsent()) {
                     node.provision(startMode(knownToAll));
@@ -248,8 +258,8 @@ final class Disasters {
      * or if a new node joins it first; these are known limitations.
      */
     private StartMode startMode(boolean knownToAll) {
-        boolean noneWillJoin =
-                world.nodes.stream().allMatch(node -> node.isAbsent() || (node.hasBooted() && !node.isJoining()));
+        boolean noneWillJoin = returning == 0
+                && world.nodes.stream().allMatch(node -> node.isAbsent() || (node.hasBooted() && !node.isJoining()));
         return knownToAll && noneWillJoin && random.chance(PEERLESS_PERCENT)
                 ? StartMode.INITIALIZED
                 : random.pick(List.of(StartMode.JOINING, StartMode.BOOTSTRAP));
@@ -448,7 +458,7 @@ final class Disasters {
      */
     private void removeDeadPeers() {
         for (SimNode node : members()) {
-            if (node.process() != null && world.erasures.isOpenAt(node)) {
+            if (returning == 0 && node.process() != null && world.erasures.isOpenAt(node)) {
                 List<String> dead = world.nodes.stream()
                         .filter(SimNode::isAbsent)
                         .map(absent -> SimNode.addressOf(absent.index))

@@ -44,6 +44,7 @@ final class SimNode {
     private int moves;
     private boolean absent;
     private boolean peerless;
+    private ReplicaId provisionedAs;
     private final Deque<DiskImage> quarantinedStores = new ArrayDeque<>();
     private int incarnation = 1;
 
@@ -208,11 +209,17 @@ final class SimNode {
         begin(MemoryNodeStore.create(store.shards(), faults), id, mode);
         retiresPreviousIncarnations = true;
         peerless = mode == StartMode.INITIALIZED;
+        provisionedAs = id;
     }
 
     /** Whether the node has restarted empty without peers, and has not rejoined its cluster. */
     boolean isAlone() {
         return peerless && !isJoining() && store.members().asMap().size() <= 1;
+    }
+
+    /** Whether this incarnation began empty and without peers, whether or not a member has reached it since. */
+    boolean hasStartedAlone() {
+        return peerless && id.equals(provisionedAs);
     }
 
     /** Returns the addresses in the node's {@code peer} setting. */

@@ -263,7 +263,7 @@ public final class ClusterReader {
         }
         boolean hasUnknownOrigin = open.size() < position.open().size()
                 || closed.size() < position.closed().size();
-        SortedSet<String> awaited = new TreeSet<>(hasUnknownOrigin ? stability.unmetPeers() : Set.of());
+        SortedSet<String> awaited = new TreeSet<>(hasUnknownOrigin ? stability.mayKnowOtherMembers() : Set.of());
         if (hasUnknownOrigin || !doubtful.isEmpty()) {
             stability.mayHaveMoreOf(doubtful).forEach(member -> awaited.add(member.toString()));
         }

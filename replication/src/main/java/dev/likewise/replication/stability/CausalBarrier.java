@@ -1,7 +1,6 @@
 package dev.likewise.replication.stability;
 
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.stability.Stability.MemberReport;
 import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.ShardState;
@@ -53,12 +52,7 @@ public final class CausalBarrier {
         List<Frontier> own = now.views().stream().map(Frontier::of).toList();
         return now.matching(member -> member.equals(now.self())
                 ? !now.isConclusive() || !now.unmetPeers().isEmpty() || !includes(own, cut)
-                : !hasPassed(member, now.conclusiveReport(member).filter(CausalBarrier::hasMetAllPeers), own));
-    }
-
-    /** A configured peer that nobody has met may be another member. */
-    private static boolean hasMetAllPeers(MemberReport report) {
-        return report.shards().stream().allMatch(PeerView::allPeersContacted);
+                : !hasPassed(member, now.conclusiveReport(member).filter(MemberReport::hasMetAllPeers), own));
     }
 
     private boolean hasPassed(ReplicaId member, Optional<MemberReport> report, List<Frontier> own) {

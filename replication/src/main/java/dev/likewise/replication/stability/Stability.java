@@ -45,6 +45,11 @@ public record Stability(
         public MemberReport {
             shards = List.copyOf(shards);
         }
+
+        /** A configured peer that nobody has met may be another member. */
+        boolean hasMetAllPeers() {
+            return shards.stream().allMatch(PeerView::allPeersContacted);
+        }
     }
 
     public Stability {
@@ -65,6 +70,17 @@ public record Stability(
             names.add(member.toString());
             names.removeAll(members.get(member).gossip());
         }
+        return names;
+    }
+
+    /**
+     * Returns what may still reveal an unknown member: the addresses that this node has never reached, and the ids of
+     * the members that report such addresses.
+     */
+    public SortedSet<String> mayKnowOtherMembers() {
+        SortedSet<String> names = new TreeSet<>(unmetPeers);
+        matching(member -> reports.containsKey(member) && !reports.get(member).hasMetAllPeers())
+                .forEach(member -> names.add(member.toString()));
         return names;
     }
 

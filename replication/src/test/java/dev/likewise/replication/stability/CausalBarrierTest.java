@@ -103,6 +103,16 @@ class CausalBarrierTest {
     }
 
     @Test
+    void waitsForAMemberThatHasNotMetAllItsPeers() {
+        PeerView view = report(CUT).shards().get(0).withMembership(Set.of(), false);
+        awaited(CUT, new MemberReport(++ticks, false, List.of(view)));
+        Stability now = stability(CUT, Set.of(), Map.of(PEER, new MemberReport(++ticks, false, List.of(view))));
+
+        assertThat(barrier.awaited(now)).containsExactly(PEER);
+        assertThat(now.mayKnowOtherMembers()).containsExactly(PEER.toString());
+    }
+
+    @Test
     void waitsForThisNodeUntilTheCutIsDurableAndAllPeersAreMet() {
         awaited(CUT, report(CUT));
         Stability unmet = stability(CUT, Set.of("ap-1:7090"), Map.of(PEER, report(CUT)));

@@ -4157,7 +4157,7 @@ components:
         version:
           $ref: "#/components/schemas/CommentVersion"
         mention:
-          description: The author of the reply that this reply responds to.
+          description: The author of the reply that this reply responds to. Absent once that reply is deleted.
           type: string
         at:
           description: The timestamp of the id.
@@ -4170,7 +4170,8 @@ components:
           $ref: "#/components/schemas/CommentStatus"
         locked:
           description: >-
-            Present and true if a moderator has restricted the comment, so that the post's author cannot approve it.
+            Present and true if a moderator has restricted or filtered the comment, so that only a moderator can publish
+            it.
           type: boolean
           not: {const: false}
         likes:
@@ -4290,7 +4291,8 @@ components:
           $ref: "#/components/schemas/CommentVersion"
         locked:
           description: >-
-            Applies only to `restricted`, and is true if omitted; false lets the post's author approve the comment.
+            Applies only to `restricted` and `filtered`, and is true if omitted. False lets the post's author approve a
+            restricted comment, and keeps a filtered one in the queue.
           type: boolean
     Commenters:
       description: >-
@@ -5552,8 +5554,8 @@ components:
           type: string
           description: >-
             Absent for likes and base counts. `docs/reference/formats.md` lists the fields of each record type.
-          enum: [unlike, author, hide_count, hide_counts, share, save, reaction, comment, comment_like, wrote, pin, report,
-            reported_text, queued, comment_settings, hidden_words, block, restrict, adopted, viewers, erased,
+          enum: [unlike, author, hide_count, hide_counts, share, save, reaction, comment, comment_like, pin, report,
+            reported_text, comment_settings, hidden_words, block, restrict, adopted, viewers, erased,
             erase_user, erase_post]
         record_key:
           $ref: "#/components/schemas/Id"

@@ -24,12 +24,13 @@ import java.util.UUID;
  *
  * @param author empty if the comment is deleted
  * @param text plain text of at most {@link #TEXT_BYTES_MAX} bytes of UTF-8; empty if the comment is deleted
- * @param mention the author of the reply that this comment responds to, or empty
+ * @param replyTo the id of the reply in the same thread that this one responds to, or empty
  * @param editedMillis the time of the last edit, in milliseconds since the Unix epoch; 0 if never edited
- * @param locked whether a moderator has restricted the comment, so that the post's author cannot approve it
+ * @param locked whether a moderator has restricted or filtered the comment, so that it awaits neither the post's author
+ *     nor a verdict
  */
 public record Comment(
-        CommentStatus status, String author, String text, String mention, long editedMillis, boolean locked) {
+        CommentStatus status, String author, String text, String replyTo, long editedMillis, boolean locked) {
     /** The maximum length of the text, in bytes of UTF-8. */
     public static final int TEXT_BYTES_MAX = 10_000;
 
@@ -72,23 +73,28 @@ public record Comment(
             return ALL[kind - 1];
         }
 
+        /** Whether a verdict with this status {@linkplain Comment#locked locks} the comment by default. */
+        public boolean canBeLocked() {
+            return this == RESTRICTED || this == FILTERED;
+        }
+
         /** Returns the name used in the API. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** @throws IllegalArgumentException if the text is too long, or the comment is locked but not restricted */
+    /** @throws IllegalArgumentException if the text is too long, or a locked comment has a status that cannot be locked */
     public Comment {
         check(text);
-        if (locked && status != CommentStatus.RESTRICTED) {
-            throw new IllegalArgumentException("locked: only a restricted comment can be locked");
+        if (locked && !status.canBeLocked()) {
+            throw new IllegalArgumentException("locked: only a restricted or filtered comment can be locked");
         }
     }
 
     /** Creates an unlocked comment. */
-    public Comment(CommentStatus status, String author, String text, String mention, long editedMillis) {
-        this(status, author, text, mention, editedMillis, false);
+    public Comment(CommentStatus status, String author, String text, String replyTo, long editedMillis) {
+        this(status, author, text, replyTo, editedMillis, false);
     }
 
     /** Rejects oversized text on the caller's thread, because an exception inside a step would stop the replica. */
@@ -99,7 +105,7 @@ public record Comment(
         }
     }
 
-    /** Creates a comment that has never been edited and mentions nobody. */
+    /** Creates a comment that has never been edited and responds to no reply. */
     public Comment(CommentStatus status, String author, String text) {
         this(status, author, text, "", 0);
     }
@@ -130,6 +136,11 @@ public record Comment(
         // A later version may add fields at the end.
         return new Comment(
                 status, in.text(), in.text(), in.text(), in.unsigned(), in.hasMore() && (in.unsigned() & LOCKED) != 0);
+    }
+
+    /** Whether the comment is in the moderation queue even if nobody has reported it. */
+    public boolean awaitsVerdict() {
+        return status == CommentStatus.PENDING || (status == CommentStatus.FILTERED && !locked);
     }
 
     /** Identifies the current text; see {@link #versionOf}. */
@@ -175,25 +186,23 @@ public record Comment(
                     CommentStatus status = held.status == CommentStatus.VISIBLE ? statusIfNew : held.status;
                     // Reports identify an edit by this time, so it must change with every edit.
                     long edited = Math.max(held.editedMillis + 1, stamp.time().millis());
-                    return new Comment(status, author, text, held.mention, edited, held.locked)
+                    return new Comment(status, author, text, held.replyTo, edited, held.locked)
                             .replace(old, userRank(old), stamp);
                 });
     }
 
-    /**
-     * Applies a moderator's verdict, unless the comment is deleted or has a different version. A verdict that restricts
-     * the comment also locks it.
-     */
+    /** Applies a moderator's verdict, which locks the comment if its status {@link CommentStatus#canBeLocked}. */
     public static RegisterMutator moderate(CommentStatus status, String version) {
-        return verdict(status, status == CommentStatus.RESTRICTED, version);
+        return moderate(status, true, version);
     }
 
-    /** Like {@link #moderate} with {@link CommentStatus#RESTRICTED}, but lets the post's author approve the comment. */
-    public static RegisterMutator referToAuthor(String version) {
-        return verdict(CommentStatus.RESTRICTED, false, version);
-    }
-
-    private static RegisterMutator verdict(CommentStatus status, boolean locked, String version) {
+    /**
+     * Applies a moderator's verdict, unless the comment is deleted or has a different version.
+     *
+     * @param lock false to let the post's author approve a restricted comment, or to keep a filtered one in the queue
+     */
+    public static RegisterMutator moderate(CommentStatus status, boolean lock, String version) {
+        boolean locked = lock && status.canBeLocked();
         return (old, stamp) -> undeleted(old)
                 .filter(current -> current.version().equals(version))
                 .map(held -> held.with(status, locked).replace(old, verdictRank(old, stamp), stamp));
@@ -210,20 +219,6 @@ public record Comment(
     /** Deletes a comment regardless of its author and version. */
     public static RegisterMutator delete() {
         return (old, stamp) -> undeleted(old).map(current -> DELETED.replace(old, Body.FINAL, stamp));
-    }
-
-    /** Deletes a comment if this user is its author. */
-    public static RegisterMutator delete(String author) {
-        return (old, stamp) -> undeleted(old)
-                .filter(current -> current.author.equals(author))
-                .flatMap(held -> delete().apply(old, stamp));
-    }
-
-    /** Removes an erased user from a reply's mention. The rank is kept, so that no verdict is lost. */
-    public static RegisterMutator unmention(String user) {
-        return (old, stamp) -> undeleted(old)
-                .filter(current -> current.mention.equals(user))
-                .map(held -> held.withoutMention().replace(old, old.body().rank(), stamp));
     }
 
     /** Like {@link #in}, but also empty for a deleted comment, and for a corrupt one because a step must not throw. */
@@ -255,12 +250,7 @@ public record Comment(
     }
 
     private Comment with(CommentStatus otherStatus, boolean otherLocked) {
-        return new Comment(otherStatus, author, text, mention, editedMillis, otherLocked);
-    }
-
-    /** Returns a copy without the mention. */
-    public Comment withoutMention() {
-        return new Comment(status, author, text, "", editedMillis, locked);
+        return new Comment(otherStatus, author, text, replyTo, editedMillis, otherLocked);
     }
 
     private LwwRegister replace(LwwRegister old, long rank, Stamp stamp) {
@@ -275,7 +265,7 @@ public record Comment(
         Canonical.Output out = new Canonical.Output();
         out.text(author);
         out.text(text);
-        out.text(mention);
+        out.text(replyTo);
         out.unsigned(editedMillis);
         if (locked) {
             out.unsigned(LOCKED);

@@ -32,11 +32,6 @@ public record RegisterKey(Subject subject, String element) implements Comparable
         return new RegisterKey(new Subject(Relation.HIDES_COUNTS, user), Relation.FLAG);
     }
 
-    /** The key of the register that is present while a comment is in the moderation queue. */
-    public static RegisterKey queued(String comment) {
-        return new RegisterKey(Subject.QUEUE, comment);
-    }
-
     /** The key of the register that is present while a comment is pinned. */
     public static RegisterKey pin(String post, String comment) {
         return new RegisterKey(Subject.pins(post), comment);

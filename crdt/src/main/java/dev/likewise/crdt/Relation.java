@@ -7,6 +7,7 @@ import static dev.likewise.crdt.Relation.Density.DENSE;
 import static dev.likewise.crdt.Relation.Density.SPARSE;
 import static dev.likewise.crdt.Relation.ErasureRule.BY_KEY;
 import static dev.likewise.crdt.Relation.ErasureRule.CASCADE;
+import static dev.likewise.crdt.Relation.ErasureRule.DERIVED;
 import static dev.likewise.crdt.Relation.ErasureRule.RETAINED;
 import static dev.likewise.crdt.Relation.ErasureRule.WITH_TEXT;
 import static dev.likewise.crdt.Relation.IdType.COMMENT_ID;
@@ -93,11 +94,11 @@ public final class Relation implements Comparable<Relation> {
     public static final Relation REPLY =
             row(9, COMMENT_ID, COMMENT_ID, BODY, FIRST_CELL, DENSE, END_USER, CASCADE, "comment", "replies");
 
-    /** The index through which an erasure finds all comments of a user. */
+    /** The user wrote a text that is stored for the comment: the comment itself, or a {@link ReportedText}. */
     public static final Relation WROTE =
-            row(10, USER, COMMENT_ID, NONE, FIRST_CELL, DENSE, AUTHORIZED, CASCADE, "wrote", "index of comments");
+            row(10, COMMENT_ID, USER, NONE, FIRST_CELL, DENSE, INTERNAL, DERIVED, NOT_EXPORTED, "texts by author");
 
-    /** The comment is shown at the top of the first page. */
+    /** The comment is shown at the top of the first page, for as long as it is visible. */
     public static final Relation PINNED =
             row(11, POST, COMMENT_ID, NONE, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "pin", "pins");
 
@@ -121,9 +122,9 @@ public final class Relation implements Comparable<Relation> {
     public static final Relation REPORT =
             row(16, COMMENT_ID, USER, BODY, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "report", "reports");
 
-    /** The comment is in the moderation queue. */
+    /** The comment is in the moderation queue, because it awaits a verdict or has a {@link ReportedText}. */
     public static final Relation QUEUE =
-            row(17, SINGLETON, COMMENT_ID, STAMP, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "queued", "queue");
+            row(17, COMMENT_ID, SINGLETON, NONE, FIRST_CELL, DENSE, INTERNAL, DERIVED, NOT_EXPORTED, "queue entries");
 
     /** The user has shared the post. */
     public static final Relation SHARE =
@@ -243,10 +244,12 @@ public final class Relation implements Comparable<Relation> {
     public enum ErasureRule {
         /** With the user or post that its key names, or with the post of the comment that its key names. */
         BY_KEY,
-        /** As {@link #BY_KEY}, and also when the author of the comment that its key names is erased. */
+        /** As {@link #BY_KEY}, and also when an erasure deletes the comment that its key names. */
         WITH_TEXT,
         /** After all registers that can only be found through it. The eraser handles each such relation itself. */
         CASCADE,
+        /** The relation has no registers. Each {@link DerivedEntry} disappears with the register that implies it. */
+        DERIVED,
         /** Never, because it is cluster metadata. Its key must not name a user, post or comment. */
         RETAINED
     }
@@ -325,10 +328,10 @@ public final class Relation implements Comparable<Relation> {
 
     /**
      * Whether it does no harm to restore a register that was removed, whereas losing one does. An erasure needs its
-     * request and the index of comments, and a sketch may be the only copy of those that were folded into it.
+     * request, and a sketch may be the only copy of those that were folded into it.
      */
     public boolean isSafeToRevive() {
-        return this == ERASURE || this == WROTE || this == VIEWERS;
+        return this == ERASURE || this == VIEWERS;
     }
 
     /** Returns the relation for one of several reactions, for a kind from 0 to below {@link LwwRegister#KINDS}. */

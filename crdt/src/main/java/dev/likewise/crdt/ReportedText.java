@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * A copy of a comment's text, made when it was reported, so that a later edit cannot hide it from the moderators. The
- * copy is removed when the comment is moderated, deleted or erased.
+ * copy keeps the comment in the moderation queue, and is removed when the comment is moderated, deleted or erased.
  *
  * @param author the comment's author, whose erasure covers the copy
  * @param text at most {@link Comment#TEXT_BYTES_MAX} bytes of UTF-8

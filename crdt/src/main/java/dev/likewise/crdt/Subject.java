@@ -6,9 +6,6 @@ package dev.likewise.crdt;
  * @param id a post, a user or a comment, as {@link Relation#subject} specifies; see {@link Ids}
  */
 public record Subject(Relation relation, String id) implements Comparable<Subject> {
-    /** The comments that are waiting for moderation. */
-    public static final Subject QUEUE = new Subject(Relation.QUEUE, Relation.FLAG);
-
     /** The subject for the likes of a post. */
     public static Subject post(String id) {
         return new Subject(Relation.LIKE, id);
@@ -42,11 +39,6 @@ public record Subject(Relation relation, String id) implements Comparable<Subjec
     /** The subject for the versions of a comment or a reply that were reported. */
     public static Subject reportedTexts(String comment) {
         return new Subject(Relation.REPORTED_TEXT, comment);
-    }
-
-    /** The subject for the ids of a user's comments and replies, through which an erasure finds them. */
-    public static Subject writtenBy(String user) {
-        return new Subject(Relation.WROTE, user);
     }
 
     /** The subject for the likes of a comment or a reply. */

@@ -60,7 +60,7 @@ class CommentTest {
     }
 
     @Test
-    void anEditKeepsAuthorMentionAndCredits() {
+    void anEditKeepsAuthorParentAndCredits() {
         LwwRegister edited = done(edit("second"), ADDED, 7, US);
 
         assertThat(Comment.in(edited)).contains(new Comment(CommentStatus.VISIBLE, "ann", "second", "bob", 7));
@@ -69,10 +69,9 @@ class CommentTest {
     }
 
     @Test
-    void onlyTheAuthorEditsAndDeletes() {
+    void onlyTheAuthorEdits() {
         assertThat(Comment.edit("eve", "mine", CommentStatus.VISIBLE).apply(ADDED, at(2, EU)))
                 .isEmpty();
-        assertThat(Comment.delete("eve").apply(ADDED, at(2, EU))).isEmpty();
     }
 
     @Test
@@ -94,7 +93,8 @@ class CommentTest {
         for (CommentStatus status : CommentStatus.values()) {
             assertThat(moderate(status).apply(edited, at(3, EU))).isEmpty();
         }
-        assertThat(Comment.referToAuthor(FIRST.version()).apply(edited, at(3, EU)))
+        assertThat(Comment.moderate(CommentStatus.RESTRICTED, false, FIRST.version())
+                        .apply(edited, at(3, EU)))
                 .isEmpty();
         assertThat(approve("first").apply(edited, at(3, EU))).isEmpty();
         assertThat(done(approve("spam"), edited, 3, EU).kind()).isEqualTo(CommentStatus.VISIBLE.kind());
@@ -116,14 +116,12 @@ class CommentTest {
             assertThat(approve("first").apply(hidden, at(3, US))).isEmpty();
             assertThat(approve("second").apply(done(edit("second"), hidden, 3, US), at(4, US)))
                     .isEmpty();
-            assertThat(approve("first").apply(done(Comment.unmention("bob"), hidden, 3, US), at(4, US)))
-                    .isEmpty();
         }
     }
 
     @Test
     void thePostsAuthorApprovesWhatAModeratorHasReferredOrNotSeen() {
-        LwwRegister referred = done(Comment.referToAuthor(FIRST.version()), ADDED, 2, US);
+        LwwRegister referred = done(Comment.moderate(CommentStatus.RESTRICTED, false, FIRST.version()), ADDED, 2, US);
         LwwRegister edited = done(
                 Comment.edit("ann", "second", CommentStatus.RESTRICTED),
                 done(moderate(CommentStatus.VISIBLE), ADDED, 2, US),
@@ -142,7 +140,8 @@ class CommentTest {
 
     @Test
     void aVerdictFromASlowClockWinsOverAnyNumberOfApprovals() {
-        LwwRegister referred = done(Comment.referToAuthor(FIRST.version()), RESTRICTED, 2, EU);
+        LwwRegister referred =
+                done(Comment.moderate(CommentStatus.RESTRICTED, false, FIRST.version()), RESTRICTED, 2, EU);
         Stamp justAfter = new Stamp(referred.stamp().time().next(), US);
         LwwRegister locked =
                 moderate(CommentStatus.RESTRICTED).apply(referred, justAfter).orElseThrow();
@@ -175,7 +174,7 @@ class CommentTest {
 
     @Test
     void nothingChangesACommentThatIsDeletedOrRemovedOrUnknown() {
-        LwwRegister deleted = done(Comment.delete("ann"), ADDED, 2, EU);
+        LwwRegister deleted = done(Comment.delete(), ADDED, 2, EU);
         LwwRegister removed = CountingRule.tap(ADDED, false, at(2, EU));
 
         assertThat(Comment.in(deleted)).contains(Comment.DELETED);
@@ -183,8 +182,7 @@ class CommentTest {
         assertThat(FIRST.add(MADE).apply(deleted, at(3, EU))).isEmpty();
         assertThat(FIRST.add(MADE).apply(removed, at(3, EU))).isEmpty();
         for (LwwRegister gone : List.of(deleted, removed, LwwRegister.NEVER)) {
-            for (RegisterMutator change : List.of(
-                    edit("again"), moderate(CommentStatus.VISIBLE), Comment.delete("ann"), Comment.delete(""))) {
+            for (RegisterMutator change : List.of(edit("again"), moderate(CommentStatus.VISIBLE), Comment.delete())) {
                 assertThat(change.apply(gone, at(3, EU))).isEmpty();
             }
         }
@@ -193,7 +191,7 @@ class CommentTest {
     @Test
     void rankOrderIsDeletionVerdictEditRetryRegardlessOfStamps() {
         List<LwwRegister> falling = List.of(
-                done(Comment.delete("ann"), ADDED, 2, EU),
+                done(Comment.delete(), ADDED, 2, EU),
                 done(moderate(CommentStatus.FILTERED), ADDED, 3, US),
                 done(edit("second"), ADDED, 4, EU),
                 done(FIRST.add(MADE), LwwRegister.NEVER, 5, US));
@@ -234,7 +232,7 @@ class CommentTest {
         Stamp last = new Stamp(new HybridTimestamp(Long.MAX_VALUE), US);
 
         assertWins(
-                done(Comment.delete("ann"), ADDED, 2, EU),
+                done(Comment.delete(), ADDED, 2, EU),
                 moderate(CommentStatus.VISIBLE).apply(ADDED, last).orElseThrow());
     }
 

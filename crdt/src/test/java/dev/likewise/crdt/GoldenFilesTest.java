@@ -61,12 +61,12 @@ class GoldenFilesTest {
                     entry("comment", COMMENT),
                     entry(
                             "moderated-comment",
-                            Comment.moderate(CommentStatus.FILTERED, Comment.versionOf("Schön 👍"))
+                            Comment.moderate(CommentStatus.FILTERED, false, Comment.versionOf("Schön 👍"))
                                     .apply(COMMENT, LATE)
                                     .orElseThrow()),
                     entry(
                             "deleted-comment",
-                            Comment.delete("ann").apply(COMMENT, LATE).orElseThrow()),
+                            Comment.delete().apply(COMMENT, LATE).orElseThrow()),
                     entry("final-tombstone", new LwwRegister(LATE, false, Credits.NONE, LATE.time(), Body.ERASED))),
             GoldenFile.of(
                     Canonical.CREDITS,

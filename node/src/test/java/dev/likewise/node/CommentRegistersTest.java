@@ -87,15 +87,14 @@ class CommentRegistersTest {
     }
 
     @Test
-    void erasureRemovesAUserFromTheMentionOfADeletedReply() throws Exception {
+    void erasureRemovesAUserFromMentions() throws Exception {
         String top = comment(us, "talk", "ann", "{'text':'first'}");
         String own = comment(us, "talk", "leaver", "{'text':'second','parent':'" + top + "'}");
         comment(us, "talk", "bob", "{'text':'third','parent':'" + own + "'}");
         comment(us, "talk2", "leaver", "{'text':'fourth'}");
-        send(us, "DELETE", "/v1/posts/talk/comments/" + own, "leaver", "");
         cluster.awaitConverged();
         String replies = "/v1/posts/talk/comments/" + top + "/replies";
-        assertThat(send(eu, "GET", replies, "ann", "")).contains("leaver");
+        assertThat(send(eu, "GET", replies, "ann", "")).contains("\"mention\":\"leaver\"");
 
         us.erasures()
                 .erase(List.of(new Erasure(Erasure.ErasureKind.USER, "leaver")))

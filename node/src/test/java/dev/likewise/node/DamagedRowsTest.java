@@ -37,6 +37,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
@@ -119,6 +120,24 @@ class DamagedRowsTest {
         assertThat(us.reads().elementsAfter(Subject.post("p0"), "", 10)).isEmpty();
         assertThat(us.reads().registers(List.of(BAD)).get(0).register().isTombstone())
                 .isTrue();
+    }
+
+    @Test
+    void erasureOverwritesAnUnreadableCommentOfItsUser() throws Exception {
+        RegisterKey key = new RegisterKey(Subject.comments("p0"), CommentIds.generate(Instant.now()));
+        Comment comment = new Comment(Comment.CommentStatus.VISIBLE, "ann", "text");
+        Node intact = cluster.bootstrap("us");
+        BackdatedWrites.change(intact.writes(), Map.of(key, comment.add(Comment.timeIn(key.element()))));
+        int shard = intact.view().placement().shardOf(key);
+        Node us = restart(
+                "us",
+                other -> Tampering.garbleRegister(dir.resolve("us"), shard, key),
+                config -> config.with("max-clock-drift", "50ms"));
+
+        erase(us, new Erasure(Erasure.ErasureKind.USER, "ann"));
+
+        assertThat(Comment.in(us.reads().registers(List.of(key)).get(0).register()))
+                .contains(Comment.DELETED);
     }
 
     @Test

@@ -124,15 +124,13 @@ class ErasureAcrossRegionsTest {
         RegisterKey other = comment(eu, Subject.comments("p1"), "stays", "hello", "");
         Subject thread = Subject.replies(other.element());
         RegisterKey reply = comment(ap, thread, USER, TEXT, "");
-        RegisterKey response = comment(eu, thread, "stays", "well said", USER);
+        RegisterKey response = comment(eu, thread, "stays", "well said", reply.element());
         RegisterKey underPost = comment(eu, Subject.comments(POST), "u1", TEXT, "");
         RegisterKey replyUnderPost = comment(us, Subject.replies(underPost.element()), "u2", TEXT, "");
         List<RegisterKey> rows = new ArrayList<>(rowsAround(own, other, replyUnderPost));
         for (RegisterKey row : rows) {
             BackdatedWrites.change(eu.writes(), Map.of(row, CountingRule.put(0, Body.of(0, Ids.utf8(TEXT)))));
         }
-        // The index may name a comment of another user.
-        put(us, key(Relation.WROTE, USER, other.element()));
         cluster.awaitConverged();
         // A backup flushes, so the names are in table files too.
         for (Node node : nodes) {
@@ -151,15 +149,14 @@ class ErasureAcrossRegionsTest {
                 .containsExactly(0L, 1L, 0L, 0L));
         eventually(() -> assertThat(commentsAt(eu, own, reply, underPost, replyUnderPost))
                 .containsOnly(Comment.DELETED));
-        eventually(() -> assertThat(commentsAt(eu, response).get(0).mention()).isEmpty());
         moveClocks(DAY);
         eventually(() -> send(ap, "POST", "/v1/posts/meanwhile/likes", USER, ""));
         send(ap, "POST", "/v1/posts/" + POST + "/likes", "u9", "");
         RegisterKey late = comment(ap, Subject.comments("p2"), USER, TEXT, "");
-        RegisterKey lateResponse = comment(ap, thread, "stays", "well said", USER);
+        RegisterKey lateResponse = comment(ap, thread, "stays", "well said", reply.element());
         RegisterKey lateReply = comment(ap, replyUnderPost.subject(), "u9", TEXT, "");
         BackdatedWrites.change(ap.writes(), Map.of(own, Comment.edit(USER, TEXT + "!", CommentStatus.VISIBLE)));
-        rows.addAll(List.of(underPost, replyUnderPost, lateReply, key(Relation.WROTE, "u9", lateReply.element())));
+        rows.addAll(List.of(underPost, replyUnderPost, lateReply));
         eventually(() -> assertThat(us.view().freshness().behind()).containsExactly("ap"));
         assertThat(states(us)).containsOnly(ErasureState.OPEN);
 
@@ -178,7 +175,7 @@ class ErasureAcrossRegionsTest {
                         .noneMatch(stored -> stored.register().present());
                 assertThat(commentsAt(node, own, reply, late)).containsOnly(Comment.DELETED);
                 assertThat(commentsAt(node, response, lateResponse))
-                        .containsOnly(new Comment(CommentStatus.VISIBLE, "stays", "well said"));
+                        .containsOnly(new Comment(CommentStatus.VISIBLE, "stays", "well said", reply.element(), 0));
                 assertThat(node.reads().counterEntries(own.subject()).count(CommentStatus.VISIBLE.kind()))
                         .isOne();
             });
@@ -195,7 +192,6 @@ class ErasureAcrossRegionsTest {
                                 RegisterKey.like(POST, "u9"),
                                 underPost,
                                 lateReply,
-                                key(Relation.WROTE, USER, late.element()),
                                 OF_USER.requestKey(),
                                 OF_POST.requestKey())))
                 .allMatch(stored -> stored.isNone())));
@@ -271,7 +267,7 @@ class ErasureAcrossRegionsTest {
         send(ap, "POST", "/v1/posts/p1/likes", USER, "");
         send(ap, "POST", "/v1/posts/p1/likes", "stays", "");
         RegisterKey lost = comment(ap, Subject.comments("p1"), USER, TEXT, "");
-        RegisterKey response = comment(ap, Subject.replies(lost.element()), "stays", "well said", USER);
+        RegisterKey response = comment(ap, Subject.replies(lost.element()), "stays", "well said", "");
         ReportedText copy = new ReportedText(USER, TEXT);
         BackdatedWrites.change(ap.writes(), Map.of(copy.key(lost.element()), CountingRule.put(0, copy.body())));
         us.erasures().erase(List.of(OF_USER)).toCompletableFuture().get();
@@ -319,17 +315,16 @@ class ErasureAcrossRegionsTest {
         eventually(() -> assertThat(dir.resolve("ap/quarantined/" + retired.incarnation() + "/report.jsonl"))
                 .exists());
         cluster.awaitConverged();
-        assertThat(us.reads().registers(List.of(stays, top, reply, like, key(Relation.WROTE, "u2", reply.element()))))
+        assertThat(us.reads().registers(List.of(stays, top, reply, like)))
                 .extracting(stored -> stored.register().present())
-                .containsExactly(true, false, false, false, false);
+                .containsExactly(true, false, false, false);
     }
 
     @Test
     void commentTombstoneIsNewerThanItsIdAndAuditFindsANameInABody() throws Exception {
         RegisterKey ahead = new RegisterKey(Subject.comments(POST), idAt(System.currentTimeMillis() + 50_000));
         HybridTimestamp made = Comment.timeIn(ahead.element());
-        BackdatedWrites.change(
-                us.writes(), Map.of(ahead, new Comment(CommentStatus.VISIBLE, "u1", TEXT, USER, 0).add(made)));
+        BackdatedWrites.change(us.writes(), Map.of(ahead, new Comment(CommentStatus.VISIBLE, USER, TEXT).add(made)));
         assertThat(traces(us).get(0).rows()).as("the register and its delta").isEqualTo(2);
 
         us.erasures().erase(List.of(OF_POST)).toCompletableFuture().get();
@@ -408,7 +403,6 @@ class ErasureAcrossRegionsTest {
         for (RegisterKey comment : List.of(own, underPost)) {
             rows.add(key(Relation.REPORT, comment.element(), "u1"));
             rows.add(new ReportedText(USER, TEXT).key(comment.element()));
-            rows.add(key(Relation.QUEUE, Relation.FLAG, comment.element()));
         }
         for (Relation relation : List.of(Relation.BLOCKS, Relation.RESTRICTS)) {
             rows.addAll(List.of(key(relation, USER, "u1"), key(relation, "u1", USER)));
@@ -427,14 +421,13 @@ class ErasureAcrossRegionsTest {
         BackdatedWrites.change(node.writes(), Map.of(key, CountingRule.put(0, Body.NONE)));
     }
 
-    /** Writes a comment and its row in the index. The id contains the node's time, which the tests advance. */
-    private RegisterKey comment(Node node, Subject under, String author, String text, String mention) throws Exception {
+    /** Writes a comment. The id contains the node's time, which the tests advance. */
+    private RegisterKey comment(Node node, Subject under, String author, String text, String replyTo) throws Exception {
         String id = idAt(System.currentTimeMillis() + clocksAhead.toMillis());
         RegisterKey key = new RegisterKey(under, id);
-        put(node, key(Relation.WROTE, author, id));
         BackdatedWrites.change(
                 node.writes(),
-                Map.of(key, new Comment(CommentStatus.VISIBLE, author, text, mention, 0).add(Comment.timeIn(id))));
+                Map.of(key, new Comment(CommentStatus.VISIBLE, author, text, replyTo, 0).add(Comment.timeIn(id))));
         return key;
     }
 

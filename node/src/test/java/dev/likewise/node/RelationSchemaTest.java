@@ -72,10 +72,10 @@ class RelationSchemaTest {
     @TempDir
     Path dir;
 
-    /** Omits the cluster's own state, and erasure requests, which would erase the other samples. */
+    /** Omits derived relations, the cluster's own state, and erasure requests, which would erase the other samples. */
     private static Stream<Relation> userData() {
         return Relation.all().stream()
-                .filter(relation -> relation != Relation.ERASURE)
+                .filter(relation -> relation != Relation.ERASURE && relation.erasure() != Relation.ErasureRule.DERIVED)
                 .filter(relation -> !relation.isClusterLocal() || relation.erasure() != Relation.ErasureRule.RETAINED);
     }
 
@@ -200,7 +200,7 @@ class RelationSchemaTest {
             assertThat(doomed)
                     .filteredOn(recovered::contains)
                     .extracting(write -> write.key().subject().relation())
-                    // A pin or a queue entry holds no personal data, and readers skip it once the comment is deleted.
+                    // A pin holds no personal data, and readers skip it once the comment is deleted.
                     .allMatch(relation -> erased == IdType.USER
                             && relation.element() == IdType.COMMENT_ID
                             && relation.erasure() == Relation.ErasureRule.WITH_TEXT);
@@ -215,9 +215,8 @@ class RelationSchemaTest {
         BackdatedWrite comment = sample(Relation.COMMENT);
         Function<String, BackdatedWrite> under = post -> new BackdatedWrite(
                 new RegisterKey(Subject.comments(post), COMMENT), 1, comment.date(), comment.kind(), comment.body());
-        BackdatedWrite index = sample(Relation.WROTE);
         List<BackdatedWrite> lost =
-                List.of(under.apply(erased), under.apply(kept), index, sample(Relation.REPLY), sample(Relation.REPORT));
+                List.of(under.apply(erased), under.apply(kept), sample(Relation.REPLY), sample(Relation.REPORT));
         try (TestCluster cluster = new TestCluster(dir)) {
             Node node = cluster.bootstrap("eu");
             node.erasures()
@@ -225,7 +224,7 @@ class RelationSchemaTest {
                     .toCompletableFuture()
                     .join();
 
-            assertThat(recovered(node, lost)).containsExactly(under.apply(kept), index);
+            assertThat(recovered(node, lost)).containsExactly(under.apply(kept));
         }
     }
 

@@ -307,26 +307,19 @@ class ArbitraryIdsTest {
                     "{\"several_reactions\":true}",
                     new Row("comment_settings", id, ""));
             call(id, "PUT " + post + "/reactions/wow", "", new Row("reaction", id, id));
-            call(
-                    id,
-                    "POST /v1/posts/" + plain + "/comments",
-                    "{\"text\":\"hi\"}",
-                    new Row("comment", plain, id),
-                    new Row("wrote", plain, id));
+            call(id, "POST /v1/posts/" + plain + "/comments", "{\"text\":\"hi\"}", new Row("comment", plain, id));
             discuss(post + "/comments");
         }
 
         private void discuss(String comments) {
-            String added = call(
-                    id, "POST " + comments, "{\"text\":\"hi\"}", new Row("comment", id, id), new Row("wrote", id, id));
+            String added = call(id, "POST " + comments, "{\"text\":\"hi\"}", new Row("comment", id, id));
             String top = valid ? JsonObject.read(Ids.utf8(added)).text("id") : COMMENT;
             String comment = comments + "/" + top;
             call(
                     "replier",
                     "POST " + comments,
                     JsonText.of(Map.of("text", "re", "parent", top)),
-                    new Row("comment", id, "replier"),
-                    new Row("wrote", id, "replier"));
+                    new Row("comment", id, "replier"));
             call(id, "PATCH " + comment, "{\"text\":\"edited\"}");
             call(id, "PUT " + comment + "/like", "", new Row("comment_like", id, id));
             call(id, "PUT " + comment + "/pin", "", new Row("pin", id, ""));
@@ -339,8 +332,7 @@ class ArbitraryIdsTest {
                     "POST " + comment + "/reports",
                     "{\"reason\":\"why\"}",
                     new Row("report", id, id),
-                    new Row("reported_text", id, id),
-                    new Row("queued", id, ""));
+                    new Row("reported_text", id, id));
         }
 
         private String call(String user, String request, String body, Row... rows) {

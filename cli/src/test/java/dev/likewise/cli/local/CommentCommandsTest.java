@@ -275,7 +275,8 @@ class CommentCommandsTest {
         as("mod", "moderate", at(fine, "Fine"), "--set", "visible", "--url", us.http(), "--post", "judged");
         assertThat(as("mod", "moderate", "-q").out()).doesNotContain(rude, fine);
         assertThat(texts("judged")).containsExactly("Fine");
-        assertThat(as("ann", "comments", "judged", "--sort", "old").out()).contains("  ann  filtered\n  | Rude\n");
+        assertThat(as("ann", "comments", "judged", "--sort", "old").out())
+                .contains("  ann  filtered, locked\n  | Rude\n");
         assertThat(run("ann", "comment", "judged", "Less rude", "--edit", rude).err())
                 .contains("only a visible comment can be edited");
 

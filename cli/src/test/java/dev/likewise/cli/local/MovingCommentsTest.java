@@ -76,24 +76,15 @@ class MovingCommentsTest {
         assertThat(String.join("\n", target.discussion()))
                 .contains("Ann says \\\"no\\\"", "Dan objects", "böse", "troll", "\"wow\":1", "\"pinned\":true")
                 .contains("\"locked\":true", "\"reported_texts\":[\"Bob answers\"]");
-        assertThat(lines(target)).containsAll(lines(source));
+        assertThat(target.ok("export").lines()).containsAll(source.ok("export").lines());
         assertThat(target.ok("import", ndjson, "--strict", "--json").json().number("added"))
                 .isZero();
     }
 
-    /** A pointer to a comment may get the time in the comment's id. */
-    private static List<String> lines(Forum forum) {
-        return forum.ok("export").lines().stream()
-                .map(line -> line.replaceFirst("[^,]+Z,,wrote,", ",,wrote,"))
-                .toList();
-    }
-
     @Test
-    void anErasureFindsImportedCommentsAlsoWithoutTheirPointers() throws IOException {
+    void anErasureFindsImportedComments() {
         start(same -> same);
-        List<String> lines = Files.readAllLines(Path.of(exported));
-        assertThat(lines.removeIf(line -> line.contains(",wrote,"))).isTrue();
-        target.ok("import", file(String.join("\n", lines) + "\n"), "--strict");
+        target.ok("import", exported, "--strict");
 
         erase("--user", "bob");
         assertThat(target.ok("export").out()).contains("Cy answers the answer").doesNotContain("bob", "Bob");
@@ -224,7 +215,8 @@ class MovingCommentsTest {
                 List.of(comment + value("'text':'a','rank':0"), "rank: out of range"),
                 List.of(comment + value("'text':'a','edited_ms':-1"), "edited_ms"),
                 List.of(comment + value("'text':'a','status':'gold'"), "status"),
-                List.of(comment + value("'text':'a','mention':'bob'"), "only a reply"),
+                List.of(comment + value("'text':'a','reply_to':'" + ID + "'"), "only a reply"),
+                List.of(comment + value("'text':'a','reply_to':'bob'"), "reply_to: not the id"),
                 List.of(comment + value("'text':'a','parent':'" + ID + "'"), "the comment itself"),
                 List.of(comment + value("'text':'a','parent':'x'"), "parent: not the id"),
                 List.of(comment + value("'status':'deleted'"), "a deleted comment has none"),

@@ -373,6 +373,7 @@ final class ShardImage {
         private void drop(RegisterKey key, StoredRegister stored) {
             if (stored.register().present()) {
                 elementRows.remove(ElementRow.of(key, stored.register().since()));
+                ElementRow.derivedFrom(key, stored.register()).forEach(elementRows::remove);
             } else if (stored.register().isTombstone()) {
                 tombstones.remove(tombstone(key, stored));
             }
@@ -381,6 +382,7 @@ final class ShardImage {
         private void add(RegisterKey key, StoredRegister stored) {
             if (stored.register().present()) {
                 elementRows.add(ElementRow.of(key, stored.register().since()));
+                elementRows.addAll(ElementRow.derivedFrom(key, stored.register()));
             } else if (stored.register().isTombstone()) {
                 tombstones.add(tombstone(key, stored));
             }

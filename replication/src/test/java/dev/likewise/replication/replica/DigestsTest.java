@@ -791,7 +791,7 @@ class DigestsTest implements TestCluster.Listener {
                 A,
                 Steps.change(key, new Comment(CommentStatus.VISIBLE, "ann", "first").add(HybridTimestamp.ofMicros(1))));
         cluster.deliverAll();
-        cluster.step(A, Steps.change(key, Comment.delete("ann")));
+        cluster.step(A, Steps.change(key, Comment.delete()));
         cluster.step(B, Steps.change(key, Comment.edit("ann", "second", CommentStatus.VISIBLE)));
         LwwRegister edited = cluster.get(B).register(key);
         cluster.deliverAll();

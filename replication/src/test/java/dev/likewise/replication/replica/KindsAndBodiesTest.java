@@ -156,7 +156,7 @@ class KindsAndBodiesTest {
                 .isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
         assertThat(afterWaiting(Comment.moderate(CommentStatus.PENDING, Comment.versionOf("second"))))
                 .isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
-        assertThat(afterWaiting(Comment.delete("ann"))).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(afterWaiting(Comment.delete())).isEqualTo(WriteResult.WriteResultKind.CHANGED);
     }
 
     private WriteResult.WriteResultKind afterWaiting(RegisterMutator change) {

@@ -227,7 +227,7 @@ class LostWritesTest {
     @Test
     void erasureRequestsIndexEntriesAndSketchesAreNeverWithheld() {
         purge();
-        for (Relation relation : List.of(Relation.ERASURE, Relation.WROTE, Relation.VIEWERS)) {
+        for (Relation relation : List.of(Relation.ERASURE, Relation.VIEWERS)) {
             RegisterKey key = new RegisterKey(new Subject(relation, "s"), "e");
             LwwRegister lost = CountingRule.tap(LwwRegister.NEVER, true, stamp(0, old.id));
             fresh.step(Steps.at(++millis), new Input.LocalWrite(new LostWrite(key, lost, Finding.INCONCLUSIVE)));
@@ -292,7 +292,7 @@ class LostWritesTest {
         RegisterMutator edit = Comment.edit("ann", "second", CommentStatus.VISIBLE);
         takenAgain(changed(added, edit, 900));
 
-        assertThat(takenAgain(changed(added, Comment.delete("ann"), 100)).kind())
+        assertThat(takenAgain(changed(added, Comment.delete(), 100)).kind())
                 .isEqualTo(WriteResult.WriteResultKind.CHANGED);
         assertThat(takenAgain(changed(added, edit, 5_000)).kind()).isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
         assertThat(Comment.in(fresh.register(COMMENT))).contains(Comment.DELETED);
@@ -303,7 +303,7 @@ class LostWritesTest {
     void writeThatWinsByRankKeepsItsOlderTime() {
         LwwRegister added = changed(LwwRegister.NEVER, ADD, 1);
         takenAgain(changed(added, Comment.edit("ann", "second", CommentStatus.VISIBLE), 900));
-        LwwRegister deleted = changed(added, Comment.delete("ann"), 100);
+        LwwRegister deleted = changed(added, Comment.delete(), 100);
 
         assertThat(takenAgain(deleted).register().stamp())
                 .isEqualTo(new Stamp(deleted.stamp().time(), fresh.id));
@@ -328,13 +328,13 @@ class LostWritesTest {
         LwwRegister added = changed(LwwRegister.NEVER, ADD, 500);
 
         assertThat(takenAgain(added).kind()).isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
-        assertThat(takenAgain(changed(added, Comment.delete("ann"), 600)).kind())
+        assertThat(takenAgain(changed(added, Comment.delete(), 600)).kind())
                 .isEqualTo(WriteResult.WriteResultKind.CHANGED);
     }
 
     @Test
     void deletionIsRecoveredDespiteALaterStamp() {
-        step(Steps.change(COMMENT, ADD), Steps.change(COMMENT, Comment.delete("ann")));
+        step(Steps.change(COMMENT, ADD), Steps.change(COMMENT, Comment.delete()));
         old.draft().trim(old.id, 1).commit();
         fresh.step(Steps.at(100), Steps.change(COMMENT, ADD));
 

@@ -5,11 +5,18 @@ import static dev.likewise.replication.store.CommitBuilder.unliked;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CounterEntry;
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ReportedText;
+import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +50,57 @@ abstract class ElementIndexConformance extends RegisterConformance {
         assertThat(elementRows(10)).containsExactly(row(KEY, 5));
         draft(0).put(KEY, unliked(B, 6, 2)).commit();
         assertThat(elementRows(10)).isEmpty();
+    }
+
+    private static StoredRegister holding(int kind, Body body) {
+        Stamp stamp = new Stamp(HybridTimestamp.ofMicros(1), A);
+        return StoredRegister.of(CountingRule.tap(LwwRegister.NEVER, 1, kind, body, stamp.time(), stamp), 1);
+    }
+
+    private void putComment(RegisterKey key, CommentStatus status) {
+        draft(0).put(key, holding(status.kind(), new Comment(status, "ann", "text").body(1)))
+                .commit();
+    }
+
+    private List<RegisterKey> sourcesOf(String element, Relation relation) {
+        return store.elementRows(element, relation, Optional.empty(), 10).stream()
+                .map(ElementRow::key)
+                .toList();
+    }
+
+    @Test
+    void derivedRowsFollowTheirRegisters() {
+        RegisterKey comment = new RegisterKey(Subject.comments("post"), "c");
+        RegisterKey later = new RegisterKey(Subject.replies("a"), "c1");
+        ReportedText text = new ReportedText("ann", "text");
+        RegisterKey copy = text.key("c");
+        putComment(later, CommentStatus.FILTERED);
+        putComment(comment, CommentStatus.PENDING);
+        draft(1).put(copy, holding(0, text.body())).commit();
+        assertThat(sourcesOf(Relation.FLAG, Relation.QUEUE)).containsExactly(comment, copy, later);
+        assertThat(elementRows(1)).hasSize(9).isSorted();
+
+        putComment(comment, CommentStatus.VISIBLE);
+        assertThat(sourcesOf(Relation.FLAG, Relation.QUEUE)).containsExactly(copy, later);
+        assertThat(sourcesOf("ann", Relation.WROTE)).containsExactly(comment, copy, later);
+
+        putComment(comment, CommentStatus.DELETED);
+        draft(0).put(later, unliked(A, 2, 2)).commit();
+        assertThat(sourcesOf("ann", Relation.WROTE)).containsExactly(copy);
+        draft(1).put(copy, StoredRegister.NONE).commit();
+        assertThat(elementRows(10)).containsExactly(row(comment, 1));
+    }
+
+    @Test
+    void malformedCommentHasNoDerivedRows() {
+        RegisterKey truncated = new RegisterKey(Subject.comments("post"), "c1");
+        RegisterKey invalidAuthor = new RegisterKey(Subject.comments("post"), "c2");
+        int kind = CommentStatus.PENDING.kind();
+        draft(0).put(truncated, holding(kind, Body.of(1, new byte[] {9})))
+                .put(invalidAuthor, holding(kind, new Comment(CommentStatus.PENDING, "a\0b", "text").body(1)))
+                .commit();
+
+        assertThat(elementRows(10)).containsExactly(row(truncated, 1), row(invalidAuthor, 1));
     }
 
     @Test

@@ -279,13 +279,10 @@ final class DisasterInvariants implements World.Checker {
         excused.merge(tap.key(), register, DisasterInvariants::newer);
     }
 
-    /** Removals cannot revive anything. Neither can an erasure's registers, or the index through which it searches. */
+    /** Removals cannot revive anything. Neither can an erasure's registers. */
     private static boolean mayBeRedated(LostWrites.LostWrite tap) {
         Relation relation = tap.key().subject().relation();
-        return !tap.present()
-                || tap.register().body().isFinal()
-                || relation == Relation.ERASURE
-                || relation == Relation.WROTE;
+        return !tap.present() || tap.register().body().isFinal() || relation == Relation.ERASURE;
     }
 
     private boolean isAboveHorizon(SimNode node, LostWrites.LostWrite tap, HybridTimestamp time) {
@@ -351,6 +348,7 @@ final class DisasterInvariants implements World.Checker {
         }
         ConvergenceInvariants.requireCounts(members);
         members.forEach(world.erasures::checkConverged);
+        members.forEach(world.discussions::check);
         requireLastTaps(
                 members.get(0),
                 "no tap with the durability region is lost with one disk",

@@ -6,14 +6,12 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReportedText;
-import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.simulations.sim.Counters.Counter;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -25,7 +23,7 @@ import java.util.Set;
  * The invariants of erasure. When any node completes a request, every member has the proof and none has any data of the
  * id, and this is still true after convergence. An erasure changes nothing else, and always completes.
  *
- * <p>Which data belongs to an id is decided here, from what {@link ErasureWorkload} has written, and not by the
+ * <p>Which data belongs to an id is decided here, from what {@link FeatureWorkload} has written, and not by the
  * production code.
  */
 final class ErasureInvariants {
@@ -37,11 +35,6 @@ final class ErasureInvariants {
     /** For each machine, the requests that it has ever had. */
     private final Map<SimNode, Set<Erasure>> known = new HashMap<>();
 
-    /** For each comment id, its key and its post. */
-    private final Map<String, RegisterKey> keys = new HashMap<>();
-
-    private final Map<String, String> posts = new HashMap<>();
-
     /** For each user, the comments that any node has stored with that author. */
     private final Map<String, Set<RegisterKey>> written = new HashMap<>();
 
@@ -51,15 +44,6 @@ final class ErasureInvariants {
     ErasureInvariants(World world, DisasterInvariants disasters) {
         this.world = world;
         this.disasters = disasters;
-    }
-
-    void created(RegisterKey comment, String post) {
-        keys.put(comment.element(), comment);
-        posts.put(comment.element(), post);
-    }
-
-    String postOf(String comment) {
-        return posts.get(comment);
     }
 
     void requested(Erasure erasure) {
@@ -165,7 +149,7 @@ final class ErasureInvariants {
                 LwwRegister held = stored.register();
                 // A retired node may accept writes after the completion, and nothing distinguishes them from new ones.
                 boolean isNew = recovered.contains(key) && held.stamp().time().compareTo(provenAt) > 0;
-                if (held.present() && isDataOf(erasure, key, held) && !isNew && !isCutOff(erasure, key)) {
+                if (held.present() && isDataOf(erasure, key, held) && !isNew && !isOrphan(erasure, key)) {
                     throw new InvariantViolation(
                             invariant, node, world.shardOf(key), erasure.id() + ": " + describe(key, held));
                 }
@@ -183,12 +167,14 @@ final class ErasureInvariants {
             return true;
         }
         if (erasure.kind() == ErasureKind.POST) {
-            return key.comment().map(posts::get).filter(id::equals).isPresent();
+            return key.comment()
+                    .map(world.discussions::postOf)
+                    .filter(id::equals)
+                    .isPresent();
         }
         return relation.holdsComments()
                 ? Comment.undeleted(register)
-                        .filter(comment ->
-                                comment.author().equals(id) || comment.mention().equals(id))
+                        .filter(comment -> comment.author().equals(id))
                         .isPresent()
                 : relation == Relation.REPORTED_TEXT
                         && ReportedText.in(register.body())
@@ -196,11 +182,13 @@ final class ErasureInvariants {
                                 .isPresent();
     }
 
-    /** The reports of an erased user's comment are removed too, although they do not name the user. */
+    /** The reports and the pin of an erased user's comment are removed too, although they do not name the user. */
     private boolean mayChange(Erasure erasure, RegisterKey key, LwwRegister register) {
+        Relation relation = key.subject().relation();
         return isDataOf(erasure, key, register)
-                || (key.subject().relation() == Relation.REPORT
-                        && commentsOf(erasure).contains(keys.get(key.subject().id())));
+                || ((relation == Relation.REPORT || relation == Relation.PINNED)
+                        && commentsOf(erasure)
+                                .contains(world.discussions.keyOf(key.comment().orElseThrow())));
     }
 
     private Set<RegisterKey> commentsOf(Erasure user) {
@@ -208,34 +196,19 @@ final class ErasureInvariants {
     }
 
     /**
-     * Whether a register can only be found through one that no member has, although no erasure has removed it. Shards
-     * replicate independently, so a disk can be lost with a comment or its index entry while the rest survives. This
-     * is a known limitation.
+     * Whether a register belongs to a comment that was lost with a disk. Nothing then links it to the post, so it is
+     * neither shown nor exported, and only the erasure of its user removes it.
      */
-    private boolean isCutOff(Erasure erasure, RegisterKey key) {
-        List<RegisterKey> path = new ArrayList<>();
-        Relation relation = key.subject().relation();
-        if (erasure.kind() == ErasureKind.POST) {
-            key.comment().map(keys::get).ifPresent(comment -> {
-                path.add(comment);
-                if (comment.subject().relation() == Relation.REPLY) {
-                    path.add(keys.get(comment.subject().id()));
-                }
-            });
-        } else if (relation == Relation.REPORTED_TEXT) {
-            path.add(indexEntry(erasure, key.subject().id()));
-        } else if (relation.holdsComments() && commentsOf(erasure).contains(key)) {
-            path.add(indexEntry(erasure, key.element()));
-        } else if (relation.holdsComments()) {
-            return commentsOf(erasure).stream()
-                    .filter(parent -> parent.subject().equals(key.subject()))
-                    .allMatch(parent -> isLost(parent) || isLost(indexEntry(erasure, parent.element())));
+    private boolean isOrphan(Erasure erasure, RegisterKey key) {
+        RegisterKey comment = key.comment().map(world.discussions::keyOf).orElse(null);
+        if (erasure.kind() != ErasureKind.POST
+                || comment == null
+                || key.subject().id().equals(erasure.id())) {
+            return false;
         }
-        return path.stream().anyMatch(this::isLost);
-    }
-
-    private static RegisterKey indexEntry(Erasure user, String comment) {
-        return new RegisterKey(Subject.writtenBy(user.id()), comment);
+        return isLost(comment)
+                || (comment.subject().relation() == Relation.REPLY
+                        && isLost(world.discussions.keyOf(comment.subject().id())));
     }
 
     private boolean isLost(RegisterKey key) {

@@ -1,5 +1,7 @@
 package dev.likewise.simulations.sim;
 
+import static dev.likewise.crdt.Comment.CommentStatus.VISIBLE;
+
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
@@ -45,9 +47,9 @@ final class ErasureScenarios {
                     "a region that lacks the deletion of an erased user's reply responds to it and reports it",
                     ErasureScenarios::copies),
             scenario(
-                    "edit-during-an-erasure",
-                    "an edit in another region restores the mention that an erasure has just removed",
-                    ErasureScenarios::editRestoresMention),
+                    "erasure-loses-a-reply",
+                    "a node erases a post, and loses its disk when all but the removal of a reply has replicated",
+                    ErasureScenarios::losesReply),
             scenario(
                     "import-during-an-erasure",
                     "an old dump is imported before the request arrives, while it is open, and after it is complete",
@@ -61,16 +63,15 @@ final class ErasureScenarios {
 
     private static void losesRemovals(Cluster cluster) {
         RegisterKey like = RegisterKey.like(POST.id(), "bob");
-        new ErasureWorkload(cluster.world).like(cluster.world.node(0), POST.id(), "bob");
+        new FeatureWorkload(cluster.world).like(cluster.world.node(0), POST.id(), "bob");
         cluster.run(REPLICATION_MILLIS);
         eraseAndLoseWorker(cluster, POST, like);
     }
 
     private static void losesDeletion(Cluster cluster) {
         RegisterKey comment =
-                new ErasureWorkload(cluster.world).comment(cluster.world.node(0), Cluster.POST, USER.id());
+                new FeatureWorkload(cluster.world).comment(cluster.world.node(0), Cluster.POST, USER.id(), VISIBLE);
         cluster.run(REPLICATION_MILLIS);
-        requireOwnShard(cluster, comment, new RegisterKey(Subject.writtenBy(USER.id()), comment.element()));
         eraseAndLoseWorker(cluster, USER, comment);
     }
 
@@ -90,7 +91,7 @@ final class ErasureScenarios {
         ReplicaId lost = cluster.world.node(0).id;
         cluster.partition(0, 2);
         stall(cluster, 1, 2, USER, RegisterKey.like(Cluster.POST, USER.id()));
-        new ErasureWorkload(cluster.world).like(cluster.world.node(0), Cluster.POST, USER.id());
+        new FeatureWorkload(cluster.world).like(cluster.world.node(0), Cluster.POST, USER.id());
         cluster.run(REPLICATION_MILLIS);
         cluster.lose(0);
         cluster.retire(1, lost);
@@ -100,43 +101,34 @@ final class ErasureScenarios {
     }
 
     private static void copies(Cluster cluster) {
-        ErasureWorkload users = new ErasureWorkload(cluster.world);
+        FeatureWorkload users = new FeatureWorkload(cluster.world);
         RegisterKey reply = replyOfUser(cluster, users);
         stall(cluster, 0, 1, USER, reply);
         stall(cluster, 2, 1, USER, reply);
         eraseAndExpectToWait(cluster, 0, USER, 1);
-        RegisterKey response = users.reply(cluster.world.node(1), reply, "cy").orElseThrow();
+        RegisterKey response =
+                users.reply(cluster.world.node(1), reply, "cy", VISIBLE).orElseThrow();
         users.report(cluster.world.node(1), reply, "cy");
         cluster.run(REPLICATION_MILLIS);
         cluster.require(
                 "the response mentions the user",
-                !commentAt(cluster, 1, response).mention().isEmpty());
+                DiscussionScenarios.mentionAt(cluster, 1, response).isPresent());
         complete(cluster, USER);
         cluster.require(
                 "the response remains", commentAt(cluster, 1, response).author().equals("cy"));
     }
 
-    private static void editRestoresMention(Cluster cluster) {
-        ErasureWorkload users = new ErasureWorkload(cluster.world);
-        RegisterKey reply = replyOfUser(cluster, users);
-        RegisterKey response = users.reply(cluster.world.node(1), reply, "cy").orElseThrow();
-        cluster.run(REPLICATION_MILLIS);
-        stall(cluster, 0, 1, USER, response);
-        stall(cluster, 2, 1, USER, response);
-        stall(cluster, 1, 0, USER, response);
-        stall(cluster, 2, 0, USER, response);
-        eraseAndExpectToWait(cluster, 0, USER, 1);
-        users.edit(cluster.world.node(1), response);
-        cluster.run(REPLICATION_MILLIS);
-        cluster.require(
-                "the edit wins", !commentAt(cluster, 2, response).mention().isEmpty());
-        complete(cluster, USER);
-        cluster.require(
-                "the edit remains", commentAt(cluster, 0, response).text().equals("edited"));
+    private static void losesReply(Cluster cluster) {
+        RegisterKey reply = replyOfUser(cluster, new FeatureWorkload(cluster.world));
+        requireOwnShard(
+                cluster,
+                reply,
+                new RegisterKey(Subject.comments(Cluster.POST), reply.subject().id()));
+        eraseAndLoseWorker(cluster, new Erasure(ErasureKind.POST, Cluster.POST), reply);
     }
 
     private static void imports(Cluster cluster) {
-        ErasureWorkload users = new ErasureWorkload(cluster.world);
+        FeatureWorkload users = new FeatureWorkload(cluster.world);
         cluster.isolate(2);
         eraseAndExpectToWait(cluster, 0, USER, 2);
         users.importDump(cluster.world.node(1), "open", USER.id());
@@ -151,10 +143,11 @@ final class ErasureScenarios {
         cluster.requireCounts(1);
     }
 
-    private static RegisterKey replyOfUser(Cluster cluster, ErasureWorkload users) {
-        RegisterKey top = users.comment(cluster.world.node(0), Cluster.POST, "bob");
+    private static RegisterKey replyOfUser(Cluster cluster, FeatureWorkload users) {
+        RegisterKey top = users.comment(cluster.world.node(0), Cluster.POST, "bob", VISIBLE);
         cluster.run(REPLICATION_MILLIS);
-        RegisterKey reply = users.reply(cluster.world.node(0), top, USER.id()).orElseThrow();
+        RegisterKey reply =
+                users.reply(cluster.world.node(0), top, USER.id(), VISIBLE).orElseThrow();
         cluster.run(REPLICATION_MILLIS);
         return reply;
     }

@@ -15,7 +15,6 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.api.PendingWrite;
-import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.replication.feed.ClusterPosition;
@@ -44,6 +43,8 @@ import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.stability.Stability.MemberReport;
 import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.Commit.ElementRowWrite;
+import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
@@ -130,7 +131,8 @@ enum Mutation {
         @Override
         Optional<RegisterMutator> change(Operation operation) {
             return operation.verb() == Operation.Verb.MODERATE && operation.kind() == CommentStatus.RESTRICTED.kind()
-                    ? Optional.of(Comment.referToAuthor(Comment.versionOf(operation.text())))
+                    ? Optional.of(Comment.moderate(
+                            Comment.CommentStatus.RESTRICTED, false, Comment.versionOf(operation.text())))
                     : operation.change();
         }
     },
@@ -504,7 +506,7 @@ enum Mutation {
         }
     },
     /** An erasure completes when its node has the writes of all members, whether or not they have its removals. */
-    REMOVALS_NOT_AWAITED(null, Mode.DISASTERS) {
+    REMOVALS_NOT_AWAITED(null, "erasure-loses-its-removals") {
         @Override
         Stability stability(Stability correct) {
             return withApplied(correct, VersionVector::merge);
@@ -517,23 +519,49 @@ enum Mutation {
             return withApplied(correct, Mutation::shared);
         }
     },
-    /** An erasure removes a user's index entry together with the comment to which it leads. */
-    INDEX_REMOVED_EARLY(null, "erasure-loses-a-deletion") {
+    /** An erasure removes a comment's register before the replies that can only be found through it. */
+    PATH_REMOVED_EARLY(null, "erasure-loses-a-reply") {
         @Override
-        List<PendingWrite> erasureWrites(List<PendingWrite> correct, Reads node) {
-            List<PendingWrite> writes = new ArrayList<>(correct);
-            correct.stream()
-                    .filter(write -> write.key().subject().relation().holdsComments())
-                    .flatMap(write -> node.rowsOf(write.key().element(), Relation.WROTE, Optional.empty(), 1).stream())
-                    .forEach(entry ->
-                            writes.add(PendingWrite.of(TapRequest.plain(entry.key(), false, TapRequest.Age.now()))));
-            return writes;
+        List<PendingWrite> erasureWrites(List<PendingWrite> correct) {
+            return correct.stream()
+                    .map(write -> write.key().subject().relation() == Relation.COMMENT
+                            ? PendingWrite.of(TapRequest.plain(write.key(), false, TapRequest.Age.now()))
+                            : write)
+                    .toList();
+        }
+    },
+    /** Only the node that has written a comment indexes it by its author. */
+    AUTHOR_NOT_DERIVED(null, Mode.DISASTERS) {
+        @Override
+        StepOutcome outcome(StepOutcome outcome, ReplicaId self) {
+            return with(outcome, commit -> derivedOnlyAtOrigin(commit, Relation.WROTE, self));
+        }
+    },
+    /** Only the node that has held or reported a comment queues it. */
+    QUEUE_NOT_DERIVED(null, Mode.DISASTERS) {
+        @Override
+        StepOutcome outcome(StepOutcome outcome, ReplicaId self) {
+            return with(outcome, commit -> derivedOnlyAtOrigin(commit, Relation.QUEUE, self));
+        }
+    },
+    /** A pin counts even if its comment is hidden or deleted. */
+    PIN_IGNORES_STATUS(null, Mode.DISASTERS) {
+        @Override
+        boolean isPinned(boolean correct, boolean hasPin) {
+            return hasPin;
+        }
+    },
+    /** A reply keeps a copy of the name of its parent's author. */
+    MENTION_COPIED(null, Mode.DISASTERS) {
+        @Override
+        Optional<String> mention(Optional<String> correct, Optional<String> whenWritten) {
+            return whenWritten;
         }
     },
     /** An erasure writes its proof only when it removes the request. */
     PROOF_NOT_AWAITED(null, Mode.DISASTERS) {
         @Override
-        List<PendingWrite> erasureWrites(List<PendingWrite> correct, Reads node) {
+        List<PendingWrite> erasureWrites(List<PendingWrite> correct) {
             List<PendingWrite> writes = new ArrayList<>(correct);
             writes.removeIf(write -> write.key().subject().equals(Erasure.PROOFS));
             correct.stream()
@@ -656,7 +684,17 @@ enum Mutation {
     }
 
     /** Returns the writes that a node submits for a pass of an erasure. */
-    List<PendingWrite> erasureWrites(List<PendingWrite> correct, Reads node) {
+    List<PendingWrite> erasureWrites(List<PendingWrite> correct) {
+        return correct;
+    }
+
+    /** Returns whether a node shows a comment as pinned. */
+    boolean isPinned(boolean correct, boolean hasPin) {
+        return correct;
+    }
+
+    /** Returns the user whom a node shows as the mention of a reply. */
+    Optional<String> mention(Optional<String> correct, Optional<String> whenWritten) {
         return correct;
     }
 
@@ -785,6 +823,26 @@ enum Mutation {
                 correct.snapshots(),
                 correct.lane(),
                 correct.digestMillis());
+    }
+
+    /** Deletes the rows of one relation that the store derives from other replicas' registers. */
+    private static Commit derivedOnlyAtOrigin(Commit commit, Relation relation, ReplicaId self) {
+        List<ElementRowWrite> deletions = commit.registers().stream()
+                .filter(write -> !self.equals(write.after().register().stamp().replica()))
+                .flatMap(write ->
+                        ElementRow.derivedFrom(write.key(), write.after().register()).stream())
+                .filter(row -> row.subject().relation() == relation)
+                .map(row -> new ElementRowWrite(row, false))
+                .toList();
+        return new Commit(
+                commit.shard(),
+                commit.registers(),
+                commit.counters(),
+                commit.deltas(),
+                commit.trims(),
+                commit.stage(),
+                deletions,
+                commit.state());
     }
 
     private static StepOutcome with(StepOutcome outcome, UnaryOperator<Commit> change) {

@@ -64,7 +64,7 @@ record Operation(Verb verb, int kind, String text, HybridTimestamp createdAt) {
                     case EDIT -> Comment.edit(AUTHOR, text, CommentStatus.ofKind(kind));
                     case MODERATE -> Comment.moderate(CommentStatus.ofKind(kind), Comment.versionOf(text));
                     case APPROVE -> Comment.approve(Comment.versionOf(text));
-                    case DELETE -> Comment.delete(AUTHOR);
+                    case DELETE -> Comment.delete();
                     case REMOVE -> this::remove;
                 });
     }

@@ -160,6 +160,7 @@ final class Scenarios {
                     AntiEntropyScenarios.ALL,
                     FeedScenarios.ALL,
                     ErasureScenarios.ALL,
+                    DiscussionScenarios.ALL,
                     RegionScenarios.ALL,
                     CommentScenarios.ALL)
             .flatMap(List::stream)

@@ -39,7 +39,7 @@ final class SimEraser {
         boolean startsRound = current.awaited(context()).isEmpty();
         List<PendingWrite> emitted = new ArrayList<>();
         current.pass(context(), emitted::add);
-        List<PendingWrite> writes = world.mutation.erasureWrites(emitted, process.reads());
+        List<PendingWrite> writes = world.mutation.erasureWrites(emitted);
         world.erasures.emitted(process.node, writes);
         process.write(writes, succeeded -> {
             if (succeeded && store == process.node.store()) {

@@ -7,6 +7,8 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Reads;
+import dev.likewise.node.feature.likes.LikeReader;
+import dev.likewise.node.work.UnreadableRows;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver;
@@ -282,6 +284,11 @@ final class SimProcess implements LinkDriver {
 
     Reads reads() {
         return new StoreReads(node.store(), world.plan.placement());
+    }
+
+    /** Returns a reader for blocking reads, which need no runner. */
+    LikeReader reader() {
+        return new LikeReader(reads(), null, new UnreadableRows());
     }
 
     /**

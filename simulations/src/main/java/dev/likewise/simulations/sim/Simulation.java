@@ -296,7 +296,7 @@ class Simulation {
             purgeCounterEntries(boots.split());
             mirrors.forEach(mirror -> mirror.start(boots.split()));
             if (boots.chance(ERASURES_PERCENT)) {
-                new ErasureWorkload(world).start(boots.split());
+                new FeatureWorkload(world).start(boots.split());
             }
             workload.start();
             faults.start();

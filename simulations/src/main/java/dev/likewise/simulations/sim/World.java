@@ -76,6 +76,8 @@ final class World {
     /** Null in schedules without disasters, whose invariants expect no writes other than the users' taps. */
     ErasureInvariants erasures;
 
+    final DiscussionInvariants discussions = new DiscussionInvariants(this);
+
     World(Plan plan, Mutation mutation, SeededRandom random, boolean traced) {
         this.plan = plan;
         this.mutation = mutation;

@@ -106,7 +106,7 @@ final class CellReads implements Reads {
                 max,
                 all.rowsOf(element, relation, after, max),
                 last -> all.rowsOf(element, relation, Optional.of(last), max),
-                row -> new RegisterKey(row.subject(), element));
+                ElementRow::key);
     }
 
     /**

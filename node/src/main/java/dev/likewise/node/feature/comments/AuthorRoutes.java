@@ -90,17 +90,21 @@ final class AuthorRoutes {
                         if (pin) {
                             requirePinnable(discussion, id);
                         }
-                        write(
-                                request,
-                                releasing,
-                                RegisterUpdate.set(RegisterKey.pin(discussion.post(), id), pin),
-                                LikeResponses.noContent());
+                        List<RegisterUpdate> writes = pin
+                                ? new CommentWrites(discussion).pin(id)
+                                : List.of(RegisterUpdate.set(RegisterKey.pin(discussion.post(), id), false));
+                        likes.writer()
+                                .write(
+                                        request,
+                                        releasing,
+                                        writes,
+                                        result -> releasing.respond(LikeResponses.noContent()));
                     }));
         });
     }
 
     private static void requirePinnable(Discussion discussion, String id) {
-        Discussion.Row row = discussion.require(id, discussion::canSeeUndeleted);
+        Discussion.CommentRow row = discussion.require(id, discussion::canSeeUndeleted);
         if (row.isReply() || row.status() != CommentStatus.VISIBLE) {
             throw new ServiceException(ErrorCode.CONFLICT, "only a visible top-level comment can be pinned");
         }

@@ -5,7 +5,7 @@ import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.WriteErrors;
-import dev.likewise.node.feature.comments.Discussion.Row;
+import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.SessionToken;
@@ -42,8 +42,8 @@ final class CommentRequests {
      * @throws ServiceException 404 if it was deleted in the meantime, or 503 if a write from another node superseded
      *     this one
      */
-    static Row requireChanged(Row before, WriteResult result) {
-        Row row = Row.of(before.key(), result.register())
+    static CommentRow requireChanged(CommentRow before, WriteResult result) {
+        CommentRow row = CommentRow.of(before.key(), result.register())
                 .filter(found -> found.status() != CommentStatus.DELETED)
                 .orElseThrow(Discussion::notFound);
         if (result.kind() == WriteResult.WriteResultKind.SUPERSEDED) {
@@ -53,7 +53,7 @@ final class CommentRequests {
     }
 
     /** Returns the viewer's session, updated to record that the comment exists or is deleted. */
-    static Session sessionAfter(Discussion discussion, Row row, WriteResult result) {
+    static Session sessionAfter(Discussion discussion, CommentRow row, WriteResult result) {
         long hash = SubjectHash.of(Discussion.sessionKey(row.id()));
         return discussion
                 .session()
@@ -62,7 +62,7 @@ final class CommentRequests {
     }
 
     /** Returns a response with one comment. Blocks on disk I/O. */
-    static Response response(HttpResponseStatus status, Discussion discussion, Row row, Session session) {
+    static Response response(HttpResponseStatus status, Discussion discussion, CommentRow row, Session session) {
         JsonBytes json = discussion
                 .appendMembers(
                         new JsonBytes(TYPICAL_BYTES + row.comment().text().length()).raw('{'), row)

@@ -22,13 +22,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The comments under one post, as one viewer sees them. This is the only place that decides who sees which comment.
  *
  * <p>An instance serves one request and is not thread-safe. Its methods block on disk I/O.
  */
-final class Discussion {
+public final class Discussion {
     /** The maximum number of pinned comments on a post. */
     static final int PINS_MAX = 3;
 
@@ -44,29 +45,29 @@ final class Discussion {
     private static final int ROWS_PER_READ_MAX = 128;
 
     /** A stored comment or reply. */
-    record Row(RegisterKey key, Comment comment) {
-        static Optional<Row> of(RegisterKey key, LwwRegister register) {
-            return Comment.in(register).map(comment -> new Row(key, comment));
+    public record CommentRow(RegisterKey key, Comment comment) {
+        static Optional<CommentRow> of(RegisterKey key, LwwRegister register) {
+            return Comment.in(register).map(comment -> new CommentRow(key, comment));
         }
 
         /**
          * Decodes a row for a page or a ranking. Returns empty if it is malformed, so that other rows are still shown.
          */
-        static Optional<Row> of(LikeReader reader, Subject subject, PresentElement stored) {
+        static Optional<CommentRow> of(LikeReader reader, Subject subject, PresentElement stored) {
             RegisterKey key = new RegisterKey(subject, stored.element());
-            return reader.decodeComment(key, stored.register()).map(comment -> new Row(key, comment));
+            return reader.decodeComment(key, stored.register()).map(comment -> new CommentRow(key, comment));
         }
 
         /** Reads a row, or returns empty if it is absent or unreadable. */
-        static Optional<Row> at(LikeReader reader, RegisterKey key) {
+        static Optional<CommentRow> at(LikeReader reader, RegisterKey key) {
             try {
-                return reader.decodeComment(key, reader.register(key)).map(comment -> new Row(key, comment));
+                return reader.decodeComment(key, reader.register(key)).map(comment -> new CommentRow(key, comment));
             } catch (UnreadableRowException reported) {
                 return Optional.empty();
             }
         }
 
-        String id() {
+        public String id() {
             return key.element();
         }
 
@@ -87,7 +88,7 @@ final class Discussion {
     /**
      * @param last the id of the last row scanned; empty if no rows follow
      */
-    record Page(List<Row> rows, Optional<String> last) {}
+    record Page(List<CommentRow> rows, Optional<String> last) {}
 
     private final LikeReader reader;
     private final String post;
@@ -101,7 +102,7 @@ final class Discussion {
     private List<String> pins;
 
     /** @param viewer {@code null} for an anonymous read */
-    Discussion(LikeReader reader, String post, String viewer, Session session) {
+    public Discussion(LikeReader reader, String post, String viewer, Session session) {
         this(reader, post, viewer, session, false);
     }
 
@@ -130,6 +131,10 @@ final class Discussion {
     /** Returns the name under which a session records that its user has written or deleted a comment. */
     static String sessionKey(String id) {
         return "~wrote:" + id;
+    }
+
+    LikeReader reader() {
+        return reader;
     }
 
     String post() {
@@ -165,17 +170,36 @@ final class Discussion {
         return policy;
     }
 
-    /** Returns the ids of the pinned comments. Concurrent pins in different regions may exceed {@link #PINS_MAX}. */
-    List<String> pins() {
+    /**
+     * Returns the ids of the pinned comments. A pin counts only while its comment is visible, because another region
+     * may hide or delete it concurrently. Concurrent pins in different regions may exceed {@link #PINS_MAX}.
+     */
+    public List<String> pins() {
         if (pins == null) {
-            Subject pinned = Subject.pins(post);
-            pins = reader.counterEntries(pinned).isEmpty()
-                    ? List.of()
-                    : reader.elementsAfter(pinned, "", PINS_READ).stream()
-                            .map(PresentElement::element)
-                            .toList();
+            pins = commentsWithPins()
+                    .filter(row -> row.status() == CommentStatus.VISIBLE)
+                    .map(CommentRow::id)
+                    .toList();
         }
         return pins;
+    }
+
+    /** Returns the comments that have a pin, regardless of their status. */
+    Stream<CommentRow> commentsWithPins() {
+        Subject pinned = Subject.pins(post);
+        return reader.counterEntries(pinned).isEmpty()
+                ? Stream.empty()
+                : reader.elementsAfter(pinned, "", PINS_READ).stream()
+                        .flatMap(pin -> findTopLevel(pin.element()).stream());
+    }
+
+    /** Returns the author of the reply that a row responds to, unless that reply is deleted or has not replicated. */
+    public Optional<String> mention(CommentRow row) {
+        return Optional.of(row.comment().replyTo())
+                .filter(id -> !id.isEmpty())
+                .flatMap(id -> at(new RegisterKey(row.key().subject(), id)))
+                .filter(parent -> parent.status() != CommentStatus.DELETED)
+                .map(parent -> parent.comment().author());
     }
 
     /** Returns the number of visible comments of a subject. */
@@ -184,16 +208,16 @@ final class Discussion {
     }
 
     /** Returns a top-level comment of this post, regardless of visibility. */
-    Optional<Row> findTopLevel(String id) {
+    Optional<CommentRow> findTopLevel(String id) {
         return at(new RegisterKey(Subject.comments(post), id));
     }
 
-    private Optional<Row> at(RegisterKey key) {
-        return Row.at(reader, key);
+    private Optional<CommentRow> at(RegisterKey key) {
+        return CommentRow.at(reader, key);
     }
 
     /** Returns a comment or reply under this post, regardless of visibility. */
-    Optional<Row> find(String id) {
+    public Optional<CommentRow> find(String id) {
         return findTopLevel(id)
                 .or(() -> new CommentIndex(reader::rowsOf)
                         .replyKeys(id)
@@ -208,7 +232,7 @@ final class Discussion {
      * @param filter a row that fails this test is treated as missing, so that the response does not reveal it
      * @throws ServiceException 404 if it is missing, or 503 as for {@link #findConsistent}
      */
-    Row require(String id, Predicate<Row> filter) {
+    CommentRow require(String id, Predicate<CommentRow> filter) {
         return findConsistent(id).filter(filter).orElseThrow(Discussion::notFound);
     }
 
@@ -217,8 +241,8 @@ final class Discussion {
      *
      * @throws ServiceException 503 if the viewer's session has the comment but it has not replicated here yet
      */
-    Optional<Row> findConsistent(String id) {
-        Optional<Row> row = find(id);
+    Optional<CommentRow> findConsistent(String id) {
+        Optional<CommentRow> row = find(id);
         Session.SessionTap own = session.tapOn(sessionKey(id));
         if (row.isEmpty() && own != null && own.liked()) {
             throw new ServiceException(ErrorCode.NOT_READABLE, "the comment has not replicated to this region yet")
@@ -235,7 +259,7 @@ final class Discussion {
      * Returns whether the viewer can see a row. Unless the viewer wrote it, a reply also needs its top-level comment to
      * be shown.
      */
-    boolean canSee(Row row) {
+    boolean canSee(CommentRow row) {
         return isListed(row)
                 && (!row.isReply()
                         || isWrittenByViewer(row)
@@ -243,12 +267,12 @@ final class Discussion {
     }
 
     /** Returns whether a row is not deleted and the viewer can see it. */
-    boolean canSeeUndeleted(Row row) {
+    boolean canSeeUndeleted(CommentRow row) {
         return row.status() != CommentStatus.DELETED && canSee(row);
     }
 
     /** Returns whether a row is listed for the viewer on a page of its own subject. */
-    boolean isListed(Row row) {
+    boolean isListed(CommentRow row) {
         Session.SessionTap own = session.taps().isEmpty() ? null : session.tapOn(sessionKey(row.id()));
         if (own != null && !own.liked() && row.status() != CommentStatus.DELETED) {
             return false;
@@ -262,7 +286,7 @@ final class Discussion {
     }
 
     /** Returns whether the viewer wrote a row. */
-    boolean isWrittenByViewer(Row row) {
+    boolean isWrittenByViewer(CommentRow row) {
         return row.comment().author().equals(viewer);
     }
 
@@ -273,7 +297,7 @@ final class Discussion {
      * @param skipped matches the ids that an earlier page has shown
      */
     Page page(Subject subject, boolean newestFirst, String after, int limit, Predicate<String> skipped) {
-        List<Row> rows = new ArrayList<>();
+        List<CommentRow> rows = new ArrayList<>();
         String last = after;
         // Reading one row more than the limit reveals whether another page follows.
         int batchSize = limit + 1;
@@ -284,7 +308,7 @@ final class Discussion {
                     ? reader.elementsBefore(subject, last, batchSize)
                     : reader.elementsAfter(subject, last, batchSize);
             for (PresentElement stored : read) {
-                Optional<Row> row = Row.of(reader, subject, stored);
+                Optional<CommentRow> row = CommentRow.of(reader, subject, stored);
                 if (row.isPresent() && !skipped.test(stored.element()) && isListed(row.get())) {
                     if (rows.size() == limit) {
                         return new Page(rows, Optional.of(last));
@@ -301,7 +325,7 @@ final class Discussion {
     }
 
     /** Appends an array of comments. */
-    JsonBytes appendComments(JsonBytes json, List<Row> rows) {
+    JsonBytes appendComments(JsonBytes json, List<CommentRow> rows) {
         json.raw('[');
         for (int i = 0; i < rows.size(); i++) {
             appendMembers(i == 0 ? json.raw('{') : json.plain(",{"), rows.get(i))
@@ -314,7 +338,7 @@ final class Discussion {
      * Appends the members of a comment, without braces. They are written by hand, because count responses embed them
      * for {@code with=comments}.
      */
-    JsonBytes appendMembers(JsonBytes json, Row row) {
+    JsonBytes appendMembers(JsonBytes json, CommentRow row) {
         Comment comment = row.comment();
         json.plain("\"id\":").string(row.id()).plain(",\"post\":").string(post);
         if (row.isReply()) {
@@ -328,9 +352,7 @@ final class Discussion {
                     .plain(",\"version\":")
                     .string(comment.version());
         }
-        if (!comment.mention().isEmpty()) {
-            json.plain(",\"mention\":").string(comment.mention());
-        }
+        mention(row).ifPresent(user -> json.plain(",\"mention\":").string(user));
         appendTime(json.plain(",\"at\":"), CommentIds.millis(row.id()));
         if (comment.editedMillis() != 0) {
             appendTime(json.plain(",\"edited_at\":"), comment.editedMillis());

@@ -2,15 +2,11 @@ package dev.likewise.node.feature.comments;
 
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
-import dev.likewise.crdt.CommentReport;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
-import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.ReportedText;
-import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
-import dev.likewise.node.feature.comments.Discussion.Row;
+import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.feature.likes.LikeServices;
@@ -23,7 +19,6 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -38,12 +33,6 @@ final class ModerationRoutes {
     /** The scope that identifies a moderator. */
     static final String SCOPE = "moderate";
 
-    /** A node keeps at most this many reported versions of a comment until the next verdict. */
-    static final int REPORTED_TEXTS_MAX = 10;
-
-    /** A verdict removes up to this many copies. Each region can add its own during a network partition. */
-    private static final int REPORTED_TEXTS_REMOVED = 10 * REPORTED_TEXTS_MAX;
-
     private final LikeServices likes;
     private final Services services;
     private final CommentAdmission admission;
@@ -54,7 +43,7 @@ final class ModerationRoutes {
      * The body of a request that sets a status.
      *
      * @param version the {@link Comment#version} that the caller has read; empty only for {@link #DELETION}
-     * @param locked whether the post's author is barred from approving; true only for {@link CommentStatus#RESTRICTED}
+     * @param locked see {@link Comment#locked}; true only if the status {@link CommentStatus#canBeLocked}
      */
     private record Verdict(CommentStatus status, Optional<String> version, boolean locked) {
         /** The verdict for {@code DELETE}, which applies to any version. */
@@ -84,17 +73,11 @@ final class ModerationRoutes {
                 throw ServiceException.field(
                         VERSION, "version: malformed (expected: the version of the comment as you read it)");
             }
-            return new Verdict(
-                    status, Optional.of(version), body.flag(LOCKED, true) && status == CommentStatus.RESTRICTED);
+            return new Verdict(status, Optional.of(version), body.flag(LOCKED, true) && status.canBeLocked());
         }
 
         RegisterMutator change() {
-            if (version.isEmpty()) {
-                return Comment.delete();
-            }
-            return status == CommentStatus.RESTRICTED && !locked
-                    ? Comment.referToAuthor(version.get())
-                    : Comment.moderate(status, version.get());
+            return version.map(read -> Comment.moderate(status, locked, read)).orElseGet(Comment::delete);
         }
 
         /**
@@ -122,11 +105,6 @@ final class ModerationRoutes {
         this.reader = likes.reader();
     }
 
-    /** Returns whether a comment that is admitted with this status enters the moderation queue. */
-    static boolean needsVerdict(CommentStatus status) {
-        return status == CommentStatus.PENDING || status == CommentStatus.FILTERED;
-    }
-
     /** {@code DELETE /v1/posts/{post}/comments/{id}}: by its author, by the post's author, or by a moderator. */
     void delete(Request request, Responder responder) {
         String user = services.credentials().requireAccount(request);
@@ -134,18 +112,19 @@ final class ModerationRoutes {
         String id = CommentRequests.id(request);
         boolean moderator = request.caller().scopes().contains(SCOPE);
         services.pool().run(responder, () -> {
-            Predicate<Row> allowed = row -> row.status() == CommentStatus.DELETED
+            Predicate<CommentRow> allowed = row -> row.status() == CommentStatus.DELETED
                     || moderator
                     || discussion.isWrittenByViewer(row)
                     || discussion.isViewerPostAuthor();
-            Row row = discussion.require(id, allowed.or(discussion::canSee));
+            CommentRow row = discussion.require(id, allowed.or(discussion::canSee));
             if (!allowed.test(row)) {
                 throw new ServiceException(
                         ErrorCode.NOT_ALLOWED,
                         "only its author, the post's author or a moderator can delete a comment");
             }
             applyVerdict(request, responder, discussion, row, Verdict.DELETION, result -> {
-                Session session = CommentRequests.sessionAfter(discussion, new Row(row.key(), Comment.DELETED), result);
+                Session session =
+                        CommentRequests.sessionAfter(discussion, new CommentRow(row.key(), Comment.DELETED), result);
                 responder.respond(
                         LikeResponses.noContent().with(LikeResponses.SESSION, SessionToken.encode(user, session)));
             });
@@ -183,13 +162,13 @@ final class ModerationRoutes {
     }
 
     private void approve(Request request, Responder responder, Discussion discussion, String id, Verdict verdict) {
-        Row before = discussion.require(id, discussion::canSeeUndeleted);
+        CommentRow before = discussion.require(id, discussion::canSeeUndeleted);
         RegisterUpdate approval = RegisterUpdate.change(
                 before.key(), Comment.approve(verdict.version().orElseThrow()));
         likes.writer().write(request, responder, List.of(approval), result -> {
-            Row row = after(before, result);
+            CommentRow row = after(before, result);
             verdict.requireApplicableTo(row.comment());
-            if (row.comment().locked() || needsVerdict(row.status())) {
+            if (row.comment().locked() || row.comment().awaitsVerdict()) {
                 throw new ServiceException(
                         ErrorCode.NOT_ALLOWED, "the comment is hidden by moderation; only a moderator can publish it");
             }
@@ -215,7 +194,7 @@ final class ModerationRoutes {
     }
 
     private void setStatus(Request request, Responder responder, Discussion discussion, String id, Verdict verdict) {
-        Row row = discussion.require(id, any -> true);
+        CommentRow row = discussion.require(id, any -> true);
         applyVerdict(
                 request,
                 responder,
@@ -225,11 +204,11 @@ final class ModerationRoutes {
                 result -> respond(responder, discussion, after(row, result)));
     }
 
-    private static Row after(Row before, WriteResult result) {
-        return Row.of(before.key(), result.register()).orElseThrow(Discussion::notFound);
+    private static CommentRow after(CommentRow before, WriteResult result) {
+        return CommentRow.of(before.key(), result.register()).orElseThrow(Discussion::notFound);
     }
 
-    private void respond(Responder responder, Discussion discussion, Row row) {
+    private void respond(Responder responder, Discussion discussion, CommentRow row) {
         services.respondFromDisk(
                 responder,
                 () -> CommentRequests.response(HttpResponseStatus.OK, discussion, row, discussion.session()));
@@ -243,11 +222,11 @@ final class ModerationRoutes {
             Request request,
             Responder responder,
             Discussion discussion,
-            Row row,
+            CommentRow row,
             Verdict verdict,
             Consumer<WriteResult> onDurable) {
         CommentStatus status = verdict.status();
-        List<RegisterUpdate> cleanup = referenceUpdates(discussion, row, status);
+        List<RegisterUpdate> cleanup = new CommentWrites(discussion).afterVerdict(row, status);
         likes.writer()
                 .write(request, responder, List.of(RegisterUpdate.change(row.key(), verdict.change())), result -> {
                     Comment stored = after(row, result).comment();
@@ -266,25 +245,6 @@ final class ModerationRoutes {
                 });
     }
 
-    /**
-     * Returns the updates to the rows that refer to a comment. After a verdict, only a pending comment stays in the
-     * queue and keeps its reported texts, and only a visible one stays pinned.
-     */
-    private List<RegisterUpdate> referenceUpdates(Discussion discussion, Row row, CommentStatus status) {
-        List<RegisterUpdate> writes = new ArrayList<>();
-        writes.add(RegisterUpdate.set(RegisterKey.queued(row.id()), status == CommentStatus.PENDING));
-        if (status != CommentStatus.VISIBLE) {
-            writes.add(RegisterUpdate.set(RegisterKey.pin(discussion.post(), row.id()), false));
-        }
-        writes.removeIf(write -> reader.register(write.key()).present() == write.present());
-        if (status != CommentStatus.PENDING) {
-            Subject copies = Subject.reportedTexts(row.id());
-            reader.elementsAfter(copies, "", REPORTED_TEXTS_REMOVED)
-                    .forEach(copy -> writes.add(RegisterUpdate.set(new RegisterKey(copies, copy.element()), false)));
-        }
-        return writes;
-    }
-
     /** {@code POST /v1/posts/{post}/comments/{id}/reports}. */
     void report(Request request, Responder responder) {
         String user = services.credentials().requireAccount(request);
@@ -292,15 +252,10 @@ final class ModerationRoutes {
         String id = CommentRequests.id(request);
         String reason = reason(request);
         services.pool().run(responder, () -> {
-            Comment comment =
-                    discussion.require(id, discussion::canSeeUndeleted).comment();
-            RegisterKey key = new RegisterKey(Subject.reports(id), user);
-            // A repeated report must not requeue a moderated comment, unless the comment was edited in between.
-            boolean first = CommentReport.in(reader.register(key).body())
-                    .filter(earlier -> earlier.editedMillis() == comment.editedMillis())
-                    .isEmpty();
-            List<RegisterUpdate> writes = first ? queueWithCopy(id, comment) : new ArrayList<>();
-            writes.add(RegisterUpdate.put(key, new CommentReport(reason, comment.editedMillis()).body()));
+            CommentRow row = discussion.require(id, discussion::canSeeUndeleted);
+            CommentWrites planner = new CommentWrites(discussion);
+            boolean first = !planner.hasReported(row);
+            List<RegisterUpdate> writes = planner.report(row, reason);
             admission.chargeRateLimits(request, user);
             likes.writer().write(request, responder, writes, result -> {
                 if (first) {
@@ -309,17 +264,6 @@ final class ModerationRoutes {
                 responder.respond(LikeResponses.noContent());
             });
         });
-    }
-
-    private List<RegisterUpdate> queueWithCopy(String id, Comment comment) {
-        List<RegisterUpdate> writes = new ArrayList<>(List.of(RegisterUpdate.set(RegisterKey.queued(id), true)));
-        ReportedText copy = new ReportedText(comment.author(), comment.text());
-        RegisterKey key = copy.key(id);
-        if (!reader.register(key).present()
-                && reader.counterEntries(key.subject()).count() < REPORTED_TEXTS_MAX) {
-            writes.add(RegisterUpdate.put(key, copy.body()));
-        }
-        return writes;
     }
 
     private static String reason(Request request) {

@@ -1,12 +1,13 @@
 package dev.likewise.node.feature.comments;
 
 import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.comments.Discussion.Page;
-import dev.likewise.node.feature.comments.Discussion.Row;
 import dev.likewise.node.feature.comments.Rankings.Entry;
 import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.feature.likes.LikeServices;
@@ -19,6 +20,7 @@ import dev.likewise.node.http.server.Response;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -118,7 +120,7 @@ final class PageRoutes {
         services.respondFromDisk(responder, () -> {
             Freshness freshness = services.view().freshness();
             if (cursor.isEmpty() && sort.equals("top")) {
-                List<Row> rows = ranked(discussion, limit, follows);
+                List<CommentRow> rows = ranked(discussion, limit, follows);
                 Position next = new Position(
                         "", rows.stream().map(row -> Position.hash(row.id())).collect(Collectors.toSet()));
                 Page rest = discussion.page(subject, true, "", 0, next::hasShown);
@@ -187,7 +189,7 @@ final class PageRoutes {
             Discussion discussion,
             Subject subject,
             String list,
-            List<Row> rows,
+            List<CommentRow> rows,
             Optional<Position> next,
             Freshness freshness) {
         JsonBytes json = new JsonBytes(TYPICAL_BYTES_PER_COMMENT * (1 + rows.size()));
@@ -204,7 +206,7 @@ final class PageRoutes {
      * Returns the first page: the pins, the viewer's own comments, and then the best of the cached ranking and the
      * newest comments.
      */
-    private List<Row> ranked(Discussion discussion, int limit, Set<String> follows) {
+    private List<CommentRow> ranked(Discussion discussion, int limit, Set<String> follows) {
         Subject subject = Subject.comments(discussion.post());
         if (likes.reader().counterEntries(subject).isEmpty()) {
             return List.of();
@@ -212,7 +214,8 @@ final class PageRoutes {
         Map<String, Entry> entries = new HashMap<>();
         rankings.best(discussion.post()).forEach(entry -> entries.put(entry.id(), entry));
         // The cached ranking is up to a second old and lacks the comments that only this viewer can see.
-        for (Row row : discussion.page(subject, true, "", limit, id -> false).rows()) {
+        for (CommentRow row :
+                discussion.page(subject, true, "", limit, id -> false).rows()) {
             entries.compute(row.id(), (id, known) -> rankings.score(row, known != null && known.authorReplied()));
         }
         Stream<String> best = entries.values().stream()
@@ -221,7 +224,7 @@ final class PageRoutes {
                         : entry)
                 .sorted(Entry.BEST_FIRST)
                 .map(Entry::id);
-        Map<String, Row> page = new LinkedHashMap<>();
+        Map<String, CommentRow> page = new LinkedHashMap<>();
         fill(page, Math.min(limit, Discussion.PINS_MAX), discussion, discussion.pins().stream(), PageRoutes::isVisible);
         fill(
                 page,
@@ -237,14 +240,19 @@ final class PageRoutes {
         if (discussion.viewer() == null) {
             return Stream.empty();
         }
-        return likes.reader().elementsBefore(Subject.writtenBy(discussion.viewer()), "", OWN_SEARCHED).stream()
-                .map(PresentElement::element)
+        return likes.reader().rowsOf(discussion.viewer(), Relation.WROTE, Optional.empty(), OWN_SEARCHED).stream()
+                .map(entry -> entry.subject().id())
+                .sorted(Comparator.reverseOrder())
                 .filter(id -> CommentIds.millis(id) > services.clock().millis() - OWN_AGE_MAX_MILLIS);
     }
 
     /** Adds those of the given comments that the viewer can see, until the page has {@code size} rows. */
     private static void fill(
-            Map<String, Row> page, int size, Discussion discussion, Stream<String> ids, Predicate<Row> wanted) {
+            Map<String, CommentRow> page,
+            int size,
+            Discussion discussion,
+            Stream<String> ids,
+            Predicate<CommentRow> wanted) {
         ids.takeWhile(id -> page.size() < size)
                 .filter(id -> !page.containsKey(id))
                 .forEachOrdered(id -> discussion
@@ -254,7 +262,7 @@ final class PageRoutes {
                         .ifPresent(row -> page.put(id, row)));
     }
 
-    private static boolean isVisible(Row row) {
+    private static boolean isVisible(CommentRow row) {
         return row.status() == CommentStatus.VISIBLE;
     }
 
@@ -265,7 +273,7 @@ final class PageRoutes {
         Subject subject = Subject.comments(post);
         long count = discussion.count(subject);
         int wanted = (int) Math.min(count, PREVIEW_SIZE);
-        Map<String, Row> page = new LinkedHashMap<>();
+        Map<String, CommentRow> page = new LinkedHashMap<>();
         if (wanted > 0) {
             Stream<String> ids = Stream.concat(
                     discussion.pins().stream(), rankings.best(post).stream().map(Entry::id));

@@ -5,7 +5,7 @@ import dev.likewise.crdt.CommentReport;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.feature.comments.Discussion.Row;
+import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.feature.likes.LikeServices;
@@ -16,7 +16,6 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.text.UnicodeText;
-import dev.likewise.replication.store.ShardReader.PresentElement;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Optional;
@@ -33,11 +32,13 @@ final class QueueRoutes {
 
     private final Services services;
     private final LikeReader reader;
+    private final ModerationQueue queue;
     private final Cursor cursors;
 
     QueueRoutes(LikeServices likes) {
         this.services = likes.services();
         this.reader = likes.reader();
+        this.queue = new ModerationQueue(reader);
         this.cursors = new Cursor(services.view().cursorScope());
     }
 
@@ -47,38 +48,23 @@ final class QueueRoutes {
         pageAsAdmin(request, responder);
     }
 
-    /** {@code GET /v1/admin/comments/queue}. Skips entries whose comment is deleted or has not replicated here yet. */
+    /** {@code GET /v1/admin/comments/queue}. */
     void pageAsAdmin(Request request, Responder responder) {
         int limit = Cursor.limit(request, PAGE_SIZE_DEFAULT, PageRoutes.LIMIT_MAX);
         String after = cursors.of(request, "queue", Cursor::id).orElse("");
         services.respondFromDisk(responder, () -> {
-            List<PresentElement> queued = reader.elementsAfter(Subject.QUEUE, after, Discussion.SCANNED_ROWS_MAX + 1);
-            int rows = Math.min(queued.size(), Discussion.SCANNED_ROWS_MAX);
             JsonBytes json = new JsonBytes(1_024).plain("{\"comments\":[");
-            int scanned = 0;
-            for (int shown = 0; shown < limit && scanned < rows && json.size() < PAGE_BYTES; scanned++) {
-                shown += writeQueued(json, shown == 0, queued.get(scanned).element()) ? 1 : 0;
-            }
-            Optional<byte[]> next = scanned < queued.size()
-                    ? Optional.of(Ids.utf8(queued.get(scanned - 1).element()))
-                    : Optional.empty();
+            int[] shown = {0};
+            Optional<byte[]> next = queue.scan(after, (discussion, row) -> {
+                        write(shown[0] == 0 ? json : json.raw(','), discussion, row);
+                        return ++shown[0] < limit && json.size() < PAGE_BYTES;
+                    })
+                    .map(Ids::utf8);
             return Response.of(
                     HttpResponseStatus.OK,
                     LikeResponses.PRIVATE,
                     cursors.next(json.raw(']'), "queue", next).raw('}'));
         });
-    }
-
-    private boolean writeQueued(JsonBytes json, boolean first, String id) {
-        Optional<Discussion> discussion = Discussion.containing(reader, id);
-        Optional<Row> row =
-                discussion.flatMap(found -> found.find(id)).filter(found -> found.status() != CommentStatus.DELETED);
-        if (row.isEmpty()
-                || (reports(id) == 0 && !ModerationRoutes.needsVerdict(row.get().status()))) {
-            return false;
-        }
-        write(first ? json : json.raw(','), discussion.get(), row.get());
-        return true;
     }
 
     /** {@code GET /v1/moderation/comments/{id}}. */
@@ -92,17 +78,13 @@ final class QueueRoutes {
         String id = CommentRequests.id(request);
         services.respondFromDisk(responder, () -> {
             Discussion discussion = Discussion.containing(reader, id).orElseThrow(ModerationRoutes::noSuchComment);
-            Row row = discussion.find(id).orElseThrow(ModerationRoutes::noSuchComment);
+            CommentRow row = discussion.find(id).orElseThrow(ModerationRoutes::noSuchComment);
             return Response.of(
                     HttpResponseStatus.OK, LikeResponses.PRIVATE, write(new JsonBytes(1_024), discussion, row));
         });
     }
 
-    private long reports(String id) {
-        return reader.counterEntries(Subject.reports(id)).count();
-    }
-
-    private JsonBytes write(JsonBytes json, Discussion discussion, Row row) {
+    private JsonBytes write(JsonBytes json, Discussion discussion, CommentRow row) {
         List<String> reasons = reader.elementsAfter(Subject.reports(row.id()), "", REASONS_READ).stream()
                 .flatMap(report -> CommentReport.in(report.register().body()).stream())
                 .map(CommentReport::reason)
@@ -110,13 +92,16 @@ final class QueueRoutes {
                 .distinct()
                 .toList();
         List<String> earlierTexts =
-                reader.elementsAfter(Subject.reportedTexts(row.id()), "", ModerationRoutes.REPORTED_TEXTS_MAX).stream()
+                reader.elementsAfter(Subject.reportedTexts(row.id()), "", CommentWrites.REPORTED_TEXTS_MAX).stream()
                         .flatMap(copy -> ReportedText.in(copy.register().body()).stream())
                         .map(ReportedText::text)
                         .filter(text -> row.status() != CommentStatus.DELETED
                                 && !text.equals(row.comment().text()))
                         .toList();
-        discussion.appendMembers(json.raw('{'), row).plain(",\"reports\":").number(reports(row.id()));
+        discussion
+                .appendMembers(json.raw('{'), row)
+                .plain(",\"reports\":")
+                .number(reader.counterEntries(Subject.reports(row.id())).count());
         LikeResponses.strings(json.plain(",\"reasons\":"), reasons);
         return LikeResponses.strings(json.plain(",\"reported_texts\":"), earlierTexts)
                 .raw('}');

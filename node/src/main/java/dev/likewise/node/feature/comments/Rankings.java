@@ -8,7 +8,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads;
-import dev.likewise.node.feature.comments.Discussion.Row;
+import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
@@ -131,7 +131,7 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
      *
      * @param authorReplied whether the post's author has replied, according to the cached ranking
      */
-    Entry score(Row row, boolean authorReplied) {
+    Entry score(CommentRow row, boolean authorReplied) {
         return score(
                 row,
                 authorReplied,
@@ -139,7 +139,7 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
                 reads.counterEntries(Subject.likesOfComment(row.id())));
     }
 
-    private static Entry score(Row row, boolean repliedByAuthor, PnVector replies, PnVector likes) {
+    private static Entry score(CommentRow row, boolean repliedByAuthor, PnVector replies, PnVector likes) {
         long visible = replies.count(CommentStatus.VISIBLE.kind());
         double points =
                 1.0 + likes.count() + POINTS_PER_REPLY * visible + (repliedByAuthor ? POINTS_FOR_AUTHOR_REPLY : 0);
@@ -157,8 +157,8 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
     private boolean hasReplied(String user, String id) {
         Subject replies = Subject.replies(id);
         return reads.elementsAfter(replies, "", REPLIES_SEARCHED).stream()
-                .flatMap(stored -> Row.of(reader, replies, stored).stream())
-                .map(Row::comment)
+                .flatMap(stored -> CommentRow.of(reader, replies, stored).stream())
+                .map(CommentRow::comment)
                 .anyMatch(reply -> reply.status() == CommentStatus.VISIBLE
                         && reply.author().equals(user));
     }
@@ -204,11 +204,11 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
 
     /** Rescores the changed comments and continues the scans. Blocks. */
     void refresh() {
-        Map<String, List<Row>> rows = new HashMap<>();
+        Map<String, List<CommentRow>> rows = new HashMap<>();
         for (String id : List.copyOf(changed)) {
             changed.remove(id);
             reader.topLevelCommentKey(id)
-                    .flatMap(key -> Row.at(reader, key))
+                    .flatMap(key -> CommentRow.at(reader, key))
                     .ifPresent(row -> rows.computeIfAbsent(row.key().subject().id(), post -> new ArrayList<>())
                             .add(row));
         }
@@ -269,7 +269,7 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
             Subject subject = Subject.comments(post);
             List<PresentElement> read = reads.elementsBefore(subject, scannedTo, limit);
             update(read.stream()
-                    .flatMap(stored -> Row.of(reader, subject, stored).stream())
+                    .flatMap(stored -> CommentRow.of(reader, subject, stored).stream())
                     .toList());
             scannedTo = read.size() < limit ? "" : read.get(limit - 1).element();
             scannedAt = System.nanoTime();
@@ -285,9 +285,9 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
         }
 
         /** Inserts, moves or removes the given comments according to their current state. */
-        synchronized void update(List<Row> rows) {
+        synchronized void update(List<CommentRow> rows) {
             Optional<String> author = reader.author(post);
-            Set<String> ids = rows.stream().map(Row::id).collect(Collectors.toSet());
+            Set<String> ids = rows.stream().map(CommentRow::id).collect(Collectors.toSet());
             List<Entry> all = Stream.concat(
                             best.stream().filter(entry -> !ids.contains(entry.id())),
                             rows.stream().flatMap(row -> readableEntry(row, author).stream()))
@@ -308,7 +308,7 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
          * Like {@link #entry}, but leaves a comment with an unreadable count unranked. The store has already reported
          * it.
          */
-        private Optional<Entry> readableEntry(Row row, Optional<String> author) {
+        private Optional<Entry> readableEntry(CommentRow row, Optional<String> author) {
             try {
                 return entry(row, author);
             } catch (UnreadableRowException reported) {
@@ -320,7 +320,7 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
          * Scores a comment. Reads the counter entries from the store, because a scan would evict all other counts from
          * memory.
          */
-        private Optional<Entry> entry(Row row, Optional<String> author) {
+        private Optional<Entry> entry(CommentRow row, Optional<String> author) {
             if (row.status() != CommentStatus.VISIBLE && row.status() != CommentStatus.DELETED) {
                 return Optional.empty();
             }

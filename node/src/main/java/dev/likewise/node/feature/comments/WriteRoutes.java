@@ -1,8 +1,6 @@
 package dev.likewise.node.feature.comments;
 
-import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
-import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -15,7 +13,7 @@ import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.feature.comments.CommentAdmission.Draft;
-import dev.likewise.node.feature.comments.Discussion.Row;
+import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.likes.IdempotencyKeys;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.PostPolicy;
@@ -33,7 +31,6 @@ import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,10 +40,6 @@ import java.util.function.Predicate;
 /**
  * The routes that add, edit and like comments. Each validates the request on the event loop, reads on a read thread,
  * and then writes.
- *
- * <p>A comment and the rows that refer to it are in different shards, so they cannot be written atomically. The
- * references are written first. A crash can then leave a dangling reference, but never a comment that an erasure or a
- * moderator cannot find.
  */
 final class WriteRoutes {
     private static final String TEXT = "text";
@@ -183,9 +176,9 @@ final class WriteRoutes {
             NewComment newComment, String id, Optional<IdempotencyRecord> idempotencyRecord, Responder responder) {
         Discussion discussion = newComment.discussion();
         if (new CommentIndex(likes.reader()::rowsOf).contains(id)) {
-            Row first = discussion.find(id).orElseThrow(WriteRoutes::idTaken);
+            CommentRow first = discussion.find(id).orElseThrow(WriteRoutes::idTaken);
             // The first attempt may not be durable yet. This no-op write completes once it is.
-            write(newComment, List.of(RegisterUpdate.change(first.key(), (old, stamp) -> Optional.empty())), responder);
+            write(newComment, RegisterUpdate.change(first.key(), (old, stamp) -> Optional.empty()), responder);
             return;
         }
         long age = services.clock().millis() - CommentIds.millis(id);
@@ -202,28 +195,20 @@ final class WriteRoutes {
     private void add(
             NewComment newComment, String id, Optional<IdempotencyRecord> idempotencyRecord, Responder responder) {
         Discussion discussion = newComment.discussion();
-        String user = discussion.viewer();
-        Optional<Row> parent = newComment
+        Optional<CommentRow> parent = newComment
                 .parent()
                 .map(parentId -> discussion
                         .findConsistent(parentId)
                         .filter(discussion::canSee)
                         .orElseThrow(WriteRoutes::noParent));
-        RegisterKey key = new RegisterKey(
-                parent.map(row -> Subject.replies(row.threadId())).orElseGet(() -> Subject.comments(discussion.post())),
-                id);
-        String mention =
-                parent.filter(Row::isReply).map(row -> row.comment().author()).orElse("");
-        HybridTimestamp made = Comment.timeIn(id);
-        Draft draft = draft(discussion, key, newComment.text(), newComment.follows());
-        admission.admitText(newComment.request(), draft, responder, status -> {
-            List<RegisterUpdate> writes = new ArrayList<>();
-            writes.add(new RegisterUpdate(
-                    new RegisterKey(Subject.writtenBy(user), id), true, Optional.empty(), idempotencyRecord));
-            writes.addAll(enqueueIfNeeded(id, status));
-            writes.add(RegisterUpdate.change(key, new Comment(status, user, newComment.text(), mention, 0).add(made)));
-            write(newComment, writes, responder);
-        });
+        CommentWrites writes = new CommentWrites(discussion);
+        String text = newComment.text();
+        Draft draft = draft(discussion, writes.keyOf(id, parent), text, newComment.follows());
+        admission.admitText(
+                newComment.request(),
+                draft,
+                responder,
+                status -> write(newComment, writes.add(id, parent, text, status).with(idempotencyRecord), responder));
     }
 
     private Draft draft(Discussion discussion, RegisterKey key, String text, Predicate<String> follows) {
@@ -237,15 +222,11 @@ final class WriteRoutes {
                 () -> rules.statusOf(discussion, text));
     }
 
-    /**
-     * @param writes the writes, of which the comment itself is the last
-     */
-    private void write(NewComment newComment, List<RegisterUpdate> writes, Responder responder) {
-        RegisterKey key = writes.get(writes.size() - 1).key();
+    private void write(NewComment newComment, RegisterUpdate write, Responder responder) {
         Discussion discussion = newComment.discussion();
-        likes.writer().writeNow(newComment.request(), responder, writes, result -> {
+        likes.writer().writeNow(newComment.request(), responder, List.of(write), result -> {
             // The register is absent if the id's time is below the purge horizon.
-            Row row = Row.of(key, result.register()).orElseThrow(WriteRoutes::idTimeOutOfRange);
+            CommentRow row = CommentRow.of(write.key(), result.register()).orElseThrow(WriteRoutes::idTimeOutOfRange);
             if (row.status() != CommentStatus.DELETED && !discussion.isWrittenByViewer(row)) {
                 throw idTaken();
             }
@@ -259,12 +240,6 @@ final class WriteRoutes {
                     () -> CommentRequests.response(
                             created ? HttpResponseStatus.CREATED : HttpResponseStatus.OK, discussion, row, session));
         });
-    }
-
-    private static List<RegisterUpdate> enqueueIfNeeded(String id, CommentStatus status) {
-        return ModerationRoutes.needsVerdict(status)
-                ? List.of(RegisterUpdate.set(RegisterKey.queued(id), true))
-                : List.of();
     }
 
     private static ServiceException noParent() {
@@ -291,16 +266,15 @@ final class WriteRoutes {
         body.requireOnly(Set.of(TEXT));
         String text = text(body);
         services.pool().run(responder, () -> {
-            Row row = discussion.require(
+            CommentRow row = discussion.require(
                     id, found -> discussion.isWrittenByViewer(found) || discussion.canSeeUndeleted(found));
             requireEditable(discussion, row);
             // An edit skips the follower check, which the comment has already passed.
             Draft draft = draft(discussion, row.key(), text, author -> true);
             admission.admitText(request, draft, responder, status -> {
-                List<RegisterUpdate> writes = new ArrayList<>(enqueueIfNeeded(id, status));
-                writes.add(RegisterUpdate.change(row.key(), whileVisible(Comment.edit(user, text, status))));
+                List<RegisterUpdate> writes = List.of(new CommentWrites(discussion).edit(row, text, status));
                 likes.writer().writeNow(request, responder, writes, result -> {
-                    Row edited = CommentRequests.requireChanged(row, result);
+                    CommentRow edited = CommentRequests.requireChanged(row, result);
                     events.count(CommentEvent.EDITED);
                     services.respondFromDisk(
                             responder,
@@ -311,12 +285,7 @@ final class WriteRoutes {
         });
     }
 
-    /** Applies an edit only if the comment is still visible, since a moderator may hide it after the check. */
-    private static RegisterMutator whileVisible(RegisterMutator edit) {
-        return (old, stamp) -> old.kind() == CommentStatus.VISIBLE.kind() ? edit.apply(old, stamp) : Optional.empty();
-    }
-
-    private void requireEditable(Discussion discussion, Row row) {
+    private void requireEditable(Discussion discussion, CommentRow row) {
         if (!discussion.isWrittenByViewer(row)) {
             throw new ServiceException(ErrorCode.NOT_ALLOWED, "only its author can edit a comment");
         }

@@ -1,8 +1,9 @@
 package dev.likewise.node.feature.erasure;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CountingRule;
-import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
@@ -15,13 +16,8 @@ import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.replication.store.ShardReader.PresentElement;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -30,12 +26,10 @@ import java.util.function.Predicate;
  * Finds everything that this node stores about some users or posts, and emits the writes that remove it. The writes may
  * be applied in any order. Not thread-safe; blocks on disk reads.
  *
- * <p>Some registers are <i>paths</i> to others: a user's index leads to the user's comments, and a comment leads to its
- * replies and likes. A path is removed only when it leads to nothing, so that another node can always take over.
+ * <p>A post's comments are <i>paths</i> to other registers, such as their replies and likes. A path is removed only when
+ * it leads to nothing, so that another node can always take over.
  */
 final class DataRemover {
-    private static final int THREADS_CACHED = 10_000;
-
     private static final List<Relation> OF_POST = erasedByKey(Relation::subject, IdType.POST);
     private static final List<Relation> OF_USER = erasedByKey(Relation::subject, IdType.USER);
     private static final List<Relation> WITH_USER = erasedByKey(Relation::element, IdType.USER);
@@ -52,12 +46,8 @@ final class DataRemover {
     }
 
     private final RegisterScan store;
-    private final Set<Erasure> erasures;
     private final HybridTimestamp now;
     private final Consumer<PendingWrite> writes;
-
-    /** For recently scanned threads, the erased users whom they mentioned. Bots often reply in the same threads. */
-    private final Map<Subject, Set<String>> mentionsByThread = new HashMap<>();
 
     private long removals;
 
@@ -66,13 +56,9 @@ final class DataRemover {
     private boolean foundCopies;
     private boolean keptPaths;
 
-    /**
-     * @param erasures all erasures for which {@link #removeData} will be called
-     * @param now the timestamp of the writes
-     */
-    DataRemover(RegisterScan store, Set<Erasure> erasures, HybridTimestamp now, Consumer<PendingWrite> writes) {
+    /** @param now the timestamp of the writes */
+    DataRemover(RegisterScan store, HybridTimestamp now, Consumer<PendingWrite> writes) {
         this.store = store;
-        this.erasures = erasures;
         this.now = now;
         this.writes = writes;
     }
@@ -111,59 +97,21 @@ final class DataRemover {
             }
         }
         OF_USER.forEach(relation -> store.forEachKey(new Subject(relation, user), this::remove));
-        Subject index = Subject.writtenBy(user);
-        store.forEachElement(index, entry -> {
-            boolean found = deleteComments(entry.element(), user);
-            foundCopies |= found;
-            removePath(new RegisterKey(index, entry.element()), found);
-        });
+        store.forEachRow(user, Relation.WROTE, key -> removeText(key, user));
     }
 
-    /** Deletes a user's comments with this id, and the mentions in their threads. Returns whether it found anything. */
-    private boolean deleteComments(String id, String user) {
-        List<RegisterKey> keys = store.keysOfComment(id);
-        boolean found = false;
-        boolean mayBeOwn = keys.isEmpty();
-        for (RegisterKey key : keys) {
-            // Any user can submit the id of another user's comment, so only the body identifies the author.
-            Optional<String> author = store.authorOf(key);
-            mayBeOwn |= author.isEmpty();
-            if (author.equals(Optional.of(user))) {
-                change(key, Comment.delete(user));
-                found = true;
-            }
+    /** Deletes a user's comment, or removes a reported copy of one. */
+    private void removeText(RegisterKey key, String user) {
+        if (!store.mayHaveTextOf(key, user)) {
+            return;
         }
-        if (found || mayBeOwn) {
-            found |= removeDependents(id, relation -> relation.erasure() == ErasureRule.WITH_TEXT);
+        foundCopies = true;
+        if (key.subject().relation().holdsComments()) {
+            removeDependents(key.element(), relation -> relation.erasure() == ErasureRule.WITH_TEXT);
+            delete(key);
+        } else {
+            remove(key);
         }
-        for (RegisterKey key : keys) {
-            found |= key.subject().relation() == Relation.REPLY
-                    && removeMentions(key.subject()).contains(user);
-        }
-        return found;
-    }
-
-    /**
-     * Removes the mentions of all erased users from a thread, and returns those users. Scanning the thread is
-     * sufficient, because a reply can only mention the author of another reply in it.
-     */
-    private Set<String> removeMentions(Subject thread) {
-        if (mentionsByThread.size() >= THREADS_CACHED) {
-            mentionsByThread.clear();
-        }
-        return mentionsByThread.computeIfAbsent(thread, absent -> {
-            Set<String> mentioned = new HashSet<>();
-            store.forEachElement(
-                    thread,
-                    reply -> Comment.undeleted(reply.register())
-                            .map(Comment::mention)
-                            .filter(user -> erasures.contains(new Erasure(ErasureKind.USER, user)))
-                            .ifPresent(user -> {
-                                mentioned.add(user);
-                                change(new RegisterKey(thread, reply.element()), Comment.unmention(user));
-                            }));
-            return mentioned;
-        });
     }
 
     /** Removes what names a comment in the selected relations, such as its reports. Returns whether there was any. */
@@ -191,42 +139,23 @@ final class DataRemover {
         RegisterKey key = new RegisterKey(subject, comment.element());
         boolean found = removeDependents(key.element(), relation -> true);
         if (Comment.undeleted(comment.register()).isPresent()) {
-            change(key, Comment.delete());
+            delete(key);
             found = true;
         }
         foundCopies |= found;
-        List<RegisterKey> indexEntries = indexEntriesOnlyOf(key);
-        for (RegisterKey entry : indexEntries) {
-            removePath(entry, found);
-        }
-        removePath(key, found || hasReplies || !indexEntries.isEmpty());
-    }
-
-    /** Returns the index entries of a comment, except those that lead to a comment with the same id elsewhere. */
-    private List<RegisterKey> indexEntriesOnlyOf(RegisterKey comment) {
-        List<RegisterKey> entries = new ArrayList<>();
-        store.forEachRow(comment.element(), Relation.WROTE, entries::add);
-        entries.removeIf(
-                entry -> !store.register(entry).map(LwwRegister::present).orElse(true));
-        if (!entries.isEmpty()) {
-            store.keysOfComment(comment.element()).stream()
-                    .filter(other -> !other.equals(comment))
-                    .flatMap(other -> store.authorOf(other).stream())
-                    .forEach(author -> entries.remove(new RegisterKey(Subject.writtenBy(author), comment.element())));
-        }
-        return entries;
-    }
-
-    private void removePath(RegisterKey path, boolean leadsToData) {
-        if (removesPaths && !leadsToData) {
-            remove(path);
+        if (removesPaths && !found && !hasReplies) {
+            remove(key);
         } else {
             keptPaths = true;
         }
     }
 
-    private void change(RegisterKey key, RegisterMutator change) {
-        writes.accept(PendingWrite.of(key, change, TapRequest.Age.now()));
+    /** An unreadable comment is overwritten too, because it may be intact on other nodes. */
+    private void delete(RegisterKey key) {
+        writes.accept(
+                store.register(key).isPresent()
+                        ? PendingWrite.of(key, Comment.delete(), TapRequest.Age.now())
+                        : PendingWrite.of(new BackdatedWrite(key, 1, now, CommentStatus.DELETED.kind(), Body.ERASED)));
     }
 
     /** A damaged element index can have rows without a register, which must not count as removals. */

@@ -234,12 +234,10 @@ public final class Eraser implements Erasures {
             return Math.max(0, entries.raw() - entries.raw(CommentStatus.DELETED.kind()));
         }
         long[] comments = {0};
-        scan.forEachElement(
-                Subject.writtenBy(erasure.id()),
-                entry -> comments[0] += scan.keysOfComment(entry.element()).stream()
-                        .flatMap(key -> scan.authorOf(key).stream())
-                        .filter(erasure.id()::equals)
-                        .count());
+        scan.forEachRow(
+                erasure.id(),
+                Relation.WROTE,
+                key -> comments[0] += key.subject().relation().holdsComments() ? 1 : 0);
         return comments[0];
     }
 

@@ -1,13 +1,11 @@
 package dev.likewise.node.feature.erasure;
 
-import dev.likewise.crdt.Body;
-import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
-import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.security.Pseudonyms;
@@ -90,29 +88,12 @@ public record Erasure(ErasureKind kind, String id) {
         return named;
     }
 
-    /**
-     * Like {@link #namedBy(RegisterKey)}, but includes the author of a comment or reported text, and a mentioned user.
-     */
+    /** Like {@link #namedBy(RegisterKey)}, but includes the author of a comment or reported text. */
     public static List<Erasure> namedBy(RegisterKey key, LwwRegister register) {
         List<Erasure> named = namedBy(key);
-        named.addAll(reportedTextAuthor(key, register.body()));
-        if (key.subject().relation().holdsComments()) {
-            Comment.undeleted(register).stream()
-                    .flatMap(comment -> Stream.of(comment.author(), comment.mention()))
-                    .filter(user -> !user.isEmpty())
-                    .distinct()
-                    .forEach(user -> named.add(new Erasure(ErasureKind.USER, user)));
-        }
+        DerivedEntry.authorOf(key, register.kind(), register.body())
+                .ifPresent(author -> named.add(new Erasure(ErasureKind.USER, author)));
         return named;
-    }
-
-    /** Returns the author if the register holds a {@link ReportedText}, and otherwise an empty list. */
-    public static List<Erasure> reportedTextAuthor(RegisterKey key, Body body) {
-        return key.subject().relation() == Relation.REPORTED_TEXT
-                ? ReportedText.in(body).stream()
-                        .map(copy -> new Erasure(ErasureKind.USER, copy.author()))
-                        .toList()
-                : List.of();
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.likewise.node.feature.erasure;
 
 import dev.likewise.crdt.Comment;
-import dev.likewise.crdt.CountingRule.RegisterMutator;
+import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -12,7 +12,6 @@ import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.node.runtime.disk.WriteRecovery;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.store.NodeStore;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -35,40 +34,31 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
         // Use a comment's creation time, so that a later moderation decision does not make it look new.
         HybridTimestamp time =
                 isComment ? write.register().since() : write.stamp().time();
-        List<Erasure> named = Erasure.namedBy(key);
-        named.addAll(Erasure.reportedTextAuthor(key, write.register().body()));
-        if (named.stream().anyMatch(name -> name.covers(reads, time)) || isUnderErasedPost(key, time)) {
+        if (Erasure.namedBy(key).stream().anyMatch(name -> name.covers(reads, time)) || isUnderErasedPost(key, time)) {
             return Optional.empty();
         }
-        Optional<Comment> comment = isComment ? Comment.undeleted(write.register()) : Optional.empty();
+        boolean authorErased = DerivedEntry.authorOf(
+                        key, write.register().kind(), write.register().body())
+                .filter(author -> new Erasure(ErasureKind.USER, author).covers(reads, time))
+                .isPresent();
+        if (!authorErased) {
+            return Optional.of(write);
+        }
         // An erased user's comment is recovered as deleted, because other users' replies are attached to it.
         Stamp next = new Stamp(write.stamp().time().next(), write.stamp().replica());
-        return comment.flatMap(current -> withoutUsers(current, time))
-                .flatMap(change -> change.apply(write.register(), next))
-                .map(register -> new LostWrites.LostWrite(key, register, write.finding()))
-                .or(() -> Optional.of(write));
-    }
-
-    private Optional<RegisterMutator> withoutUsers(Comment comment, HybridTimestamp time) {
-        if (new Erasure(ErasureKind.USER, comment.author()).covers(reads, time)) {
-            return Optional.of(Comment.delete(comment.author()));
-        }
-        return Optional.of(comment.mention())
-                .filter(user -> !user.isEmpty() && new Erasure(ErasureKind.USER, user).covers(reads, time))
-                .map(Comment::unmention);
+        return isComment
+                ? Comment.delete()
+                        .apply(write.register(), next)
+                        .map(deleted -> new LostWrites.LostWrite(key, deleted, write.finding()))
+                : Optional.empty();
     }
 
     /** Reads the quarantined store, because the current one has no data for an erased post. */
     private boolean isUnderErasedPost(RegisterKey key, HybridTimestamp time) {
-        List<String> posts = key.comment().stream()
-                .flatMap(new CommentIndex(quarantined::elementRows)::postsOf)
-                .toList();
-        long erased = posts.stream()
-                .filter(post -> new Erasure(ErasureKind.POST, post).covers(reads, time))
-                .count();
-        // A comment with the same id under another post remains, and its author's erasure needs the index to find it.
-        Relation relation = key.subject().relation();
-        boolean remainsWithOtherPost = relation == Relation.COMMENT || relation == Relation.WROTE;
-        return erased > 0 && (erased == posts.size() || !remainsWithOtherPost);
+        // A top-level comment names its own post, and another post may have a comment with the same id.
+        return key.subject().relation() != Relation.COMMENT
+                && key.comment().stream()
+                        .flatMap(new CommentIndex(quarantined::elementRows)::postsOf)
+                        .anyMatch(post -> new Erasure(ErasureKind.POST, post).covers(reads, time));
     }
 }

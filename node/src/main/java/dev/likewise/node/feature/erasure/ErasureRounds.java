@@ -16,7 +16,6 @@ import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.NodeStore;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,13 +32,11 @@ import java.util.stream.Stream;
  * <p>A <i>round</i> is a pass over the data of all requests, followed by a {@link CausalBarrier}. After each round, all
  * members have the request and the removals so far, and this node has whatever they wrote without knowing of them. A
  * request therefore needs at least two rounds: one that announces it, and one that removes what was still elsewhere and
- * writes the proof. Comments need more, because members copy names and texts from them until they see the deletion.
+ * writes the proof. Comments need more, because members reply to them and report them until they see the deletion.
  *
  * <p>Progress is kept only in memory. It is always safe to start over, as a successor or a restarted node does.
  */
 public final class ErasureRounds {
-    private static final int PAGE = 1_000;
-
     /** Bounds the memory of a round. The data of further requests is removed too, but they complete later. */
     private static final int ROUND_REQUESTS_MAX = 50_000;
 
@@ -111,7 +108,7 @@ public final class ErasureRounds {
 
     /** Emits the writes that open requests. It uses no state of the rounds, so any thread may call it. */
     public void request(List<Erasure> erasures, PassContext node, Consumer<PendingWrite> writes) {
-        DataRemover remover = new DataRemover(scan(node), Set.of(), node.now(), writes);
+        DataRemover remover = new DataRemover(scan(node), node.now(), writes);
         erasures.forEach(erasure -> remover.put(erasure.requestKey()));
     }
 
@@ -206,29 +203,19 @@ public final class ErasureRounds {
         }
     }
 
-    /** Visits the requests that this node processes. Those of one page share a {@link DataRemover}. */
+    /** Visits the requests that this node processes. */
     private void forEachOwnRequest(
             PassContext node, Consumer<PendingWrite> writes, BiConsumer<Request, DataRemover> visitor) {
-        Map<Erasure, Request> page = new LinkedHashMap<>();
-        Runnable visitPage = () -> {
-            DataRemover remover = new DataRemover(scan(node), page.keySet(), node.now(), writes);
-            page.values().forEach(request -> visitor.accept(request, remover));
-            page.clear();
-        };
+        DataRemover remover = new DataRemover(scan(node), node.now(), writes);
         Optional<ReplicaId> self = Optional.of(node.stability().self());
         for (ErasureKind kind : ErasureKind.values()) {
             scan(node).forEachElement(kind.requests(), open -> {
-                Erasure erasure = new Erasure(kind, open.element());
                 Stamp stamp = open.register().stamp();
                 if (node.workerFor(stamp.replica()).equals(self)) {
-                    page.put(erasure, new Request(erasure, stamp));
-                }
-                if (page.size() == PAGE) {
-                    visitPage.run();
+                    visitor.accept(new Request(new Erasure(kind, open.element()), stamp), remover);
                 }
             });
         }
-        visitPage.run();
     }
 
     private RegisterScan scan(PassContext node) {

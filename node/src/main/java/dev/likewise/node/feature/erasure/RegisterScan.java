@@ -1,6 +1,6 @@
 package dev.likewise.node.feature.erasure;
 
-import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
@@ -35,17 +35,12 @@ record RegisterScan(NodeStore store, ShardPlacement placement, UserRange range) 
         }
     }
 
-    /** Returns the author of a comment, unless it is deleted. */
-    Optional<String> authorOf(RegisterKey comment) {
-        return register(comment).flatMap(Comment::undeleted).map(Comment::author);
-    }
-
-    /** Returns the keys of the comments with this id. Regions may have accepted it in different locations. */
-    List<RegisterKey> keysOfComment(String id) {
-        List<RegisterKey> keys = new ArrayList<>();
-        forEachRow(id, Relation.COMMENT, keys::add);
-        forEachRow(id, Relation.REPLY, keys::add);
-        return keys;
+    /** Whether a register holds a text of this user, or is unreadable. A damaged index can have stray rows. */
+    boolean mayHaveTextOf(RegisterKey key, String user) {
+        return register(key)
+                .map(held -> held.present()
+                        && DerivedEntry.authorOf(key, held.kind(), held.body()).equals(Optional.of(user)))
+                .orElse(true);
     }
 
     /** Checks all 32 reaction relations with a single seek, because they sort last. Most users have no rows in them. */
@@ -55,7 +50,7 @@ record RegisterScan(NodeStore store, ShardPlacement placement, UserRange range) 
                 .anyMatch(row -> row.element().equals(user));
     }
 
-    /** Visits the keys that have this element in a relation. */
+    /** Visits the keys that have this element in a relation, or from which such an entry is derived. */
     long forEachRow(String element, Relation relation, Consumer<RegisterKey> visitor) {
         long visited = 0;
         Optional<ElementRow> after = Optional.empty();

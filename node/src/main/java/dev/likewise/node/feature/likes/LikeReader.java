@@ -64,7 +64,7 @@ public final class LikeReader {
     /** The first likers of a post, valid as long as the post has these counter entries. */
     private record Sample(PnVector counterEntries, List<String> likers) {}
 
-    LikeReader(Reads reads, ReadRunner runner, UnreadableRows unreadable) {
+    public LikeReader(Reads reads, ReadRunner runner, UnreadableRows unreadable) {
         this.reads = reads;
         this.memory = new MemoryOnlyReads(reads);
         this.runner = runner;

@@ -49,6 +49,18 @@ public final class RegisterWriter {
         public static RegisterUpdate change(RegisterKey key, RegisterMutator change) {
             return new RegisterUpdate(key, true, Optional.of(change), Optional.empty());
         }
+
+        /** Returns this update with an idempotency record, if one is given. */
+        public RegisterUpdate with(Optional<IdempotencyRecord> other) {
+            return new RegisterUpdate(key, present, change, other);
+        }
+
+        /** Returns the write that applies this update. */
+        public PendingWrite toWrite(Age age) {
+            return change.map(mutator -> PendingWrite.of(key, mutator, age))
+                    .orElseGet(() -> PendingWrite.of(TapRequest.plain(key, present, age)))
+                    .withIdempotencyRecord(result -> idempotencyRecord);
+        }
     }
 
     RegisterWriter(WriteSubmitter submitter, Admission admission) {
@@ -79,17 +91,12 @@ public final class RegisterWriter {
     }
 
     private void submit(Age age, Requester requester, List<RegisterUpdate> writes, Consumer<WriteResult> onResult) {
-        RegisterUpdate first = writes.get(0);
-        PendingWrite pending = first.change()
-                .map(change -> PendingWrite.of(first.key(), change, age))
-                .orElseGet(() -> PendingWrite.of(TapRequest.plain(first.key(), first.present(), age)));
-        submitter.submit(pending.withIdempotencyRecord(result -> first.idempotencyRecord())
-                .replyTo(requester, (result, durability) -> {
-                    if (writes.size() == 1) {
-                        onResult.accept(result);
-                    } else {
-                        submit(Age.now(), requester, writes.subList(1, writes.size()), onResult);
-                    }
-                }));
+        submitter.submit(writes.get(0).toWrite(age).replyTo(requester, (result, durability) -> {
+            if (writes.size() == 1) {
+                onResult.accept(result);
+            } else {
+                submit(Age.now(), requester, writes.subList(1, writes.size()), onResult);
+            }
+        }));
     }
 }

@@ -35,7 +35,7 @@ final class DumpValues {
     private static final String STATUS = "status";
     private static final String TEXT = "text";
     private static final String PARENT = "parent";
-    private static final String MENTION = "mention";
+    private static final String REPLY_TO = "reply_to";
     private static final String EDITED = "edited_ms";
     private static final String LOCKED = "locked";
     private static final String RANK = "rank";
@@ -67,7 +67,7 @@ final class DumpValues {
             String status,
             @Omit String text,
             @Omit String parent,
-            @Omit String mention,
+            @Omit String replyTo,
             @Omit(when = "0") long editedMillis,
             @Omit(when = "false") boolean locked,
             @Omit(when = "1") long rank) {}
@@ -86,7 +86,7 @@ final class DumpValues {
     record CommentValue(Comment comment, String parent, long rank) {
         /** @param author the user of the line; empty for a deleted comment */
         static CommentValue read(String author, String value) {
-            JsonFields fields = fields(value, STATUS, TEXT, PARENT, MENTION, EDITED, LOCKED, RANK);
+            JsonFields fields = fields(value, STATUS, TEXT, PARENT, REPLY_TO, EDITED, LOCKED, RANK);
             String[] labels = Arrays.stream(CommentStatus.values())
                     .map(CommentStatus::label)
                     .toArray(String[]::new);
@@ -99,15 +99,15 @@ final class DumpValues {
                 return new CommentValue(Comment.DELETED, parent, Body.FINAL);
             }
             String text = CommentText.commentText(TEXT, fields.text(TEXT));
-            String mention = fields.has(MENTION) ? Ids.checkUnreserved(MENTION, fields.text(MENTION)) : "";
+            String replyTo = fields.has(REPLY_TO) ? CommentIds.check(REPLY_TO, fields.text(REPLY_TO)) : "";
             long edited = editedMillis(fields);
             long rank = fields.integer(RANK, 1);
             require(!author.isEmpty(), "user: missing");
             require(!author.startsWith(Relation.VISITOR_PREFIX), "user: a visitor cannot write a comment");
-            require(mention.isEmpty() || !parent.isEmpty(), "mention: only a reply has one");
+            require(replyTo.isEmpty() || !parent.isEmpty(), "reply_to: only a reply has one");
             require(rank >= 1 && rank < Body.FINAL, "rank: out of range (expected: the exported value, or none)");
             return new CommentValue(
-                    new Comment(status, author, text, mention, edited, fields.flag(LOCKED, false)), parent, rank);
+                    new Comment(status, author, text, replyTo, edited, fields.flag(LOCKED, false)), parent, rank);
         }
 
         String value() {
@@ -115,7 +115,7 @@ final class DumpValues {
                     comment.status().label(),
                     comment.text(),
                     parent,
-                    comment.mention(),
+                    comment.replyTo(),
                     comment.editedMillis(),
                     comment.locked(),
                     rank == Body.FINAL ? 1 : rank));

@@ -3,6 +3,7 @@ package dev.likewise.node.feature.transfer;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.CountingRule;
+import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
@@ -13,7 +14,6 @@ import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.erasure.Erasure;
-import dev.likewise.node.feature.transfer.CommentLocator.Location;
 import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
 import dev.likewise.node.feature.viewers.StoredSketches;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Imports one batch of lines (ADR 0027). The constructor compares each line with the stored register, and
@@ -85,36 +84,35 @@ public final class Importer {
 
     private void plan(DumpLine line, Plan plan, LwwRegister stored) {
         Optional<String> required = line.requiredComment();
-        Optional<Location> location = required.flatMap(id -> comments.find(line.post(), id));
+        Optional<String> thread = required.flatMap(id -> comments.threadOf(line.post(), id));
         LwwRegister current = stored;
-        if (line.isComment() && location.isPresent() && !location.get().top().equals(required.get())) {
-            plan.write = attachToThread(plan.write, location.get());
+        if (line.isComment() && thread.isPresent() && !thread.equals(required)) {
+            plan.write = attachToThread(plan.write, thread.get(), required.get());
             current = reads.registers(List.of(plan.write.key())).get(0).register();
         }
         decide(line, plan, current);
-        if (plan.needsWrite && required.isPresent() && location.isEmpty()) {
+        if (plan.needsWrite && required.isPresent() && thread.isEmpty()) {
             plan.needsWrite = false;
             plan.outcome = ImportOutcome.ORPHAN;
         } else if (plan.needsWrite && line.isComment()) {
-            comments.add(line.post(), plan.write.key(), Comment.of(plan.write.kind(), plan.write.body()));
+            comments.add(line.post(), plan.write.key());
         }
     }
 
-    /** As in the API, a reply to a reply is stored under the top-level comment and mentions the parent's author. */
-    private static BackdatedWrite attachToThread(BackdatedWrite reply, Location parent) {
+    /** As in the API, a reply to a reply is stored under the top-level comment and refers to its parent. */
+    private static BackdatedWrite attachToThread(BackdatedWrite reply, String thread, String parent) {
         Comment comment = Comment.of(reply.kind(), reply.body());
         if (comment.status() != Comment.CommentStatus.DELETED
-                && comment.mention().isEmpty()) {
+                && comment.replyTo().isEmpty()) {
             comment = new Comment(
                     comment.status(),
                     comment.author(),
                     comment.text(),
-                    parent.author(),
+                    parent,
                     comment.editedMillis(),
                     comment.locked());
         }
-        RegisterKey key =
-                new RegisterKey(Subject.replies(parent.top()), reply.key().element());
+        RegisterKey key = new RegisterKey(Subject.replies(thread), reply.key().element());
         return new BackdatedWrite(
                 key, 1, reply.date(), reply.kind(), comment.body(reply.body().rank()));
     }
@@ -166,17 +164,18 @@ public final class Importer {
 
     private boolean isErased(DumpLine line, BackdatedWrite write) {
         List<Erasure> named = Erasure.namedBy(write.key());
-        named.addAll(Erasure.reportedTextAuthor(write.key(), write.body()));
         if (line.isAboutComment()) {
             named.add(new Erasure(Erasure.ErasureKind.POST, line.post()));
         }
-        return named.stream().anyMatch(erasure -> erasure.covers(reads, creationTime(write)));
+        return named.stream().anyMatch(erasure -> erasure.covers(reads, creationTime(write)))
+                || (!isComment(write) && isAuthorErased(write));
     }
 
-    private boolean isErased(String user, BackdatedWrite write) {
+    private boolean isAuthorErased(BackdatedWrite write) {
         return anyErased
-                && !user.isEmpty()
-                && new Erasure(Erasure.ErasureKind.USER, user).covers(reads, creationTime(write));
+                && DerivedEntry.authorOf(write.key(), write.kind(), write.body())
+                        .filter(user -> new Erasure(Erasure.ErasureKind.USER, user).covers(reads, creationTime(write)))
+                        .isPresent();
     }
 
     /** Returns the creation time. A comment line is dated by its last change, but erasure applies by creation time. */
@@ -192,13 +191,8 @@ public final class Importer {
      */
     private void decideComment(Plan plan, LwwRegister current) {
         BackdatedWrite write = plan.write;
-        Comment comment = Comment.of(write.kind(), write.body());
-        boolean authorErased = isErased(comment.author(), write);
-        if (authorErased) {
-            comment = Comment.DELETED;
-        } else if (isErased(comment.mention(), write)) {
-            comment = comment.withoutMention();
-        }
+        boolean authorErased = isAuthorErased(write);
+        Comment comment = authorErased ? Comment.DELETED : Comment.of(write.kind(), write.body());
         int kind = comment.status().kind();
         Body body = comment.body(write.body().rank());
         ImportOutcome outcome = compare(new BackdatedWrite(write.key(), 1, write.date(), kind, body), current);
@@ -278,30 +272,13 @@ public final class Importer {
         plans.stream()
                 .filter(plan -> plan.needsWrite)
                 .forEach(plan -> (isErasureRequest(plan.write) ? erasureRequests : lines).add(plan));
-        // Index entries go first, so that an erasure can find every comment even if the file lacks its entries.
-        List<Plan> index = lines.stream()
-                .flatMap(plan -> indexEntries(plan.write))
-                .map(Plan::new)
-                .toList();
         // Erasure requests go last, so that they also erase the other lines of this batch.
-        return List.of(index, lines, erasureRequests);
+        return List.of(lines, erasureRequests);
     }
 
     private static boolean isErasureRequest(BackdatedWrite write) {
         Subject subject = write.key().subject();
         return subject.relation() == Relation.ERASURE && !subject.equals(Erasure.PROOFS);
-    }
-
-    /** Returns the index entries that lead to a comment from its author and from the user that it mentions. */
-    private static Stream<BackdatedWrite> indexEntries(BackdatedWrite write) {
-        if (!isComment(write)) {
-            return Stream.empty();
-        }
-        Comment comment = Comment.of(write.kind(), write.body());
-        return Stream.of(comment.author(), comment.mention())
-                .filter(user -> !user.isEmpty())
-                .map(user -> new BackdatedWrite(
-                        new RegisterKey(Subject.writtenBy(user), write.key().element()), 1, creationTime(write)));
     }
 
     private static void write(Writes writes, List<Plan> plans) throws InterruptedException {

@@ -413,6 +413,7 @@ final class AuditRun {
                 ElementRow elementRow =
                         ElementRow.of(row.key(), row.stored().register().since());
                 (row.stored().register().present() ? present : absent).add(elementRow);
+                present.addAll(ElementRow.derivedFrom(row.key(), row.stored().register()));
             }
             Set<ElementRow> there = pinned.readSnapshot().elementRows(present);
             present.removeAll(there);

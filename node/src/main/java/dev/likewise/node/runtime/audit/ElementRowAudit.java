@@ -58,7 +58,12 @@ final class ElementRowAudit {
         while (!page.isEmpty()) {
             pacer.read(page.size());
             findings.elementRows(page.size());
-            check(store, page.stream().filter(row -> wanted.test(row.subject())).toList(), lost);
+            check(
+                    store,
+                    page.stream()
+                            .filter(row -> wanted.test(row.key().subject()))
+                            .toList(),
+                    lost);
             after = Optional.of(page.get(page.size() - 1));
             page = store.elementRows(after, PAGE_ROWS);
         }
@@ -111,8 +116,9 @@ final class ElementRowAudit {
         for (int i = 0; i < stray.size(); i++) {
             ElementRow row = stray.get(i);
             StoredRegister stored = registers.get(i);
-            if (stored.isNone() || stored.register().since().equals(row.time())) {
-                lost.accept(row.subject(), shard);
+            if (stored.isNone()
+                    || (!row.isDerived() && stored.register().since().equals(row.time()))) {
+                lost.accept(row.key().subject(), shard);
             }
         }
     }
@@ -131,7 +137,7 @@ final class ElementRowAudit {
     }
 
     private void report(FindingKind kind, int shard, VersionVector applied, ElementRow row, boolean repaired) {
-        Subject subject = row.subject();
+        Subject subject = row.key().subject();
         boolean missing = kind == FindingKind.ELEMENT_ROW_MISSING;
         findings.drift(new AuditFinding(
                 kind,

@@ -85,15 +85,24 @@ final class ByteReader {
 
     /** Reads a zero-terminated ID and skips the terminator. */
     String terminatedId() {
-        int length = 0;
-        while (length < bytes.remaining() && bytes.get(bytes.position() + length) != 0) {
-            length++;
-        }
-        String id = utf8(length);
+        String id = utf8(idLength());
         if (u8() != 0) {
             throw new IllegalArgumentException("unterminated id before byte " + bytes.position());
         }
         return id;
+    }
+
+    /** Whether the next ID is terminated by a zero byte rather than by the end. */
+    boolean hasTerminatedId() {
+        return idLength() < bytes.remaining();
+    }
+
+    private int idLength() {
+        int length = 0;
+        while (length < bytes.remaining() && bytes.get(bytes.position() + length) != 0) {
+            length++;
+        }
+        return length;
     }
 
     /** Reads all remaining bytes as an ID. */

@@ -10,6 +10,7 @@ import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.Commit.StageWrite;
+import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.StoredDelta;
 import dev.likewise.replication.store.StoredRegister;
@@ -34,8 +35,7 @@ final class CommitEncoder {
         int shard = commit.shard();
         commit.registers().forEach(write -> addRegister(shard, write));
         // Explicit rows come after the rows derived from registers, because the later change wins.
-        commit.elementRows()
-                .forEach(write -> addElement(write.row().key(), write.row().time(), write.present()));
+        commit.elementRows().forEach(write -> addRow(write.row(), write.present()));
         commit.counters().forEach((subject, write) -> addCounter(shard, subject, write.after()));
         commit.deltas().forEach(delta -> addDelta(shard, delta));
         commit.trims().forEach((origin, last) -> trim(shard, origin, last));
@@ -58,6 +58,7 @@ final class CommitEncoder {
             batch.put(Family.REGISTERS);
         }
         moveElement(write.key(), write.before().register(), write.after().register());
+        moveDerivedRows(write);
         moveTombstone(shard, write);
     }
 
@@ -75,6 +76,26 @@ final class CommitEncoder {
 
     private void addElement(RegisterKey key, HybridTimestamp since, boolean present) {
         Keys.elementRow(batch.key(), key, since);
+        endElementRow(present);
+    }
+
+    private void moveDerivedRows(RegisterWrite write) {
+        List<ElementRow> before =
+                ElementRow.derivedFrom(write.key(), write.before().register());
+        List<ElementRow> after =
+                ElementRow.derivedFrom(write.key(), write.after().register());
+        if (!before.isEmpty() || !after.isEmpty()) {
+            before.stream().filter(row -> !after.contains(row)).forEach(row -> addRow(row, false));
+            after.stream().filter(row -> !before.contains(row)).forEach(row -> addRow(row, true));
+        }
+    }
+
+    private void addRow(ElementRow row, boolean present) {
+        Keys.elementRow(batch.key(), row);
+        endElementRow(present);
+    }
+
+    private void endElementRow(boolean present) {
         if (present) {
             batch.put(Family.ELEMENTS, NO_VALUE);
         } else {

@@ -108,6 +108,14 @@ final class Keys {
                 .id(subject.id());
     }
 
+    /** {@code elements}, for any row. That of a derived entry continues with its register's relation, subject, element. */
+    static ByteWriter elementRow(ByteWriter out, ElementRow row) {
+        elementRow(out, new RegisterKey(row.subject(), row.element()), row.time());
+        return row.isDerived()
+                ? subject(out.u8(0), row.key().subject()).id(row.key().element())
+                : out;
+    }
+
     /** The prefix of all keys of one member's list. */
     static ByteWriter elementList(ByteWriter out, String element, Relation relation) {
         return out.id(element).u8(0).u8(relation.id());
@@ -119,7 +127,12 @@ final class Keys {
         String element = in.terminatedId();
         Relation relation = Relation.of(in.u8());
         HybridTimestamp time = new HybridTimestamp(~in.u64());
-        return new ElementRow(element, time, new Subject(relation, in.lastId()));
+        if (!in.hasTerminatedId()) {
+            return new ElementRow(element, time, new Subject(relation, in.lastId()));
+        }
+        Subject subject = new Subject(relation, in.terminatedId());
+        Subject source = new Subject(Relation.of(in.u8()), in.terminatedId());
+        return new ElementRow(element, time, subject, new RegisterKey(source, in.lastId()));
     }
 
     /** {@code log}: shard, replica number, seq. */

@@ -316,8 +316,8 @@ public final class RocksNodeStore implements EngineStore {
 
     private List<ElementRow> elementRows(
             byte[] first, byte[] end, Optional<ElementRow> after, boolean bypassCache, int limit) {
-        byte[] from = after.map(row -> Keys.next(Keys.elementRow(Keys.buffer(), row.key(), row.time())))
-                .orElse(first);
+        byte[] from =
+                after.map(row -> Keys.next(Keys.elementRow(Keys.buffer(), row))).orElse(first);
         List<ElementRow> rows = new ArrayList<>();
         database.scan(Family.ELEMENTS, from, end, bypassCache, (key, value) -> {
             damage.decodeOrSkip(Family.ELEMENTS, key, () -> Keys.elementRow(key))

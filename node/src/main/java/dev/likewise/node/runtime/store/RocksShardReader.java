@@ -431,8 +431,7 @@ final class RocksShardReader implements ShardReader {
             return rows.stream()
                     .filter(row -> snapshot.get(
                                     Family.ELEMENTS,
-                                    Keys.elementRow(Keys.buffer(), row.key(), row.time())
-                                            .toBytes())
+                                    Keys.elementRow(Keys.buffer(), row).toBytes())
                             != null)
                     .collect(Collectors.toSet());
         }

@@ -129,6 +129,19 @@ class CommentsTest extends SingleNodeFixture {
     }
 
     @Test
+    void deletedReplyIsNoLongerMentioned() {
+        String top = alice.comment(post, "top");
+        String first = bob.reply(post, top, "1");
+        alice.reply(post, first, "2");
+
+        bob.delete(post, first).is(204);
+
+        JsonNode page = reader.get(comments(post) + "/" + top + "/replies");
+        assertThat(textsIn(page)).containsExactly("2");
+        assertThat(page.toString()).doesNotContain("bob");
+    }
+
+    @Test
     void replyToReplyJoinsThreadAndMentionsItsAuthor() {
         String top = alice.comment(post, "top");
         String first = bob.reply(post, top, "1");

@@ -13,8 +13,10 @@ import dev.likewise.node.feature.comments.Site.UserClient;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -148,6 +150,68 @@ class ModerationTest extends SingleNodeFixture {
         assertThat(queue()).isEmpty();
         moderator.moderate(post, id, "pending").is(200);
         assertThat(queue()).hasSize(1);
+    }
+
+    @Test
+    void filteredCommentLeavesTheQueueWithALockingVerdict() {
+        author.call("PUT", "/v1/me/hidden-words", Map.of("words", List.of("spam")))
+                .is(200);
+        String id = alice.comment(post, "spam");
+        Map<String, ?> release = Map.of("status", "filtered", "version", Comment.versionOf("spam"), "locked", false);
+
+        moderator.call("PUT", comments(post) + "/" + id + "/status", release).is(200);
+        assertThat(queue()).hasSize(1);
+        assertThat(moderator
+                        .moderate(post, id, "filtered")
+                        .is(200)
+                        .get("locked")
+                        .asBoolean())
+                .isTrue();
+        assertThat(queue()).isEmpty();
+    }
+
+    @Test
+    void queuePagesListEachCommentOnceAndOldestFirst() {
+        List<String> ids = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            String id = alice.comment(post, "first");
+            report(bob, id);
+            alice.edit(post, id, "second").is(200);
+            report(bob, id);
+            moderator.moderate(post, id, "pending").is(200);
+            ids.add(id);
+        }
+
+        List<String> listed = new ArrayList<>();
+        String cursor = "";
+        do {
+            JsonNode page = moderator.get("/v1/moderation/queue?limit=1" + cursor);
+            page.get("comments").forEach(comment -> listed.add(comment.get("id").asText()));
+            cursor = page.hasNonNull("next_cursor")
+                    ? "&cursor=" + page.get("next_cursor").asText()
+                    : "";
+        } while (!cursor.isEmpty());
+
+        assertThat(listed).filteredOn(ids::contains).isEqualTo(ids);
+    }
+
+    @Test
+    void hiddenCommentFreesItsPinAndLosesItToTheNextOne() {
+        author.call("PUT", "/v1/me/hidden-words", Map.of("words", List.of("spam")))
+                .is(200);
+        List<String> ids = Stream.of("1", "2", "3", "4")
+                .map(text -> alice.comment(post, text))
+                .toList();
+        ids.subList(0, 3)
+                .forEach(id ->
+                        author.call("PUT", comments(post) + "/" + id + "/pin").is(204));
+        author.call("PUT", comments(post) + "/" + ids.get(3) + "/pin").is(409);
+
+        alice.edit(post, ids.get(0), "spam").is(200);
+
+        author.call("PUT", comments(post) + "/" + ids.get(3) + "/pin").is(204);
+        assertThat(moderator.moderate(post, ids.get(0), "visible").is(200).has("pinned"))
+                .isFalse();
     }
 
     private void report(UserClient reporter, String id) {

@@ -2,7 +2,6 @@ package dev.likewise.node.feature.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CountingRule;
@@ -29,14 +28,12 @@ import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** States of the store that the simulator does not produce. */
 class DataRemoverTest {
     private static final Stamp STAMP = new Stamp(HybridTimestamp.ofMicros(1), ReplicaId.of("us", "us-1", "1"));
     private static final RegisterKey COMMENT = new RegisterKey(Subject.comments("p1"), "c");
-    private static final RegisterKey INDEX_ENTRY = new RegisterKey(Subject.writtenBy("ann"), "c");
 
     private final MemoryNodeStore store = MemoryNodeStore.create(1, MemoryFaults.NONE);
     private final List<RegisterKey> written = new ArrayList<>();
@@ -47,8 +44,8 @@ class DataRemoverTest {
         commit(List.of(new RegisterWrite(key, StoredRegister.NONE, stored)), List.of());
     }
 
-    private void putStrayRow(RegisterKey key) {
-        commit(List.of(), List.of(new ElementRowWrite(ElementRow.of(key, STAMP.time()), true)));
+    private void putStrayRow(ElementRow row) {
+        commit(List.of(), List.of(new ElementRowWrite(row, true)));
     }
 
     private void commit(List<RegisterWrite> registers, List<ElementRowWrite> rows) {
@@ -59,14 +56,12 @@ class DataRemoverTest {
     private Remainder erase(ErasureKind kind, String id) {
         Erasure erasure = new Erasure(kind, id);
         RegisterScan scan = new RegisterScan(store, new ShardPlacement(1, 1), UserRange.ALL);
-        return new DataRemover(scan, Set.of(erasure), STAMP.time(), write -> written.add(write.key()))
-                .removeData(erasure, true);
+        return new DataRemover(scan, STAMP.time(), write -> written.add(write.key())).removeData(erasure, true);
     }
 
     @Test
     void reportedTextIsRemovedAlthoughAnotherUserHasACommentWithTheSameId() {
         ReportedText copy = new ReportedText("ann", "hello");
-        put(INDEX_ENTRY, CountingRule.put(0, Body.NONE));
         put(COMMENT, Comment.DELETED.add(STAMP.time()));
         put(
                 new RegisterKey(Subject.comments("p2"), "c"),
@@ -80,9 +75,14 @@ class DataRemoverTest {
     @Test
     void strayRowsOfTheElementIndexDoNotKeepAnErasureOpen() {
         put(COMMENT, Comment.DELETED.add(STAMP.time()));
-        putStrayRow(RegisterKey.queued("c"));
-        putStrayRow(INDEX_ENTRY);
+        putStrayRow(ElementRow.of(RegisterKey.pin("p2", "c"), STAMP.time()));
+        LwwRegister earlier = new Comment(CommentStatus.VISIBLE, "ann", "hi")
+                .add(STAMP.time())
+                .apply(LwwRegister.NEVER, STAMP)
+                .orElseThrow();
+        ElementRow.derivedFrom(COMMENT, earlier).forEach(this::putStrayRow);
 
+        assertThat(erase(ErasureKind.USER, "ann")).isEqualTo(Remainder.NOTHING);
         assertThat(erase(ErasureKind.POST, "p1")).isEqualTo(Remainder.NOTHING);
         assertThat(written).containsExactly(COMMENT);
     }

@@ -12,6 +12,7 @@ import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.CountingRule;
+import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -222,6 +223,29 @@ class AuditorTest {
                         tuple(FindingKind.OWN_ENTRY, "blocks"),
                         tuple(FindingKind.ELEMENT_ROW_STRAY, "blocks"));
         assertThat(report.toString()).doesNotContain("secret");
+    }
+
+    @Test
+    void missingAndStrayDerivedRowsAreRepairedWithoutNamingTheAuthor() {
+        RegisterKey key = new RegisterKey(Subject.comments("p1"), "c1");
+        Comment comment = new Comment(Comment.CommentStatus.VISIBLE, "secret", "text");
+        node.write(key, comment.add(HybridTimestamp.ofMicros(1)));
+        DerivedEntry wrote =
+                new DerivedEntry(new RegisterKey(new Subject(Relation.WROTE, "c1"), "secret"), HybridTimestamp.ZERO);
+        node.draft(key)
+                .memberRow(ElementRow.of(key, wrote), false)
+                .memberRow(ElementRow.of(key, DerivedEntry.queued("c1")), true)
+                .commit();
+        auditor(1_000_000, 0);
+
+        AuditReport report = done(new Audits.AuditRequest(List.of(), true));
+
+        assertThat(report.drift())
+                .extracting(AuditFinding::kind, AuditFinding::repaired)
+                .containsExactlyInAnyOrder(
+                        tuple(FindingKind.ELEMENT_ROW_MISSING, true), tuple(FindingKind.ELEMENT_ROW_STRAY, true));
+        assertThat(report.toString()).doesNotContain("secret");
+        assertThat(done(ALL).isClean()).isTrue();
     }
 
     @Test

@@ -100,11 +100,11 @@ class DataDirectoryTest {
         try (Database database = new DataDirectory(dir).open(SMALL)) {
             Batch batch = new Batch();
             batch.key().raw(Keys.FORMAT);
-            batch.value().varint(2);
+            batch.value().varint(1);
             batch.put(Family.META);
             database.write(batch);
         }
-        refused(() -> StoreFiles.open(dir), "another version", "format 2, expected 1", "run that version");
+        refused(() -> StoreFiles.open(dir), "another version", "format 1, expected 2", "run that version");
     }
 
     @Test

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.Credits;
+import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.LwwRegister;
@@ -21,6 +22,7 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.runtime.store.Keys.Family;
+import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
@@ -43,7 +45,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every form of key and value against bytes that must stay readable: {@code store/format-1.txt}. */
+/** Every form of key and value against bytes that must stay readable: {@code store/format-2.txt}. */
 class GoldenFormatTest {
     private static final HybridTimestamp TIME = HybridTimestamp.ofMicros(1_767_225_600_000_000L);
     private static final RegisterKey KEY = new RegisterKey(new Subject(Relation.of(1), "post"), "usér");
@@ -120,6 +122,11 @@ class GoldenFormatTest {
         Map<String, ByteWriter> forms = new LinkedHashMap<>();
         forms.put("key registers", Keys.register(out(), 258, KEY));
         forms.put("key elements", Keys.elementRow(out(), KEY, TIME));
+        forms.put(
+                "key elements, derived",
+                Keys.elementRow(
+                        out(),
+                        ElementRow.of(new RegisterKey(Subject.comments("post"), "c"), DerivedEntry.queued("c"))));
         forms.put("key counters", Keys.subject(out(), 258, KEY.subject()));
         forms.put("key log", Keys.log(out(), 258, 2, 300));
         forms.put("key tombstones", Keys.tombstone(out(), 258, 2, 300, KEY));
@@ -199,7 +206,7 @@ class GoldenFormatTest {
 
     private static Map<String, byte[]> golden() {
         Map<String, byte[]> forms = new LinkedHashMap<>();
-        try (InputStream file = GoldenFormatTest.class.getResourceAsStream("/store/format-1.txt")) {
+        try (InputStream file = GoldenFormatTest.class.getResourceAsStream("/store/format-2.txt")) {
             new String(file.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.startsWith("#"))

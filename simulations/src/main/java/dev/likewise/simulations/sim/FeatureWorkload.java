@@ -3,18 +3,19 @@ package dev.likewise.simulations.sim;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
-import dev.likewise.crdt.CountingRule;
-import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
-import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.PendingWrite;
+import dev.likewise.node.api.Session;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.feature.comments.CommentWrites;
+import dev.likewise.node.feature.comments.Discussion;
+import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
+import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.feature.transfer.Importer;
 import dev.likewise.simulations.sim.Counters.Counter;
@@ -25,16 +26,19 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Users who like, comment, reply, edit and report, and an operator who imports an old dump and erases some of these
- * users and their posts. The ids are not those of {@link Workload}, whose invariants do not expect erasures.
+ * Users who like, comment, reply, edit, delete, pin and report, moderators, and an operator who imports an old dump and
+ * erases some of these users and their posts. The production {@link CommentWrites} decides what they write. The ids are
+ * not those of {@link Workload}, whose invariants do not expect erasures.
  *
  * <p>An id stops writing at a node once that node has the erasure request. Everything that it wrote elsewhere until
  * then must be erased, as must whatever other users have copied from it. Imports never stop.
  */
-final class ErasureWorkload {
+final class FeatureWorkload {
     private static final List<String> USERS = List.of("e0", "e1", "e2", "e3");
     private static final List<String> POSTS = List.of("q0", "q1");
-    private static final int ACTIONS = 60;
+    private static final String MODERATOR = "moderator";
+    private static final int HELD_PERCENT = 25;
+    private static final int ACTIONS = 80;
     private static final int REQUESTS_MAX = 3;
     private static final int COMMENTS_IN_USE = 4;
 
@@ -47,6 +51,8 @@ final class ErasureWorkload {
         REPLY,
         EDIT,
         REPORT,
+        VERDICT,
+        PIN,
         IMPORT
     }
 
@@ -59,12 +65,15 @@ final class ErasureWorkload {
             Action.REPLY,
             Action.EDIT,
             Action.REPORT,
+            Action.VERDICT,
+            Action.VERDICT,
+            Action.PIN,
             Action.IMPORT);
 
     private final World world;
     private final List<RegisterKey> comments = new ArrayList<>();
 
-    ErasureWorkload(World world) {
+    FeatureWorkload(World world) {
         this.world = world;
     }
 
@@ -94,65 +103,93 @@ final class ErasureWorkload {
     }
 
     private void act(SeededRandom random, SimNode node) {
+        world.discussions.check(node);
         String user = random.pick(USERS);
         String post = random.pick(POSTS);
         Action action = comments.isEmpty() ? Action.COMMENT : random.pick(ACTION_MIX);
         RegisterKey recent = comments.isEmpty()
                 ? null
                 : comments.get(Math.max(0, comments.size() - random.between(1, COMMENTS_IN_USE)));
+        CommentStatus admitted = random.chance(HELD_PERCENT)
+                ? random.pick(List.of(CommentStatus.PENDING, CommentStatus.FILTERED))
+                : CommentStatus.VISIBLE;
         switch (action) {
             case LIKE -> like(node, post, user);
-            case COMMENT -> comment(node, post, user);
-            case REPLY -> reply(node, recent, user);
-            case EDIT -> edit(node, recent);
+            case COMMENT -> comment(node, post, user, admitted);
+            case REPLY -> reply(node, recent, user, admitted);
+            case EDIT -> edit(node, recent, admitted);
             case REPORT -> report(node, recent, user);
+            case VERDICT -> moderate(node, recent, random.pick(List.of(CommentStatus.values())));
+            case PIN -> pin(node, recent);
             case IMPORT -> importDump(node, post, user);
         }
     }
 
     void like(SimNode node, String post, String user) {
-        write(node, post, user, List.of(put(RegisterKey.like(post, user), Body.NONE)));
+        write(node, post, user, List.of(RegisterUpdate.put(RegisterKey.like(post, user), Body.NONE)));
     }
 
-    RegisterKey comment(SimNode node, String post, String user) {
-        return add(node, post, Subject.comments(post), user, "");
+    RegisterKey comment(SimNode node, String post, String user, CommentStatus status) {
+        return add(node, post, Optional.empty(), user, status);
     }
 
-    /** Replies if the node shows the parent. As in the API, a reply to a reply mentions the parent's author. */
-    Optional<RegisterKey> reply(SimNode node, RegisterKey parent, String user) {
-        boolean isNested = parent.subject().relation() == Relation.REPLY;
-        Subject thread = isNested ? parent.subject() : Subject.replies(parent.element());
-        return shown(node, parent)
-                .map(comment -> add(node, postOf(parent), thread, user, isNested ? comment.author() : ""));
+    /** Replies if the node has the parent. */
+    Optional<RegisterKey> reply(SimNode node, RegisterKey parent, String user, CommentStatus status) {
+        return undeleted(node, parent).map(row -> add(node, postOf(parent), Optional.of(row), user, status));
     }
 
-    /** Edits a comment, which rewrites its mention too. */
-    void edit(SimNode node, RegisterKey key) {
-        shown(node, key)
-                .ifPresent(comment -> write(
-                        node,
-                        postOf(key),
-                        comment.author(),
-                        List.of(change(key, Comment.edit(comment.author(), "edited", CommentStatus.VISIBLE)))));
+    void edit(SimNode node, RegisterKey key, CommentStatus status) {
+        undeleted(node, key).ifPresent(row -> {
+            String author = row.comment().author();
+            world.discussions.admitted(key, status);
+            write(
+                    node,
+                    postOf(key),
+                    author,
+                    List.of(writesOf(node, postOf(key), author).edit(row, "edited", status)));
+        });
     }
 
     /** Reports a comment, which copies its author and text. */
     void report(SimNode node, RegisterKey key, String user) {
-        shown(node, key).ifPresent(comment -> {
-            ReportedText copy = new ReportedText(comment.author(), comment.text());
-            write(
-                    node,
-                    postOf(key),
-                    user,
-                    List.of(
-                            put(copy.key(key.element()), copy.body()),
-                            put(new RegisterKey(Subject.reports(key.element()), user), Body.NONE)));
+        undeleted(node, key)
+                .ifPresent(row -> write(
+                        node,
+                        postOf(key),
+                        user,
+                        writesOf(node, postOf(key), user).report(row, "rude")));
+    }
+
+    /** Gives a verdict, which may be a deletion. */
+    void moderate(SimNode node, RegisterKey key, CommentStatus status) {
+        undeleted(node, key).ifPresent(row -> {
+            List<RegisterUpdate> writes = new ArrayList<>();
+            writes.add(RegisterUpdate.change(
+                    key,
+                    status == CommentStatus.DELETED
+                            ? Comment.delete()
+                            : Comment.moderate(status, row.comment().version())));
+            writes.addAll(writesOf(node, postOf(key), MODERATOR).afterVerdict(row, status));
+            world.discussions.moderated(key, status);
+            write(node, postOf(key), MODERATOR, writes);
         });
+    }
+
+    /** Pins a comment if it is a visible top-level comment at this node. */
+    void pin(SimNode node, RegisterKey key) {
+        undeleted(node, key)
+                .filter(row -> key.subject().relation() == Relation.COMMENT
+                        && row.comment().status() == CommentStatus.VISIBLE)
+                .ifPresent(row -> write(
+                        node,
+                        postOf(key),
+                        MODERATOR,
+                        writesOf(node, postOf(key), MODERATOR).pin(row.id())));
     }
 
     /** Imports a like and a comment with the production {@link Importer}, like {@code likewise import --force}. */
     void importDump(SimNode node, String post, String user) {
-        RegisterKey comment = nextComment(post, Subject.comments(post), DUMPED_MICROS);
+        RegisterKey comment = created(post, new RegisterKey(Subject.comments(post), nextId(DUMPED_MICROS)));
         List<DumpLine> lines = List.of(
                 new DumpLine(post, user, DUMPED_MICROS, DumpLine.NO_BASE, ""),
                 new DumpLine(
@@ -175,46 +212,48 @@ final class ErasureWorkload {
                         .toList());
     }
 
-    private RegisterKey add(SimNode node, String post, Subject under, String user, String mention) {
-        RegisterKey key = nextComment(post, under, node.clock.wallMicros());
-        Comment comment = new Comment(CommentStatus.VISIBLE, user, "text", mention, 0);
-        write(
-                node,
-                post,
-                user,
-                List.of(
-                        put(new RegisterKey(Subject.writtenBy(user), key.element()), Body.NONE),
-                        change(key, comment.add(Comment.timeIn(key.element())))));
+    private RegisterKey add(SimNode node, String post, Optional<CommentRow> parent, String user, CommentStatus status) {
+        CommentWrites writes = writesOf(node, post, user);
+        RegisterKey key = created(post, writes.keyOf(nextId(node.clock.wallMicros()), parent));
+        world.discussions.admitted(key, status);
+        parent.ifPresent(row -> world.discussions.replied(key, row));
+        write(node, post, user, List.of(writes.add(key.element(), parent, "text", status)));
         return key;
     }
 
-    private RegisterKey nextComment(String post, Subject under, long micros) {
-        String id = new UUID(((micros / 1_000) << 16) | 0x7000, Long.MIN_VALUE | comments.size()).toString();
-        RegisterKey key = new RegisterKey(under, id);
-        comments.add(key);
-        world.erasures.created(key, post);
-        return key;
+    private String nextId(long micros) {
+        return new UUID(((micros / 1_000) << 16) | 0x7000, Long.MIN_VALUE | comments.size()).toString();
+    }
+
+    private RegisterKey created(String post, RegisterKey comment) {
+        comments.add(comment);
+        world.discussions.created(comment, post);
+        return comment;
     }
 
     private String postOf(RegisterKey comment) {
-        return world.erasures.postOf(comment.element());
+        return world.discussions.postOf(comment.element());
+    }
+
+    private static CommentWrites writesOf(SimNode node, String post, String user) {
+        return new CommentWrites(new Discussion(node.process().reader(), post, user, Session.EMPTY));
     }
 
     /** Returns a comment unless it is deleted at this node, or the top-level comment of its thread is missing. */
-    private Optional<Comment> shown(SimNode node, RegisterKey key) {
-        RegisterKey top = key.subject().relation() == Relation.REPLY
-                ? new RegisterKey(Subject.comments(postOf(key)), key.subject().id())
-                : key;
-        List<LwwRegister> found = node.process().reads().registers(List.of(key, top)).stream()
-                .map(stored -> stored.register())
-                .toList();
-        return found.get(1).present() ? Comment.undeleted(found.get(0)) : Optional.empty();
+    private Optional<CommentRow> undeleted(SimNode node, RegisterKey key) {
+        return new Discussion(node.process().reader(), postOf(key), null, Session.EMPTY)
+                .find(key.element())
+                .filter(row -> row.comment().status() != CommentStatus.DELETED);
     }
 
-    private void write(SimNode node, String post, String user, List<PendingWrite> writes) {
+    private void write(SimNode node, String post, String user, List<RegisterUpdate> writes) {
         if (!world.erasures.knows(node, new Erasure(ErasureKind.USER, user))
                 && !world.erasures.knows(node, new Erasure(ErasureKind.POST, post))) {
-            writeInTurn(node.process(), writes.stream().map(List::of).toList());
+            writeInTurn(
+                    node.process(),
+                    writes.stream()
+                            .map(write -> List.of(write.toWrite(TapRequest.Age.now())))
+                            .toList());
         }
     }
 
@@ -227,13 +266,5 @@ final class ErasureWorkload {
                 }
             });
         }
-    }
-
-    private static PendingWrite put(RegisterKey key, Body body) {
-        return change(key, CountingRule.put(0, body));
-    }
-
-    private static PendingWrite change(RegisterKey key, RegisterMutator change) {
-        return PendingWrite.of(key, change, TapRequest.Age.now());
     }
 }

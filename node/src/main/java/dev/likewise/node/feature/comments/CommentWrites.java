@@ -1,0 +1,111 @@
+package dev.likewise.node.feature.comments;
+
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.CommentReport;
+import dev.likewise.crdt.CountingRule.RegisterMutator;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReportedText;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.feature.comments.Discussion.CommentRow;
+import dev.likewise.node.feature.likes.LikeReader;
+import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Plans the writes of a discussion's viewer, whose permission the caller has checked. It does not write, so the
+ * simulator runs it too. The updates in a list must be applied in order. Not thread-safe; blocks on disk reads.
+ */
+public record CommentWrites(Discussion discussion) {
+    /** A node keeps at most this many reported versions of a comment until the next verdict. */
+    static final int REPORTED_TEXTS_MAX = 10;
+
+    /** A verdict removes up to this many copies. Each region can add its own during a network partition. */
+    private static final int REPORTED_TEXTS_REMOVED = 10 * REPORTED_TEXTS_MAX;
+
+    /** Returns the key of a new comment. A reply to a reply joins the thread of its parent. */
+    public RegisterKey keyOf(String id, Optional<CommentRow> parent) {
+        return new RegisterKey(
+                parent.map(row -> Subject.replies(row.threadId())).orElseGet(() -> Subject.comments(discussion.post())),
+                id);
+    }
+
+    /** Adds a comment unless its key already has a register. */
+    public RegisterUpdate add(String id, Optional<CommentRow> parent, String text, CommentStatus status) {
+        String replyTo = parent.filter(CommentRow::isReply).map(CommentRow::id).orElse("");
+        Comment comment = new Comment(status, discussion.viewer(), text, replyTo, 0);
+        return RegisterUpdate.change(keyOf(id, parent), comment.add(Comment.timeIn(id)));
+    }
+
+    /** Edits a comment if it is still visible, since a moderator may hide it after the caller's check. */
+    public RegisterUpdate edit(CommentRow row, String text, CommentStatus status) {
+        RegisterMutator edit = Comment.edit(discussion.viewer(), text, status);
+        return RegisterUpdate.change(
+                row.key(),
+                (old, stamp) -> old.kind() == CommentStatus.VISIBLE.kind() ? edit.apply(old, stamp) : Optional.empty());
+    }
+
+    /**
+     * Returns the updates that follow a successful verdict or deletion. Only a visible comment stays pinned, and only a
+     * pending one keeps its reported texts.
+     */
+    public List<RegisterUpdate> afterVerdict(CommentRow row, CommentStatus status) {
+        LikeReader reader = discussion.reader();
+        List<RegisterUpdate> writes = new ArrayList<>();
+        RegisterKey pin = RegisterKey.pin(discussion.post(), row.id());
+        if (status != CommentStatus.VISIBLE && reader.register(pin).present()) {
+            writes.add(RegisterUpdate.set(pin, false));
+        }
+        if (status != CommentStatus.PENDING) {
+            Subject copies = Subject.reportedTexts(row.id());
+            reader.elementsAfter(copies, "", REPORTED_TEXTS_REMOVED)
+                    .forEach(copy -> writes.add(RegisterUpdate.set(new RegisterKey(copies, copy.element()), false)));
+        }
+        return writes;
+    }
+
+    /** Whether the viewer has reported a comment since its last edit. */
+    boolean hasReported(CommentRow row) {
+        return CommentReport.in(discussion.reader().register(reportKey(row)).body())
+                .filter(earlier -> earlier.editedMillis() == row.comment().editedMillis())
+                .isPresent();
+    }
+
+    /**
+     * Reports a comment, and queues it by copying its text. A repeated report must not requeue a moderated comment,
+     * unless the comment was edited in between.
+     */
+    public List<RegisterUpdate> report(CommentRow row, String reason) {
+        LikeReader reader = discussion.reader();
+        Comment comment = row.comment();
+        List<RegisterUpdate> writes = new ArrayList<>();
+        if (!hasReported(row)) {
+            ReportedText copy = new ReportedText(comment.author(), comment.text());
+            RegisterKey key = copy.key(row.id());
+            // An existing copy is written again, because another region may have removed it with an earlier verdict.
+            if (reader.register(key).present()
+                    || reader.counterEntries(key.subject()).count() < REPORTED_TEXTS_MAX) {
+                writes.add(RegisterUpdate.put(key, copy.body()));
+            }
+        }
+        writes.add(RegisterUpdate.put(reportKey(row), new CommentReport(reason, comment.editedMillis()).body()));
+        return writes;
+    }
+
+    private RegisterKey reportKey(CommentRow row) {
+        return new RegisterKey(Subject.reports(row.id()), discussion.viewer());
+    }
+
+    /** Pins a comment, after removing the pins of comments that have been hidden or deleted concurrently. */
+    public List<RegisterUpdate> pin(String id) {
+        List<RegisterUpdate> writes = new ArrayList<>();
+        discussion
+                .commentsWithPins()
+                .filter(row -> row.status() != CommentStatus.VISIBLE)
+                .forEach(row -> writes.add(RegisterUpdate.set(RegisterKey.pin(discussion.post(), row.id()), false)));
+        writes.add(RegisterUpdate.set(RegisterKey.pin(discussion.post(), id), true));
+        return writes;
+    }
+}

@@ -1,0 +1,148 @@
+package dev.likewise.simulations.sim;
+
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Session;
+import dev.likewise.node.feature.comments.Discussion;
+import dev.likewise.node.feature.comments.Discussion.CommentRow;
+import dev.likewise.node.feature.comments.ModerationQueue;
+import dev.likewise.node.feature.likes.LikeReader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The invariants of everything that depends on a comment: its place in the moderation queue, its pin, and the mention
+ * of its author in the replies to it. They hold for any contents of a store, so they do not wait for convergence.
+ *
+ * <p>What the production code shows is compared with the registers and with what {@link FeatureWorkload} has written.
+ */
+final class DiscussionInvariants {
+    private final World world;
+
+    /** For each comment id, its key and its post. */
+    private final Map<String, RegisterKey> keys = new LinkedHashMap<>();
+
+    private final Map<String, String> posts = new HashMap<>();
+
+    /** For each reply to a reply, its parent as its author saw it. */
+    private final Map<RegisterKey, CommentRow> parents = new HashMap<>();
+
+    private final Set<RegisterKey> filteredOnAdmission = new HashSet<>();
+    private final Set<RegisterKey> filteredByVerdict = new HashSet<>();
+
+    DiscussionInvariants(World world) {
+        this.world = world;
+    }
+
+    void created(RegisterKey comment, String post) {
+        keys.put(comment.element(), comment);
+        posts.put(comment.element(), post);
+    }
+
+    /** Records the status with which a new or edited text was submitted. */
+    void admitted(RegisterKey comment, CommentStatus status) {
+        if (status == CommentStatus.FILTERED) {
+            filteredOnAdmission.add(comment);
+        }
+    }
+
+    void moderated(RegisterKey comment, CommentStatus status) {
+        if (status == CommentStatus.FILTERED) {
+            filteredByVerdict.add(comment);
+        }
+    }
+
+    void replied(RegisterKey reply, CommentRow parent) {
+        if (parent.key().subject().relation() == Relation.REPLY) {
+            parents.put(reply, parent);
+        }
+    }
+
+    /** Returns {@code null} for a comment that {@link FeatureWorkload} has not written, as does {@link #postOf}. */
+    RegisterKey keyOf(String comment) {
+        return keys.get(comment);
+    }
+
+    String postOf(String comment) {
+        return posts.get(comment);
+    }
+
+    /** Returns the ids in a node's moderation queue. */
+    List<String> queueAt(SimNode node) {
+        List<String> ids = new ArrayList<>();
+        var unused = new ModerationQueue(node.process().reader()).scan("", (discussion, row) -> ids.add(row.id()));
+        return ids;
+    }
+
+    /** Checks what a running node shows. */
+    void check(SimNode node) {
+        if (keys.isEmpty()) {
+            return;
+        }
+        LikeReader reader = node.process().reader();
+        List<String> queue = queueAt(node);
+        keys.forEach((id, key) -> {
+            Discussion discussion = new Discussion(reader, posts.get(id), null, Session.EMPTY);
+            Optional<CommentRow> row = discussion.find(id);
+            boolean hasPin = reader.register(RegisterKey.pin(posts.get(id), id)).present();
+            require(
+                    world.mutation.isPinned(discussion.pins().contains(id), hasPin)
+                            == (hasPin
+                                    && row.filter(found -> found.comment().status() == CommentStatus.VISIBLE)
+                                            .isPresent()),
+                    "a pin counts exactly while its comment is visible",
+                    node,
+                    key);
+            row.ifPresent(found -> {
+                checkQueue(node, reader, found, queue.contains(id));
+                checkMention(node, reader, found, discussion.mention(found));
+            });
+        });
+    }
+
+    /** A comment that was filtered both on admission and by a verdict may or may not be waiting. */
+    private void checkQueue(SimNode node, LikeReader reader, CommentRow row, boolean queued) {
+        CommentStatus status = row.comment().status();
+        boolean filtered = status == CommentStatus.FILTERED;
+        boolean certain = status == CommentStatus.PENDING
+                || (status != CommentStatus.DELETED && hasOpenReport(reader, row))
+                || (filtered && !filteredByVerdict.contains(row.key()));
+        boolean possible = certain || (filtered && filteredOnAdmission.contains(row.key()));
+        require(queued || !certain, "a held or reported comment is in the moderation queue", node, row.key());
+        require(possible || !queued, "only a held or reported comment is in the moderation queue", node, row.key());
+    }
+
+    private static boolean hasOpenReport(LikeReader reader, CommentRow row) {
+        return !reader.elementsAfter(Subject.reports(row.id()), "", 1).isEmpty()
+                && !reader.elementsAfter(Subject.reportedTexts(row.id()), "", 1).isEmpty();
+    }
+
+    private void checkMention(SimNode node, LikeReader reader, CommentRow row, Optional<String> shown) {
+        Optional<CommentRow> parent = Optional.ofNullable(parents.get(row.key()))
+                .filter(any -> row.comment().status() != CommentStatus.DELETED);
+        Optional<String> expected = parent.flatMap(seen -> Comment.undeleted(reader.register(seen.key())))
+                .map(Comment::author);
+        require(
+                world.mutation
+                        .mention(shown, parent.map(seen -> seen.comment().author()))
+                        .equals(expected),
+                "a reply mentions its parent's author exactly until the parent is deleted",
+                node,
+                row.key());
+    }
+
+    private void require(boolean holds, String invariant, SimNode node, RegisterKey comment) {
+        if (!holds) {
+            throw new InvariantViolation(invariant, node, world.shardOf(comment), EventTrace.key(comment));
+        }
+    }
+}

@@ -45,8 +45,8 @@ import picocli.CommandLine.Mixin;
         description = "Reports the cluster's health issues, whether data is at risk, and what to run. Then shows"
                 + " the node and its region: readiness, which nodes serve and are in sync, whether"
                 + " taps are on two disks, age of counts, links and audit results. With several --admin it shows one"
-                + " line per node and one per region. Exits with status 1 unless all given nodes are ready,"
-                + " and with status 3 if none is reachable.",
+                + " line per node and one per region. Exits with status 1 if a given node is not ready or"
+                + " reports a critical issue anywhere in its cluster, and with status 3 if none is reachable.",
         footer = {
             "",
             "A gateway shows its map of the cells and its links. It counts as ready if it reaches all cells.",
@@ -90,6 +90,11 @@ public final class StatusCommand extends ClientCommand {
 
         NodeStatus status() {
             return response.value();
+        }
+
+        /** Whether the command may exit with status 0. A warning does not prevent that. */
+        boolean isOk() {
+            return status().ready() && health.value().level() != Health.Level.CRITICAL;
         }
 
         List<PeerStatus> peers() {
@@ -197,12 +202,12 @@ public final class StatusCommand extends ClientCommand {
         List<Health> healths = new ArrayList<>();
         Set<String> reached = new HashSet<>();
         Map<String, NodeSnapshot> regions = new LinkedHashMap<>();
-        boolean ready = true;
+        boolean ok = true;
         for (AdminClient node : nodes) {
             try {
                 NodeSnapshot seen = NodeSnapshot.of(node, output.isJson());
                 NodeStatus status = seen.status();
-                ready &= status.ready();
+                ok &= seen.isOk();
                 table.row(
                         status.replica(),
                         status.ready() ? "ready" : "not ready: " + String.join("; ", status.reasons()),
@@ -217,7 +222,7 @@ public final class StatusCommand extends ClientCommand {
                 reached.add(status.replica());
                 healths.add(seen.health().value());
             } catch (IsGateway e) {
-                ready &= e.status().isHealthy();
+                ok &= e.status().isHealthy();
                 List<GatewayStatus.Link> links = e.status().cells().stream()
                         .flatMap(cell -> cell.links().stream())
                         .toList();
@@ -246,7 +251,7 @@ public final class StatusCommand extends ClientCommand {
                     .forEach(seen -> output.line(Text.printable("region " + region(seen) + " (reported by "
                             + seen.status().node() + ")")));
         }
-        return ready && unreachable.isEmpty() ? ExitCode.OK : ExitCode.NO;
+        return ok && unreachable.isEmpty() ? ExitCode.OK : ExitCode.NO;
     }
 
     private int one(AdminClient node, Output output) {
@@ -262,7 +267,7 @@ public final class StatusCommand extends ClientCommand {
                     status.ready(), status.ready() ? "ready" : "not ready: " + String.join("; ", status.reasons()));
             output.table(screen(seen));
         }
-        return status.ready() ? ExitCode.OK : ExitCode.NO;
+        return seen.isOk() ? ExitCode.OK : ExitCode.NO;
     }
 
     /**

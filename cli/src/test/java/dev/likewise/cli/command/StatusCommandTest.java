@@ -252,6 +252,18 @@ public class StatusCommandTest {
     }
 
     @Test
+    void criticalIssueExitsWithStatusOneButAWarningDoesNot() {
+        String several = "status --admin " + us.url() + " --admin " + us.url();
+        for (String command : new String[] {"status", "status --json", several, several + " --json"}) {
+            health = Reply.json(HEALTH);
+            assertThat(run(command.split(" ")).exitCode()).as(command).isEqualTo(ExitCode.NO);
+
+            health = Reply.json(HEALTH.replace("critical", "warning"));
+            assertThat(run(command.split(" ")).exitCode()).as(command).isEqualTo(ExitCode.OK);
+        }
+    }
+
+    @Test
     void statusAsJsonIsTheNodesResponseWithItsLinks() {
         metrics = Reply.json(METRICS);
 

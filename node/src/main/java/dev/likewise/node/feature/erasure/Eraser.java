@@ -133,7 +133,7 @@ public final class Eraser implements Erasures {
         scrubs.repeat(SCRUB_INTERVAL, scrubber::scrubIfDue);
     }
 
-    /** Returns why the last scheduled scrub failed, or empty if it did not. */
+    /** Returns why the last scrub failed, or empty if it did not. */
     public Optional<String> scrubFailure() {
         return scrubber.failure();
     }

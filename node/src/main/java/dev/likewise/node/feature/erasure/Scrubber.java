@@ -6,6 +6,7 @@ import dev.likewise.node.feature.erasure.Erasures.ErasureAudit;
 import dev.likewise.node.feature.erasure.Erasures.ErasureFindings;
 import dev.likewise.node.feature.erasure.Erasures.ErasureState;
 import dev.likewise.node.runtime.disk.DataFiles;
+import dev.likewise.node.runtime.disk.LastFailure;
 import dev.likewise.node.runtime.disk.QuarantinedStore;
 import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.engine.SystemClock;
@@ -47,18 +48,18 @@ final class Scrubber {
     private final DataFiles files;
     private final SystemClock clock;
     private final UnreadableRows unreadable;
+    private final LastFailure failure;
     private final long intervalMicros;
 
     /** No scrub is due before this time. Avoids reading the proofs every second. */
     private long notBeforeMicros;
-
-    private volatile Optional<String> failure = Optional.empty();
 
     Scrubber(Engine engine, DataFiles files, SystemClock clock, long intervalMillis, UnreadableRows unreadable) {
         this.unreadable = unreadable;
         this.engine = engine;
         this.files = files;
         this.clock = clock;
+        this.failure = new LastFailure(files, "scrub");
         // Shorten the interval by up to an eighth, so that the nodes do not all rewrite their files at once.
         long eighth = TimeUnit.MILLISECONDS.toMicros(intervalMillis) / 8;
         this.intervalMicros =
@@ -129,12 +130,12 @@ final class Scrubber {
         return Math.max(lastScrub.atMicros(), oldest) + intervalMicros;
     }
 
-    /** Returns why the last scheduled scrub failed. May be called from any thread. */
+    /** Returns why the last scrub failed, even before a restart. May be called from any thread. */
     Optional<String> failure() {
-        return failure;
+        return failure.reason();
     }
 
-    /** Runs a scrub if one is due. After a failure, the next attempt is due within an hour. */
+    /** Runs a scrub if one is due. After a failure, the next attempt is due within an hour or after a restart. */
     void scrubIfDue() throws InterruptedException {
         long now = clock.wallMicros();
         if (now < notBeforeMicros || engine.writes().refusal().isPresent()) {
@@ -142,23 +143,40 @@ final class Scrubber {
         }
         try {
             ScrubResult lastScrub = lastScrub();
-            notBeforeMicros = dueMicros(lastScrub, pendingProofs(lastScrub));
+            notBeforeMicros = failure().isPresent() ? now : dueMicros(lastScrub, pendingProofs(lastScrub));
             if (now >= notBeforeMicros) {
-                scrub(lastScrub);
-            }
-        } catch (StoreException | IllegalStateException | UncheckedIOException e) {
-            notBeforeMicros = now + Math.min(intervalMicros, RETRY_MICROS);
-            failure = Optional.of("The scrub failed: " + e.getMessage());
-            if (!Thread.currentThread().isInterrupted()) {
-                LOG.warn(
-                        "Scrub failed; erased ids remain in the files until the next attempt within an hour: {}",
-                        e.toString());
+                attempt(lastScrub);
             }
         } catch (RuntimeException | Error e) {
-            notBeforeMicros = now + Math.min(intervalMicros, RETRY_MICROS);
-            failure = Optional.of("The scrub failed after an internal error; see the log.");
-            throw e;
+            if (!recordFailure(e)) {
+                throw e;
+            }
         }
+    }
+
+    private void attempt(ScrubResult before) throws InterruptedException {
+        failure.begin();
+        scrub(before);
+        failure.succeed();
+    }
+
+    /** Schedules the retry. Returns false for an internal error, whose message is omitted because it may hold an id. */
+    private boolean recordFailure(Throwable cause) {
+        notBeforeMicros = clock.wallMicros() + Math.min(intervalMicros, RETRY_MICROS);
+        if (!(cause instanceof StoreException
+                || cause instanceof IllegalStateException
+                || cause instanceof UncheckedIOException)) {
+            failure.fail("The scrub failed after an internal error; see the log.");
+            return false;
+        }
+        // An interrupt means that the node is shutting down. If a scrub had begun, its marker remains.
+        if (!Thread.currentThread().isInterrupted()) {
+            failure.fail("The scrub failed: " + cause.getMessage());
+            LOG.warn(
+                    "Scrub failed; erased ids remain in the files until the next attempt within an hour: {}",
+                    cause.toString());
+        }
+        return true;
     }
 
     private void scrub(ScrubResult before) throws InterruptedException {
@@ -179,7 +197,6 @@ final class Scrubber {
             store.rewriteFiles();
         }
         write(new ScrubResult(startedMicros, HybridTimestamp.max(before.covers(), covers), remaining));
-        failure = Optional.empty();
         LOG.info(
                 "Scrub completed in {} s: {} erased ids removed from the files, {} still in rows",
                 TimeUnit.MICROSECONDS.toSeconds(clock.wallMicros() - startedMicros),
@@ -209,7 +226,12 @@ final class Scrubber {
     /** See {@link dev.likewise.node.feature.erasure.Erasures#audit}. Blocks until it has read the whole store. */
     ErasureAudit audit(List<String> proofs, boolean scrub) throws InterruptedException {
         if (scrub) {
-            scrub(lastScrub());
+            try {
+                attempt(lastScrub());
+            } catch (RuntimeException | Error e) {
+                recordFailure(e);
+                throw e;
+            }
         }
         ScrubResult lastScrub = lastScrub();
         ErasedIdScan scan = new ErasedIdScan((RocksNodeStore) engine.store(), Set.copyOf(proofs), unreadable);

@@ -43,7 +43,7 @@ final class MaintenanceMetrics {
         damage(out);
         workers(out, sources.supervisor());
         keys(out, now, sources.certificates().get(), sources.unusableFiles().getAsInt());
-        out.gauge("likewise_backup_failed", "1 if the last backup since startup failed or was rejected, else 0.")
+        out.gauge("likewise_backup_failed", "1 if the last backup failed, was rejected or was interrupted, else 0.")
                 .is(sources.backupFailed().getAsBoolean() ? 1 : 0);
         sources.lastBackupAt()
                 .get()

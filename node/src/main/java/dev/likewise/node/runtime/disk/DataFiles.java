@@ -35,6 +35,7 @@ import java.util.Optional;
  *   <li>{@code backup.new}: a checkpoint of the store while a backup is in progress
  *   <li>{@code backed-up}: the time of the latest backup
  *   <li>{@code scrubbed}: which erased IDs have been removed from the store's files
+ *   <li>{@code backup-failed}, {@code scrub-failed}: see {@link LastFailure}
  *   <li>{@code restoring}: a restore is in progress, see {@link Restore}
  * </ul>
  */

@@ -53,10 +53,10 @@ public final class StoreBackups implements Backups, AutoCloseable {
     private final BooleanSupplier joining;
     private final Clock clock;
     private final Worker worker;
+    private final LastFailure failure;
     private final AtomicBoolean running = new AtomicBoolean();
     private volatile boolean stopping;
     private volatile Optional<Instant> newest;
-    private volatile Optional<String> failure = Optional.empty();
 
     /**
      * @param backupDir the parent directory of all backups; empty if none is configured
@@ -78,6 +78,7 @@ public final class StoreBackups implements Backups, AutoCloseable {
         this.joining = joining;
         this.clock = clock;
         this.newest = files.backedUp();
+        this.failure = new LastFailure(files, "backup");
     }
 
     /** The time of the newest backup of this data directory; empty if there is none. */
@@ -85,9 +86,9 @@ public final class StoreBackups implements Backups, AutoCloseable {
         return newest;
     }
 
-    /** Returns why the last backup failed or was refused; empty if it succeeded or none was attempted since startup. */
+    /** Returns why the last backup failed, was refused or was interrupted, even before a restart. */
     public Optional<String> failure() {
-        return failure;
+        return failure.reason();
     }
 
     @Override
@@ -100,7 +101,7 @@ public final class StoreBackups implements Backups, AutoCloseable {
         worker.<Backup>submit(Duration.ZERO, result -> run(name, result)).whenComplete((made, thrown) -> {
             if (thrown != null) {
                 LOG.warn("backup {} failed: {}", name, thrown.getMessage());
-                failure = Optional.of(thrown.getMessage());
+                failure.fail(String.valueOf(thrown.getMessage()));
             }
             // Reset before responding, because the caller may immediately start the next backup.
             running.set(false);
@@ -117,6 +118,7 @@ public final class StoreBackups implements Backups, AutoCloseable {
     }
 
     private void run(BackupName name, CompletableFuture<Backup> result) {
+        failure.begin();
         try {
             Backup made = make(name);
             recordSuccess(made.at());
@@ -129,7 +131,7 @@ public final class StoreBackups implements Backups, AutoCloseable {
 
     private void recordSuccess(Instant at) {
         newest = Optional.of(at);
-        failure = Optional.empty();
+        failure.succeed();
         try {
             files.markBackedUp(at);
         } catch (UncheckedIOException e) {

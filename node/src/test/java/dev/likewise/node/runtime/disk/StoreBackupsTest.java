@@ -43,13 +43,24 @@ class StoreBackupsTest {
     @BeforeEach
     void create() {
         store = RocksNodeStore.create(dir.resolve("data"), IDENTITY, StoreSettings.DEFAULT);
-        backups = new StoreBackups(
+        backups = start();
+    }
+
+    /** Reads the data directory as a node does when it starts. */
+    private StoreBackups start() {
+        return new StoreBackups(
                 new DataFiles(dir.resolve("data")),
                 Optional.of(dir),
                 this::whenReleased,
                 () -> false,
                 Clock.systemUTC(),
                 new Supervisor());
+    }
+
+    private Optional<String> failureAfterRestart() {
+        try (StoreBackups restarted = start()) {
+            return restarted.failure();
+        }
     }
 
     private NodeStore whenReleased() {
@@ -122,5 +133,41 @@ class StoreBackupsTest {
         assertThat(dir.resolve("backup")).doesNotExist();
         assertThatThrownBy(() -> new Restore(dir.resolve("backup"), dir.resolve("again"), false).run())
                 .isInstanceOf(DiskException.class);
+    }
+
+    @Test
+    void failureSurvivesRestartsUntilABackupSucceeds() throws Exception {
+        released.countDown();
+        Files.createFile(dir.resolve("taken"));
+        String reason = failure(backups.backUp(new BackupName("taken"))).getMessage();
+        backups.close();
+
+        backups = start();
+        assertThat(backups.failure()).contains(reason);
+        backups.backUp(new BackupName("free")).get();
+        assertThat(backups.failure()).isEmpty();
+        assertThat(failureAfterRestart()).isEmpty();
+    }
+
+    @Test
+    void backupHasFailedIfTheProcessIsKilledDuringIt() throws Exception {
+        backups.backUp(new BackupName("killed"));
+        begun.await();
+
+        assertThat(backups.failure()).isEmpty();
+        assertThat(failureAfterRestart().orElseThrow()).contains("interrupted");
+    }
+
+    @Test
+    void failureSurvivesARestartEvenIfItsReasonCannotBeSaved() throws Exception {
+        CompletableFuture<Backup> response = backups.backUp(new BackupName("full"));
+        begun.await();
+        Files.createDirectory(dir.resolve("data/backup-failed.new"));
+        store.close();
+        released.countDown();
+
+        String reason = failure(response).getMessage();
+        assertThat(backups.failure()).contains(reason);
+        assertThat(failureAfterRestart().orElseThrow()).contains("disk");
     }
 }

@@ -88,6 +88,64 @@ class DrainTest {
     }
 
     @Test
+    void pipelinedRequestsAllGetResponses() throws Exception {
+        BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
+        try (RunningNode running = new RunningNode();
+                RawClient client = running.raw()) {
+            running.node.deliverBy((pending, completion) ->
+                    waiting.add(() -> pending.executor().execute(completion)));
+            String tap = "POST /v1/posts/%s/likes?user=u HTTP/1.1\r\nHost: localhost\r\n\r\n";
+            client.send(tap.formatted("p") + tap.formatted("q"));
+            Runnable first = waiting.take();
+
+            CompletableFuture<Boolean> drained = startDraining(running);
+            first.run();
+            waiting.take().run();
+
+            assertThat(client.response().status()).isEqualTo(201);
+            assertThat(client.response().status()).isEqualTo(201);
+            assertThat(client.rest()).isEmpty();
+            client.reset();
+            assertThat(drained.get()).isTrue();
+        }
+    }
+
+    @Test
+    void webSocketAcknowledgesItsOpenTapsBeforeItCloses() throws Exception {
+        BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
+        try (RunningNode running = new RunningNode();
+                SocketClient client = SocketClient.of(running, "u")) {
+            running.node.deliverBy((pending, completion) ->
+                    waiting.add(() -> pending.executor().execute(completion)));
+            // The unlike waits for the like, and the count shows that the server has read both.
+            client.tap("like", "p", "k1").tap("unlike", "p", "k2").subscribe("other");
+            client.next("count");
+            Runnable like = waiting.take();
+
+            CompletableFuture<Boolean> drained = startDraining(running);
+            like.run();
+            assertThat(client.next("ack").get("id").asText()).isEqualTo("k1");
+            client.tap("like", "late", "k3");
+            waiting.take().run();
+
+            assertThat(client.next("ack").get("id").asText()).isEqualTo("k2");
+            client.next("bye");
+            assertThat(client.closeCode()).isEqualTo(1001);
+            assertThat(drained.get()).isTrue();
+            assertThat(running.node.register("late", "u").present()).isFalse();
+        }
+    }
+
+    /** Returns when the server has notified its connections, after which it only waits for them to close. */
+    private static CompletableFuture<Boolean> startDraining(RunningNode running) {
+        CompletableFuture<Boolean> drained = new CompletableFuture<>();
+        Thread thread = new Thread(() -> drained.complete(running.drain()));
+        thread.start();
+        await().until(() -> drained.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+        return drained;
+    }
+
+    @Test
     void unusedConnectionIsClosed() throws Exception {
         try (RunningNode running = new RunningNode();
                 RawClient silent = running.raw()) {

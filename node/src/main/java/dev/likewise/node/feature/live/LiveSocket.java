@@ -83,6 +83,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
 
     private int tapsInFlight;
     private boolean flushQueued;
+    private boolean draining;
     private boolean closed;
 
     LiveSocket(LiveHub hub, Request request, boolean anonymous, Set<String> defaultExtras) {
@@ -328,7 +329,8 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     }
 
     private void updateReading() {
-        socket.read(!verifyingToken && tapsInFlight < hub.settings().tapsMax());
+        socket.read(
+                !draining && !verifyingToken && tapsInFlight < hub.settings().tapsMax());
     }
 
     @Override
@@ -374,10 +376,19 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         return invalidReason.isPresent();
     }
 
+    /** Stops reading messages, and closes the socket as soon as every accepted tap has its response. */
     @Override
     public void draining() {
-        send(SocketMessages.bye(Sink.retryMillis()));
-        socket.close(WebSocketCloseStatus.ENDPOINT_UNAVAILABLE, "the node is shutting down");
+        draining = true;
+        updateReading();
+        closeIfDrained();
+    }
+
+    private void closeIfDrained() {
+        if (draining && tapsInFlight == 0) {
+            send(SocketMessages.bye(Sink.retryMillis()));
+            socket.close(WebSocketCloseStatus.ENDPOINT_UNAVAILABLE, "the node is shutting down");
+        }
     }
 
     @Override
@@ -443,6 +454,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
             tapsInFlight--;
             updateReading();
             done.run();
+            closeIfDrained();
         }
     }
 }

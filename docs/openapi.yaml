@@ -4381,7 +4381,8 @@ components:
     AsOf:
       description: >-
         The response includes the acknowledged taps of all regions up to this time, as far as this node knows. It is
-        1970 while the node joins and does not have its cluster's data yet.
+        1970 while the node joins and does not have its cluster's data yet. It stands still while a cluster member is
+        unreachable, until that member returns or is retired.
       type: string
       format: date-time
     Behind:

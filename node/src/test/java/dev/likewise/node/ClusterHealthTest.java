@@ -73,6 +73,8 @@ class ClusterHealthTest {
             us.faults().orElseThrow().putLinkFault("ap/ap-1", PARTITION);
             Health partitioned = awaitAlerts(us, "LikewiseLinkDown");
             assertThat(partitioned.headline()).isEqualTo("us/us-1 has no link to ap/ap-1");
+            assertThat(partitioned.issues().get(0).detail()).contains("as_of cannot advance on either node");
+            await().until(() -> us.view().freshness().behind().contains("ap"));
             assertThat(commands(partitioned))
                     .containsExactly(
                             "likewise cluster peers --admin " + admin(us), "likewise status --admin " + admin(ap));

@@ -9,12 +9,15 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.api.Health.HealthIssue;
+import dev.likewise.node.api.Health.Step;
 import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.Retirements.Retired;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +66,29 @@ class RetireTest {
             assertThat(total(us)).isEqualTo(900);
             assertThat(total(ap)).isEqualTo(900);
             assertThat(hasDerived(us, gone)).isTrue();
+        }
+    }
+
+    @Test
+    void deadMemberHoldsBackAsOfUntilItIsRetired() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us = cluster.bootstrap("us");
+            ReplicaId gone = cluster.bootstrap("eu").view().self();
+            cluster.awaitConverged();
+            cluster.stop("eu");
+            Instant stopped = Instant.now();
+
+            await().until(() -> us.view().freshness().lagMillis().get("eu") > 3_000);
+            assertThat(us.view().freshness().asOf()).isBefore(stopped);
+            HealthIssue issue = us.view().health().issues().get(0);
+            assertThat(issue.detail()).contains("as_of cannot advance until eu/eu-1 is reachable or retired.");
+            assertThat(issue.steps())
+                    .extracting(Step::command)
+                    .anyMatch(command -> command.contains("cluster retire " + gone));
+
+            retire(us, gone);
+            Instant retired = Instant.now();
+            await().until(() -> us.view().freshness().asOf().isAfter(retired));
         }
     }
 

@@ -348,8 +348,8 @@ public enum Alert {
                 "a-node-has-not-reported-its-health"),
         DISK_REPLACED(
                 "{} has a new disk, and its previous incarnation is still a member",
-                "Counts and tombstone garbage collection wait for the previous incarnation. The new node usually"
-                        + " retires it within a minute.",
+                "The counts' as_of and tombstone garbage collection wait for the previous incarnation. The new node"
+                        + " usually retires it within a minute.",
                 "a-disk-is-lost"),
         DUPLICATE_NAME(
                 "two running nodes have the name {}",

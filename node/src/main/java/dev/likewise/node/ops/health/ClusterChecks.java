@@ -153,11 +153,17 @@ final class ClusterChecks {
     }
 
     private String why(List<ReplicaId> gone) {
-        String reasons =
-                gone.stream().flatMap(member -> reason(member).stream()).collect(Collectors.joining(" "));
-        return isPartitioned()
-                ? self.fullName() + " cannot reach any other node, so it may be partitioned itself. " + reasons
-                : reasons;
+        List<String> sentences = new ArrayList<>();
+        if (isPartitioned()) {
+            sentences.add(self.fullName() + " cannot reach any other node, so it may be partitioned itself.");
+        }
+        for (ReplicaId member : gone) {
+            reason(member).ifPresent(sentences::add);
+            // The member may still be accepting writes, which as_of must not claim to include.
+            sentences.add("The counts' as_of cannot advance until " + member.fullName() + " is reachable"
+                    + (isPartitioned() ? "." : " or retired."));
+        }
+        return String.join(" ", sentences);
     }
 
     /** Returns why this node has no link to a member. */
@@ -205,7 +211,8 @@ final class ClusterChecks {
         }
         List<Step> steps =
                 new ArrayList<>(List.of(reports.get(from).machine().likewise("show the reason:", "cluster peers")));
-        String detail = to.fullName() + " is running, and other nodes can reach it.";
+        String detail = to.fullName() + " is running, and other nodes can reach it."
+                + " The counts' as_of cannot advance on either node until the link is up.";
         if (from.equals(self)) {
             detail += " Its own issues are not known here. " + reason(to).orElse("");
             Optional.ofNullable(machines.get(to))

@@ -204,6 +204,8 @@ class ChecksTest {
         assertThat(health.issues().get(0).steps())
                 .extracting(Step::command)
                 .containsExactly("start us-2", "likewise cluster retire us/us-2/0b --admin url");
+        assertThat(health.issues().get(0).detail())
+                .contains("as_of cannot advance until us/us-2 is reachable or retired.");
     }
 
     @Test
@@ -211,6 +213,8 @@ class ChecksTest {
         Health health = evaluate(members(US, US_2, EU), Map.of(US, report(US, List.of())));
 
         assertThat(health.issues()).allMatch(issue -> issue.detail().contains("may be partitioned itself"));
+        assertThat(health.issues())
+                .allMatch(issue -> issue.detail().endsWith(issue.nodes().get(0) + " is reachable."));
         assertThat(health.issues().stream().flatMap(issue -> issue.steps().stream()))
                 .extracting(Step::command)
                 .containsExactly("start eu-1", "start us-2");

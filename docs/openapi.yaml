@@ -2796,7 +2796,7 @@ paths:
       description: >-
         Copies the store to a new directory in `backup-dir` while writes continue, and responds once the copy is
         durable. The response is 409 if another backup is running, the directory cannot be used, `backup-dir` is not
-        set, or the node is still joining.
+        set, or the node is still joining. If the node has generated a `visitor.key`, the backup includes that secret.
       requestBody:
         required: true
         content:

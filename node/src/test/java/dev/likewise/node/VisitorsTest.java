@@ -13,11 +13,14 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.BackdatedWrites;
+import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.feature.likes.SessionToken;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.node.runtime.disk.Restore;
+import dev.likewise.node.runtime.disk.Trees;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
@@ -433,6 +436,34 @@ class VisitorsTest {
                     .isEqualTo(PosixFilePermissions.fromString("rw-------"));
             assertThat(get(again, "/v1/me/likes", account("anna")).status()).isEqualTo(401);
             assertThat(get(us, "/v1/me/likes", token).status()).isEqualTo(401);
+        }
+    }
+
+    @Test
+    void restoredNodeAcceptsTheTokensOfItsGeneratedKey(@TempDir Path home) throws Exception {
+        try (TestCluster blog = new TestCluster(home)) {
+            NodeConfig config = blog.config("us").with("bootstrap", "true").with("auth", "visitor");
+            Node node = blog.start(config);
+            String token = visitor(node);
+            tap(node, token, "p", true);
+            Path backup = node.backups()
+                    .backUp(new BackupName("monday"))
+                    .toCompletableFuture()
+                    .get()
+                    .path();
+            blog.stop("us");
+            Trees.remove(config.data());
+
+            new Restore(backup, config.data(), true).run();
+            Node restored = blog.start(config);
+
+            await().until(() -> restored.view().notReady().isEmpty());
+            assertThat(get(restored, "/v1/me/likes", token).body().path("likes"))
+                    .hasSize(1);
+            for (Path dir : List.of(backup, config.data())) {
+                assertThat(Files.getPosixFilePermissions(dir.resolve("visitor.key")))
+                        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+            }
         }
     }
 }

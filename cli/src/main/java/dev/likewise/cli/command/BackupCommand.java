@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
         name = "backup",
         description = "Copies a running node's store into a new directory in its backup-dir. The copy includes all"
                 + " taps acknowledged so far, and is the input of 'likewise restore'. On the store's file system a"
-                + " backup is fast but shares files with the store, so copy it elsewhere.",
+                + " backup is fast but shares files with the store, so copy it elsewhere. If the node has generated a"
+                + " visitor.key, the backup includes that secret.",
         footer = {
             "",
             "The command waits for the backup. After Ctrl-C or --timeout the node continues it.",

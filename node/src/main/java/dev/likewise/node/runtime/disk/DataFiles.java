@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.node.config.AuthSettings.VisitorSettings;
 import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.replication.replica.Replica.StartMode;
 import java.io.IOException;
@@ -41,6 +42,7 @@ import java.util.Optional;
  */
 public final class DataFiles {
     static final String UNSENT = "unsent";
+    static final String VISITOR_KEY = VisitorSettings.OWN_KEY;
     private static final String JOINING = "joining";
     private static final String BOOTSTRAP_MARKER = "This node bootstraps the cluster, unless a peer already has data.";
     private static final String PREVIOUS_INCARNATIONS = "previous-incarnations";
@@ -105,6 +107,17 @@ public final class DataFiles {
 
     void markBackedUp(Instant at) {
         write(BACKED_UP, List.of(at.toString()));
+    }
+
+    /** Copies the generated visitor key, if there is one. Like every file written here, the copy is private. */
+    void copyVisitorKeyTo(DataFiles other) {
+        read(VISITOR_KEY).ifPresent(lines -> other.write(VISITOR_KEY, lines));
+    }
+
+    /** Also removes a partial copy. */
+    void removeVisitorKey() throws IOException {
+        Files.deleteIfExists(dir.resolve(VISITOR_KEY));
+        Files.deleteIfExists(dir.resolve(VISITOR_KEY + ".new"));
     }
 
     /** This file exists from the first to the last step of a restore. */

@@ -37,8 +37,15 @@ public final class Restore {
     private static final String UNFINISHED = "db.new";
     private static final String LOST_AND_FOUND = "lost+found";
     /** Left by an unfinished restore, or created by the file system. */
-    private static final Set<String> RESTORE_LEFTOVERS =
-            Set.of("restoring", DB, UNFINISHED, "rebootstrapping", "rebootstrapping.new", LOST_AND_FOUND);
+    private static final Set<String> RESTORE_LEFTOVERS = Set.of(
+            "restoring",
+            DB,
+            UNFINISHED,
+            "rebootstrapping",
+            "rebootstrapping.new",
+            DataFiles.VISITOR_KEY,
+            DataFiles.VISITOR_KEY + ".new",
+            LOST_AND_FOUND);
 
     /**
      * The source of a restore.
@@ -219,6 +226,7 @@ public final class Restore {
     void clear() throws IOException {
         Trees.remove(data.dir().resolve(DB));
         Trees.remove(data.dir().resolve(UNFINISHED));
+        data.removeVisitorKey();
     }
 
     /** Step 2: copies the files. */
@@ -226,6 +234,7 @@ public final class Restore {
         Path copy = data.dir().resolve(UNFINISHED);
         Trees.copy(backup.resolve(DB), copy, () -> {});
         Trees.sync(copy, () -> {});
+        new DataFiles(backup).copyVisitorKeyTo(data);
     }
 
     /** Step 3: checks that the store matches its metadata, and retires the other members if requested. */

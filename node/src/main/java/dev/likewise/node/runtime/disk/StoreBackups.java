@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates online backups of a store, one at a time. Thread-safe.
+ * Creates online backups of a store and the generated visitor key, one at a time. Thread-safe.
  *
  * <p>The store first writes a checkpoint inside the data directory, which consists mostly of hard links. The checkpoint
  * is then moved to the backup directory, or copied if that is on another file system, so a slow backup disk does not
@@ -219,6 +219,7 @@ public final class StoreBackups implements Backups, AutoCloseable {
         Trees.sync(dir.resolve(UNFINISHED), this::check);
         long bytes = Trees.bytes(dir.resolve(UNFINISHED));
         Files.move(dir.resolve(UNFINISHED), dir.resolve(DB), StandardCopyOption.ATOMIC_MOVE);
+        files.copyVisitorKeyTo(new DataFiles(dir));
         new BackupManifest(source.identity().cluster(), source.identity().replica(), at).write(dir);
         return new Backup(source.identity().replica(), at, bytes, name.text(), dir);
     }
@@ -262,6 +263,7 @@ public final class StoreBackups implements Backups, AutoCloseable {
             if (!made) {
                 Trees.remove(dir.resolve(UNFINISHED));
                 Trees.remove(dir.resolve(DB));
+                new DataFiles(dir).removeVisitorKey();
                 if (!wasThere) {
                     Files.deleteIfExists(dir);
                 }

@@ -329,6 +329,8 @@ class BackupTest {
         Files.createFile(data("us").resolve("restoring"));
         if (steps > 0) {
             restore.copy();
+            // As if the first attempt had used another backup, which had a key.
+            Files.writeString(data("us").resolve("visitor.key"), "another key");
         }
         if (steps == 1) {
             // In the middle of the step.

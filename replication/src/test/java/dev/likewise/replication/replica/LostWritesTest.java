@@ -223,9 +223,8 @@ class LostWritesTest {
                 .isEqualTo(fresh.view().horizon().next());
     }
 
-    /** Each shard has its own horizon, so a comment can be recovered while its index entry is below one. */
     @Test
-    void erasureRequestsIndexEntriesAndSketchesAreNeverWithheld() {
+    void erasureRequestsAndSketchesAreNeverWithheld() {
         purge();
         for (Relation relation : List.of(Relation.ERASURE, Relation.VIEWERS)) {
             RegisterKey key = new RegisterKey(new Subject(relation, "s"), "e");
@@ -330,6 +329,17 @@ class LostWritesTest {
         assertThat(takenAgain(added).kind()).isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
         assertThat(takenAgain(changed(added, Comment.delete(), 600)).kind())
                 .isEqualTo(WriteResult.WriteResultKind.CHANGED);
+    }
+
+    @Test
+    void deletionBelowTheHorizonIsFoundAlthoughItsDeltaIsTrimmed() {
+        step(Steps.change(COMMENT, ADD), Steps.change(COMMENT, Comment.delete()));
+        purge();
+        assertThat(findings(lost())).contains("c UNREPLICATED");
+
+        old.draft().trim(old.id, 1).commit();
+
+        assertThat(findings(lost())).containsExactly("c INCONCLUSIVE");
     }
 
     @Test

@@ -21,7 +21,7 @@ public record DerivedEntry(RegisterKey pair, HybridTimestamp time) {
             return List.of();
         }
         boolean isComment = key.subject().relation().holdsComments();
-        String comment = isComment ? key.element() : key.subject().id();
+        String comment = commentOf(key);
         DerivedEntry wrote = new DerivedEntry(
                 new RegisterKey(new Subject(Relation.WROTE, comment), author.get()), Comment.timeIn(comment));
         return isComment && !Comment.of(register.kind(), register.body()).awaitsVerdict()
@@ -33,6 +33,13 @@ public record DerivedEntry(RegisterKey pair, HybridTimestamp time) {
     public static DerivedEntry queued(String comment) {
         return new DerivedEntry(
                 new RegisterKey(new Subject(Relation.QUEUE, comment), Relation.FLAG), HybridTimestamp.ZERO);
+    }
+
+    /** Returns the id of the comment for the key of a comment, a reply or a reported text. */
+    public static String commentOf(RegisterKey key) {
+        return key.subject().relation().holdsComments()
+                ? key.element()
+                : key.subject().id();
     }
 
     /** Returns the author of the comment or reported text in a register, or empty if it holds no such text. */

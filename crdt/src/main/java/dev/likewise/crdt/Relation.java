@@ -244,7 +244,7 @@ public final class Relation implements Comparable<Relation> {
     public enum ErasureRule {
         /** With the user or post that its key names, or with the post of the comment that its key names. */
         BY_KEY,
-        /** As {@link #BY_KEY}, and also when an erasure deletes the comment that its key names. */
+        /** As {@link #BY_KEY}, and also when an erasure finds a text of the comment that its key names. */
         WITH_TEXT,
         /** After all registers that can only be found through it. The eraser handles each such relation itself. */
         CASCADE,

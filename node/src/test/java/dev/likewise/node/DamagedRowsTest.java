@@ -10,8 +10,10 @@ import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.Health.Danger;
@@ -138,6 +140,31 @@ class DamagedRowsTest {
 
         assertThat(Comment.in(us.reads().registers(List.of(key)).get(0).register()))
                 .contains(Comment.DELETED);
+        // The row in the author's index can no longer be derived, so it remains until an audit repairs it.
+        Erasure ann = new Erasure(Erasure.ErasureKind.USER, "ann");
+        assertThat(us.erasures()
+                        .status(List.of(ann))
+                        .toCompletableFuture()
+                        .get()
+                        .erasures()
+                        .get(0)
+                        .comments())
+                .isZero();
+        long withStrayRow = rowsWithId(us, ann);
+        us.audits().start(new Audits.AuditRequest(List.of(), true));
+        await().until(() ->
+                us.reads().rowsOf("ann", Relation.WROTE, Optional.empty(), 1).isEmpty());
+        assertThat(rowsWithId(us, ann)).isEqualTo(withStrayRow - 1);
+    }
+
+    private static long rowsWithId(Node node, Erasure erasure) {
+        return node.erasures()
+                .audit(List.of(erasure.proof()), false)
+                .toCompletableFuture()
+                .join()
+                .erasures()
+                .get(0)
+                .rows();
     }
 
     @Test

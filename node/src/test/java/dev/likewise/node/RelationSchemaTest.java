@@ -41,6 +41,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -225,6 +226,18 @@ class RelationSchemaTest {
                     .join();
 
             assertThat(recovered(node, lost)).containsExactly(under.apply(kept));
+        }
+    }
+
+    @Test
+    void recoveryOmitsALaterCopyOfAnErasedUsersText() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node node = cluster.bootstrap("eu");
+            HybridTimestamp provenAt = Comment.timeIn(COMMENT).next();
+            RegisterKey proof = Erasure.proofKey(new Erasure(ErasureKind.USER, USER).proof());
+            BackdatedWrites.write(node.writes(), List.of(new BackdatedWrite(proof, 1, provenAt)));
+
+            assertThat(recovered(node, List.of(sample(Relation.REPORTED_TEXT)))).isEmpty();
         }
     }
 

@@ -348,7 +348,7 @@ final class DisasterInvariants implements World.Checker {
         }
         ConvergenceInvariants.requireCounts(members);
         members.forEach(world.erasures::checkConverged);
-        members.forEach(world.discussions::check);
+        members.forEach(node -> world.discussions.check(node, true));
         requireLastTaps(
                 members.get(0),
                 "no tap with the durability region is lost with one disk",

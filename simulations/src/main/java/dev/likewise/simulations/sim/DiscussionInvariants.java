@@ -21,7 +21,7 @@ import java.util.Set;
 
 /**
  * The invariants of everything that depends on a comment: its place in the moderation queue, its pin, and the mention
- * of its author in the replies to it. They hold for any contents of a store, so they do not wait for convergence.
+ * of its author in the replies to it. They hold before convergence too.
  *
  * <p>What the production code shows is compared with the registers and with what {@link FeatureWorkload} has written.
  */
@@ -83,8 +83,12 @@ final class DiscussionInvariants {
         return ids;
     }
 
-    /** Checks what a running node shows. */
-    void check(SimNode node) {
+    /**
+     * Checks what a running node shows.
+     *
+     * @param converged if false, a pin may be missing, because a node finds pins through their counter, which can lag
+     */
+    void check(SimNode node, boolean converged) {
         if (keys.isEmpty()) {
             return;
         }
@@ -94,11 +98,12 @@ final class DiscussionInvariants {
             Discussion discussion = new Discussion(reader, posts.get(id), null, Session.EMPTY);
             Optional<CommentRow> row = discussion.find(id);
             boolean hasPin = reader.register(RegisterKey.pin(posts.get(id), id)).present();
+            boolean pinned = world.mutation.isPinned(discussion.pins().contains(id), hasPin);
+            boolean counts = hasPin
+                    && row.filter(found -> found.comment().status() == CommentStatus.VISIBLE)
+                            .isPresent();
             require(
-                    world.mutation.isPinned(discussion.pins().contains(id), hasPin)
-                            == (hasPin
-                                    && row.filter(found -> found.comment().status() == CommentStatus.VISIBLE)
-                                            .isPresent()),
+                    pinned == counts || (counts && !converged),
                     "a pin counts exactly while its comment is visible",
                     node,
                     key);

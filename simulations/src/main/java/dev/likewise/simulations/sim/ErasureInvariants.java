@@ -148,7 +148,11 @@ final class ErasureInvariants {
             node.store().shard(shard).forEachRegister((key, stored) -> {
                 LwwRegister held = stored.register();
                 // A retired node may accept writes after the completion, and nothing distinguishes them from new ones.
-                boolean isNew = recovered.contains(key) && held.stamp().time().compareTo(provenAt) > 0;
+                HybridTimestamp time =
+                        key.subject().relation() == Relation.REPORTED_TEXT && erasure.kind() == ErasureKind.USER
+                                ? Comment.timeIn(key.subject().id())
+                                : held.stamp().time();
+                boolean isNew = recovered.contains(key) && time.compareTo(provenAt) > 0;
                 if (held.present() && isDataOf(erasure, key, held) && !isNew && !isOrphan(erasure, key)) {
                     throw new InvariantViolation(
                             invariant, node, world.shardOf(key), erasure.id() + ": " + describe(key, held));

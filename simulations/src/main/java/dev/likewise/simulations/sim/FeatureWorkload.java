@@ -103,7 +103,7 @@ final class FeatureWorkload {
     }
 
     private void act(SeededRandom random, SimNode node) {
-        world.discussions.check(node);
+        world.discussions.check(node, false);
         String user = random.pick(USERS);
         String post = random.pick(POSTS);
         Action action = comments.isEmpty() ? Action.COMMENT : random.pick(ACTION_MIX);

@@ -53,6 +53,9 @@ final class PageRoutes {
      */
     private static final int OWN_SEARCHED = 10;
 
+    /** The index also has a row for each reported version of a comment. */
+    private static final int OWN_ROWS_READ = 4 * OWN_SEARCHED;
+
     private static final int OWN_MAX = 3;
     private static final long OWN_AGE_MAX_MILLIS = TimeUnit.DAYS.toMillis(1);
     private static final int TYPICAL_BYTES_PER_COMMENT = 320;
@@ -240,7 +243,9 @@ final class PageRoutes {
         if (discussion.viewer() == null) {
             return Stream.empty();
         }
-        return likes.reader().rowsOf(discussion.viewer(), Relation.WROTE, Optional.empty(), OWN_SEARCHED).stream()
+        return likes.reader().rowsOf(discussion.viewer(), Relation.WROTE, Optional.empty(), OWN_ROWS_READ).stream()
+                .filter(entry -> entry.key().subject().relation().holdsComments())
+                .limit(OWN_SEARCHED)
                 .map(entry -> entry.subject().id())
                 .sorted(Comparator.reverseOrder())
                 .filter(id -> CommentIds.millis(id) > services.clock().millis() - OWN_AGE_MAX_MILLIS);

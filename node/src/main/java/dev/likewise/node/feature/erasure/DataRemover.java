@@ -4,6 +4,7 @@ import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CountingRule;
+import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
@@ -100,17 +101,14 @@ final class DataRemover {
         store.forEachRow(user, Relation.WROTE, key -> removeText(key, user));
     }
 
-    /** Deletes a user's comment, or removes a reported copy of one. */
+    /** Deletes a user's comment, and removes its reported copies, which may have outlived it, and its reports. */
     private void removeText(RegisterKey key, String user) {
-        if (!store.mayHaveTextOf(key, user)) {
-            return;
-        }
-        foundCopies = true;
-        if (key.subject().relation().holdsComments()) {
-            removeDependents(key.element(), relation -> relation.erasure() == ErasureRule.WITH_TEXT);
-            delete(key);
-        } else {
-            remove(key);
+        if (store.mayHaveTextOf(key, user)) {
+            foundCopies = true;
+            removeDependents(DerivedEntry.commentOf(key), relation -> relation.erasure() == ErasureRule.WITH_TEXT);
+            if (key.subject().relation().holdsComments()) {
+                delete(key);
+            }
         }
     }
 

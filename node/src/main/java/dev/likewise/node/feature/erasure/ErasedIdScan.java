@@ -5,19 +5,24 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.runtime.engine.EngineStore;
+import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.work.UnreadableRows;
 import dev.likewise.replication.proto.IdempotencyPageFrame;
+import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredDelta;
 import dev.likewise.replication.store.UnreadableRow;
+import dev.likewise.replication.store.UnreadableRowException;
 import dev.likewise.replication.wire.DeltaReader;
 import dev.likewise.replication.wire.DeltaReader.DecodedDelta;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -25,11 +30,11 @@ import java.util.function.Consumer;
  * Scans a store for the ids that match some erasure proofs. Because the node no longer has these ids, it hashes every
  * id in the store. An instance serves one scan on one thread; all methods block on disk reads.
  *
- * <p>The per-user index and the purge queue are derived from the registers, so they are not scanned.
+ * <p>The purge queue is not scanned, and a row of the element index counts only if it has outlived its register.
  */
 final class ErasedIdScan {
     private static final int LOG_CHUNK_BYTES = 256 << 10;
-    private static final int IDEMPOTENCY_PAGE = 1_000;
+    private static final int PAGE = 1_000;
 
     /** The matches for one id. */
     static final class Matches {
@@ -44,14 +49,16 @@ final class ErasedIdScan {
     record CounterEntries(int shard, Subject subject) {}
 
     private final EngineStore store;
+    private final ShardPlacement placement;
     private final Set<String> proofs;
     private final Map<String, Matches> found = new HashMap<>();
     private final UnreadableRows unreadable;
     private long unsearchable;
 
-    ErasedIdScan(EngineStore store, Set<String> proofs, UnreadableRows unreadable) {
+    ErasedIdScan(RocksNodeStore store, Set<String> proofs, UnreadableRows unreadable) {
         this.unreadable = unreadable;
         this.store = store;
+        this.placement = store.identity().placement();
         this.proofs = proofs;
     }
 
@@ -85,6 +92,7 @@ final class ErasedIdScan {
             // Scan the logs after the registers, because settling a tombstone moves its id into the log.
             shard.state().applied().asMap().keySet().forEach(origin -> scanLog(shard, origin));
         }
+        scanElementIndex();
         scanIdempotencyRecords();
         return found;
     }
@@ -109,6 +117,29 @@ final class ErasedIdScan {
             matches.likes += relation.isLike() ? register.weight() : 0;
             matches.requestOpen |= relation == Relation.ERASURE && register.present();
         });
+    }
+
+    /** Overwriting an unreadable register leaves its rows behind, until an audit repairs them. */
+    private void scanElementIndex() {
+        List<ElementRow> page = store.elementRows(Optional.empty(), PAGE);
+        while (!page.isEmpty()) {
+            for (ElementRow row : page) {
+                List<Erasure> named = Erasure.namedBy(row.key());
+                if (row.isDerived()) {
+                    named.addAll(Erasure.namedBy(new RegisterKey(row.subject(), row.element())));
+                }
+                match(named, matches -> matches.rows += isStray(row) ? 1 : 0);
+            }
+            page = store.elementRows(Optional.of(page.get(page.size() - 1)), PAGE);
+        }
+    }
+
+    private boolean isStray(ElementRow row) {
+        try {
+            return !row.matches(store.shard(placement.shardOf(row.key())).register(row.key()));
+        } catch (UnreadableRowException reported) {
+            return true;
+        }
     }
 
     private void scanLog(ShardReader shard, ReplicaId origin) {
@@ -140,7 +171,7 @@ final class ErasedIdScan {
     private void scanIdempotencyRecords() {
         ByteString from = ByteString.EMPTY;
         do {
-            IdempotencyPageFrame.Builder page = store.idempotencyRecords(from, IDEMPOTENCY_PAGE);
+            IdempotencyPageFrame.Builder page = store.idempotencyRecords(from, PAGE);
             page.getIdempotencyRecordsList().forEach(stored -> matchUser(stored.getUser()));
             from = page.getNext();
         } while (!from.isEmpty());

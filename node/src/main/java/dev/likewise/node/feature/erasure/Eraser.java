@@ -234,10 +234,11 @@ public final class Eraser implements Erasures {
             return Math.max(0, entries.raw() - entries.raw(CommentStatus.DELETED.kind()));
         }
         long[] comments = {0};
-        scan.forEachRow(
-                erasure.id(),
-                Relation.WROTE,
-                key -> comments[0] += key.subject().relation().holdsComments() ? 1 : 0);
+        scan.forEachRow(erasure.id(), Relation.WROTE, key -> {
+            if (key.subject().relation().holdsComments() && scan.mayHaveTextOf(key, erasure.id())) {
+                comments[0]++;
+            }
+        });
         return comments[0];
     }
 

@@ -1,5 +1,7 @@
 package dev.likewise.node.feature.erasure;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
@@ -94,6 +96,19 @@ public record Erasure(ErasureKind kind, String id) {
         DerivedEntry.authorOf(key, register.kind(), register.body())
                 .ifPresent(author -> named.add(new Erasure(ErasureKind.USER, author)));
         return named;
+    }
+
+    /**
+     * Returns whether a register holds a comment or a reported text whose author is erased. A text counts from the
+     * creation of its comment, however late it was changed or copied. May read from disk.
+     *
+     * @param time the time of the write, which applies if it is earlier
+     */
+    public static boolean coversText(Reads reads, RegisterKey key, int kind, Body body, HybridTimestamp time) {
+        return DerivedEntry.authorOf(key, kind, body)
+                .filter(author -> new Erasure(ErasureKind.USER, author)
+                        .covers(reads, HybridTimestamp.min(time, Comment.timeIn(DerivedEntry.commentOf(key)))))
+                .isPresent();
     }
 
     /**

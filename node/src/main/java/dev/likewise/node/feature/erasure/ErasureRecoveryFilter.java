@@ -1,7 +1,6 @@
 package dev.likewise.node.feature.erasure;
 
 import dev.likewise.crdt.Comment;
-import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -37,11 +36,8 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
         if (Erasure.namedBy(key).stream().anyMatch(name -> name.covers(reads, time)) || isUnderErasedPost(key, time)) {
             return Optional.empty();
         }
-        boolean authorErased = DerivedEntry.authorOf(
-                        key, write.register().kind(), write.register().body())
-                .filter(author -> new Erasure(ErasureKind.USER, author).covers(reads, time))
-                .isPresent();
-        if (!authorErased) {
+        if (!Erasure.coversText(
+                reads, key, write.register().kind(), write.register().body(), time)) {
             return Optional.of(write);
         }
         // An erased user's comment is recovered as deleted, because other users' replies are attached to it.

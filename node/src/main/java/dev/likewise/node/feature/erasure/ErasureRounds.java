@@ -159,14 +159,20 @@ public final class ErasureRounds {
         int[] completed = {0};
         forEachOwnRequest(node, writes, (request, remover) -> {
             Remainder previous = last.remove(request);
-            if (previous == Remainder.NOTHING) {
+            Remainder remainder = remover.removeData(request.erasure(), previous == Remainder.PATHS);
+            if (previous == Remainder.NOTHING && remainder == Remainder.NOTHING) {
                 writes.accept(completion(request));
                 completed[0]++;
-            } else {
-                Remainder remainder = advance(request, previous, remover);
-                if (round.size() + last.size() < ROUND_REQUESTS_MAX) {
-                    round.put(request, remainder);
-                }
+                return;
+            }
+            if (previous == null) {
+                remainder = Remainder.COPIES;
+            } else if (remainder == Remainder.NOTHING) {
+                // All members must have the proof before any loses the request, because one of them must stop imports.
+                remover.put(Erasure.proofKey(request.erasure().proof()));
+            }
+            if (round.size() + last.size() < ROUND_REQUESTS_MAX) {
+                round.put(request, remainder);
             }
         });
         if (node.stability().views().stream().anyMatch(ShardView::pending)) {
@@ -174,19 +180,6 @@ public final class ErasureRounds {
             round.replaceAll((request, remainder) -> Remainder.COPIES);
         }
         return completed[0];
-    }
-
-    /** @param last what the previous round has left, or {@code null} if this is the request's first round */
-    private static Remainder advance(Request request, Remainder last, DataRemover remover) {
-        Remainder remainder = remover.removeData(request.erasure(), last == Remainder.PATHS);
-        if (last == null) {
-            return Remainder.COPIES;
-        }
-        if (remainder == Remainder.NOTHING) {
-            // All members must have the proof before any loses the request, because one of them must stop imports.
-            remover.put(Erasure.proofKey(request.erasure().proof()));
-        }
-        return remainder;
     }
 
     /** Does not use the current time, because a request that is being repeated must stay open. */

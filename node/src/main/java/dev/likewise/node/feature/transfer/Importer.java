@@ -3,7 +3,6 @@ package dev.likewise.node.feature.transfer;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.CountingRule;
-import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
@@ -172,10 +171,7 @@ public final class Importer {
     }
 
     private boolean isAuthorErased(BackdatedWrite write) {
-        return anyErased
-                && DerivedEntry.authorOf(write.key(), write.kind(), write.body())
-                        .filter(user -> new Erasure(Erasure.ErasureKind.USER, user).covers(reads, creationTime(write)))
-                        .isPresent();
+        return anyErased && Erasure.coversText(reads, write.key(), write.kind(), write.body(), write.date());
     }
 
     /** Returns the creation time. A comment line is dated by its last change, but erasure applies by creation time. */

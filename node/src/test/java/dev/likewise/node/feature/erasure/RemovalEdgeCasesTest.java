@@ -2,12 +2,16 @@ package dev.likewise.node.feature.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.CommentReport;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ReportedText;
@@ -15,10 +19,14 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.feature.erasure.DataRemover.Remainder;
 import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
+import dev.likewise.node.feature.erasure.ErasureRounds.PassContext;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
+import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.ElementRowWrite;
 import dev.likewise.replication.store.Commit.RegisterWrite;
@@ -28,10 +36,11 @@ import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** States of the store that the simulator does not produce. */
-class DataRemoverTest {
+/** States of the store that the simulator produces rarely or never. */
+class RemovalEdgeCasesTest {
     private static final Stamp STAMP = new Stamp(HybridTimestamp.ofMicros(1), ReplicaId.of("us", "us-1", "1"));
     private static final RegisterKey COMMENT = new RegisterKey(Subject.comments("p1"), "c");
 
@@ -70,6 +79,43 @@ class DataRemoverTest {
 
         assertThat(erase(ErasureKind.USER, "ann")).isEqualTo(Remainder.COPIES);
         assertThat(written).containsExactly(copy.key("c"));
+    }
+
+    @Test
+    void reportThatRacedWithTheDeletionIsRemovedWithItsCopy() {
+        ReportedText copy = new ReportedText("ann", "hello");
+        RegisterKey report = new RegisterKey(Subject.reports("c"), "bob");
+        put(COMMENT, Comment.DELETED.add(STAMP.time()));
+        put(copy.key("c"), CountingRule.put(0, copy.body()));
+        put(report, CountingRule.put(0, new CommentReport("says hello", 0).body()));
+
+        erase(ErasureKind.USER, "ann");
+
+        assertThat(written).containsExactlyInAnyOrder(copy.key("c"), report);
+    }
+
+    /** A member can report a comment whose deletion, by someone else, this node had before the last round. */
+    @Test
+    void copyThatArrivesDuringTheLastRoundDelaysTheCompletion() {
+        Erasure erasure = new Erasure(ErasureKind.USER, "ann");
+        ReportedText copy = new ReportedText("ann", "hello");
+        MemberTable members = MemberTable.EMPTY.with(STAMP.replica(), ClusterMember.UNKNOWN);
+        ShardView view = new ShardView(
+                0, VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, HybridTimestamp.ZERO, Map.of(), 0);
+        PassContext node = new PassContext(
+                new Stability(STAMP.replica(), members, List.of(view), Set.of(), Map.of()), UserRange.ALL, false, 2);
+        ErasureRounds rounds = new ErasureRounds(store, new ShardPlacement(1, 1));
+        put(erasure.requestKey(), CountingRule.put(0, Body.NONE));
+        for (int round = 0; round < 2; round++) {
+            rounds.pass(node, write -> written.add(write.key()));
+            rounds.passIsDurable();
+        }
+        assertThat(written).containsExactly(Erasure.proofKey(erasure.proof()));
+
+        put(copy.key("c"), CountingRule.put(0, copy.body()));
+
+        assertThat(rounds.pass(node, write -> written.add(write.key()))).isZero();
+        assertThat(written).contains(copy.key("c")).doesNotContain(erasure.requestKey());
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.likewise.simulations.sim;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReportedText;
@@ -38,6 +39,9 @@ final class ErasureInvariants {
     /** For each user, the comments that any node has stored with that author. */
     private final Map<String, Set<RegisterKey>> written = new HashMap<>();
 
+    /** For each machine, the members that it knew during its last pass. */
+    private final Map<SimNode, MemberTable> membersAtPass = new HashMap<>();
+
     private final Set<RegisterKey> removedByErasers = new HashSet<>();
     private final Set<RegisterKey> recovered = new HashSet<>();
 
@@ -68,6 +72,7 @@ final class ErasureInvariants {
 
     /** Checks the writes of a pass before they are submitted. */
     void emitted(SimNode node, List<PendingWrite> writes) {
+        membersAtPass.put(node, node.process().members());
         for (PendingWrite write : writes) {
             RegisterKey key = write.key();
             LwwRegister held = register(node, key);
@@ -114,8 +119,10 @@ final class ErasureInvariants {
         for (SimNode node : world.nodes) {
             if (!node.isAbsent() && !disasters.isSuspect(node)) {
                 requireNoData("when an erasure completes, no member has data of its id", node, erasure);
-                // A joining node that the worker does not know yet may still be waiting for its snapshots.
-                if (worker.process().members().isActive(node.id)
+                // A joining node that the worker did not know when it decided may still be waiting for its snapshots.
+                if (membersAtPass
+                                .getOrDefault(worker, worker.process().members())
+                                .isActive(node.id)
                         && !register(node, Erasure.proofKey(erasure.proof())).present()) {
                     throw new InvariantViolation(
                             "when an erasure completes, every member has its proof",

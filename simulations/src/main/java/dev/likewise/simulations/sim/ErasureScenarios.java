@@ -47,6 +47,10 @@ final class ErasureScenarios {
                     "a region that lacks the deletion of an erased user's reply responds to it and reports it",
                     ErasureScenarios::copies),
             scenario(
+                    "report-before-a-remote-erasure",
+                    "a partitioned region gets a second report of a comment, just before another one erases its author",
+                    ErasureScenarios::reportBeforeErasure),
+            scenario(
                     "erasure-loses-a-reply",
                     "a node erases a post, and loses its disk when all but the removal of a reply has replicated",
                     ErasureScenarios::losesReply),
@@ -116,6 +120,21 @@ final class ErasureScenarios {
         complete(cluster, USER);
         cluster.require(
                 "the response remains", commentAt(cluster, 1, response).author().equals("cy"));
+    }
+
+    private static void reportBeforeErasure(Cluster cluster) {
+        FeatureWorkload users = new FeatureWorkload(cluster.world);
+        RegisterKey reply = replyOfUser(cluster, users);
+        users.report(cluster.world.node(0), reply, "bob");
+        cluster.run(REPLICATION_MILLIS);
+        cluster.isolate(2);
+        users.report(cluster.world.node(2), reply, "cy");
+        cluster.run(REPLICATION_MILLIS);
+        RegisterKey report = new RegisterKey(Subject.reports(reply.element()), "cy");
+        cluster.require("node 2 has the report", registerAt(cluster, 2, report).present());
+        eraseAndExpectToWait(cluster, 0, USER, 2);
+        complete(cluster, USER);
+        cluster.require("the report is removed", !registerAt(cluster, 2, report).present());
     }
 
     private static void losesReply(Cluster cluster) {

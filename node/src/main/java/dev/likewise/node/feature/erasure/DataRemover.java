@@ -171,11 +171,17 @@ final class DataRemover {
         write(key, store.register(key), 1);
     }
 
-    /** Writes a register at the current time, or just after its timestamp if a clock was ahead. */
+    /**
+     * Writes a register at the current time, or just after its timestamp if a clock was ahead. The removal of a reported
+     * text is dated as early as possible, so that a copy from a concurrent report wins and leads to that report.
+     */
     private void write(RegisterKey key, Optional<LwwRegister> current, int weight) {
-        HybridTimestamp latest =
-                HybridTimestamp.max(CountingRule.lastTime(current.orElse(LwwRegister.NEVER)), timeInId(key));
-        writes.accept(PendingWrite.of(new BackdatedWrite(key, weight, HybridTimestamp.max(now, latest.next()))));
+        HybridTimestamp earliest = HybridTimestamp.max(
+                        CountingRule.lastTime(current.orElse(LwwRegister.NEVER)), timeInId(key))
+                .next();
+        boolean early = key.subject().relation() == Relation.REPORTED_TEXT && current.isPresent();
+        writes.accept(PendingWrite.of(
+                new BackdatedWrite(key, weight, early ? earliest : HybridTimestamp.max(now, earliest))));
     }
 
     /**

@@ -9,6 +9,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Slow
 class VisitorsThroughGatewayTest {
     @Nested
-    @ThroughGateway.Except("nodeWithoutPeersGeneratesAndPersistsItsKey: a gateway has no disk, so it is given its key")
+    @ThroughGateway.Except({
+        "nodeWithoutPeersGeneratesAndPersistsItsKey: a gateway has no disk, so it is given its key",
+        "restoredNodeAcceptsTheTokensOfItsGeneratedKey: a gateway has no generated key to back up"
+    })
     class VisitorsViaGateway extends VisitorsTest {}
 }

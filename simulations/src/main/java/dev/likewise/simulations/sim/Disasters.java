@@ -1,6 +1,7 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Loses, rolls back, restores and copies disks, and retires replicas. A quarantined node re-bootstraps as a new
@@ -26,6 +28,7 @@ final class Disasters {
     private static final int LOST_WHILE_REBOOTSTRAPPING_PERCENT = 20;
     private static final int PEERLESS_PERCENT = 40;
     private static final int ISOLATED_MAX_MILLIS = 3_000;
+    private static final int OPERATOR_PATIENCE_MILLIS = 10_000;
 
     /** The kinds of disasters. */
     enum Kind {
@@ -450,6 +453,40 @@ final class Disasters {
         if (world.erasures.anyRequested()) {
             removeDeadPeers();
         }
+        world.time.afterMillis(OPERATOR_PATIENCE_MILLIS, this::restoreIfAllAreJoining);
+    }
+
+    /**
+     * Follows the runbook "Every node is joining". If the last node with a shard is lost while the others re-bootstrap,
+     * nobody can provide a snapshot, and the operator has to restore a quarantined store as the only member.
+     */
+    private void restoreIfAllAreJoining() {
+        List<SimNode> members = members();
+        if (IntStream.range(0, world.shards())
+                .anyMatch(shard -> members.stream().allMatch(node -> awaitsFirstSnapshot(node, shard)))) {
+            members.stream()
+                    .filter(node -> !node.quarantinedStores().isEmpty())
+                    .findFirst()
+                    .ifPresent(this::restoreAsOnlyMember);
+        }
+        world.time.afterMillis(OPERATOR_PATIENCE_MILLIS, this::restoreIfAllAreJoining);
+    }
+
+    private static boolean awaitsFirstSnapshot(SimNode node, int shard) {
+        return node.process() != null
+                && node.process().isJoining()
+                && node.process().view(shard).pending()
+                && node.process().view(shard).applied().equals(VersionVector.EMPTY);
+    }
+
+    private void restoreAsOnlyMember(SimNode node) {
+        SimNode.DiskImage quarantined = node.quarantinedStores().getFirst();
+        world.trace.log(node.index, () -> "is restored as the only member from the store of " + quarantined.id());
+        lost.add(node.id);
+        node.crash();
+        invariants.destroy(() -> node.restoreAsOnlyMember(quarantined));
+        node.boot();
+        retireLost();
     }
 
     /**

@@ -66,7 +66,12 @@ final class RestoreScenarios {
                     "two-regions-restart-empty",
                     "two bootstrap nodes lose their disks and find each other, while the third region is unreachable",
                     Scenarios.purged(3),
-                    RestoreScenarios::twoRestartEmpty));
+                    RestoreScenarios::twoRestartEmpty),
+            Scenario.ofDisasters(
+                    "every-node-is-joining",
+                    "the last node with data is lost while the others re-bootstrap, and one quarantined store is restored",
+                    Scenarios.purged(3),
+                    RestoreScenarios::allAreJoining));
 
     private RestoreScenarios() {}
 
@@ -213,6 +218,26 @@ final class RestoreScenarios {
                         && cluster.world.node(1).process().isJoining());
         cluster.converge();
         cluster.requireCounts(1);
+    }
+
+    private static void allAreJoining(Cluster cluster) {
+        cluster.like(2, "x");
+        cluster.await(
+                "all nodes have the like", LIMIT_MILLIS, () -> cluster.counts().equals(List.of(1L, 1L, 1L)));
+        cluster.isolate(1);
+        cluster.like(1, "only at node 1");
+        cluster.run(500);
+        cluster.restartEmpty(2, StartMode.JOINING);
+        cluster.restore(0, cluster.backUp(0));
+        cluster.restore(1, cluster.backUp(1));
+        cluster.healLinks();
+        cluster.run(5_000);
+        cluster.require(
+                "no node serves an empty cluster",
+                cluster.world.node(0).process().isJoining()
+                        && cluster.world.node(1).process().isJoining());
+        cluster.converge();
+        cluster.requireCounts(2);
     }
 
     /** Has a node and the next one purge a new tombstone. */

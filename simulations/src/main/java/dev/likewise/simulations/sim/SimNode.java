@@ -249,6 +249,18 @@ final class SimNode {
         rebootstrap();
     }
 
+    /** Replaces the disk with a store, whose other members are retired, and keeps its data. No process may be running. */
+    void restoreAsOnlyMember(DiskImage backup) {
+        MemoryNodeStore disk = backup.store().copy();
+        MemberTable members = disk.members();
+        for (ReplicaId member : disk.members().active()) {
+            members = members.with(member, members.get(member).asRetired());
+        }
+        disk.saveMembers(members);
+        quarantinedStores.clear();
+        restore(new DiskImage(backup.id(), disk));
+    }
+
     /** Returns the quarantined stores whose taps have not been recovered yet, oldest first. */
     Deque<DiskImage> quarantinedStores() {
         return quarantinedStores;

@@ -270,7 +270,12 @@ final class SimNode {
     void rebootstrap() {
         MemberTable members = store.members().with(id, store.members().get(id).asRetired());
         if (members.active().isEmpty()) {
+            boolean duplicated = world.duplicated.contains(id);
             begin(store.reopen(), id, StartMode.INITIALIZED);
+            if (duplicated) {
+                // An old disk stays old under a new id.
+                world.duplicated.add(id);
+            }
         } else {
             quarantinedStores.addLast(new DiskImage(id, store));
             begin(MemoryNodeStore.create(store.shards(), faults), id, StartMode.JOINING);

@@ -112,8 +112,10 @@ public final class Gossip {
                         link, remoteAddress, dialled, settings.placement().shards(), now.ticks()));
         added.markActivity(now.ticks());
         links.add(added);
-        // The other side is not identified yet, so the Hello omits this node's health.
-        driver.write(link, added.hello(now, settings, self, run, localState("")));
+        // The other side is not identified yet, so the Hello omits this node's health. Nor does it vouch for the
+        // membership, because this node may start a cluster and purge before it learns of the other side.
+        ReportedState state = new ReportedState(members.table(), views.get(), false, "");
+        driver.write(link, added.hello(now, settings, self, run, state));
     }
 
     /** Handles a frame, or ignores it if this side has closed the link. */
@@ -401,7 +403,7 @@ public final class Gossip {
             if (now.ticks() - link.lastReceivedTicks() >= settings.linkTimeoutMillis()) {
                 drop(now, link, "nothing received for " + settings.linkTimeoutMillis() + " ms");
             } else if (links.isUp(link) && link.isReportDue(now, settings.heartbeatMillis())) {
-                driver.write(link.id, link.heartbeat(now, localState(health)));
+                driver.write(link.id, link.heartbeat(now, localState()));
             }
         }
         region.tick(now);
@@ -425,8 +427,8 @@ public final class Gossip {
         return Math.max(0, idle);
     }
 
-    private ReportedState localState(String ofHealth) {
-        return new ReportedState(members.table(), views.get(), unmet.isEmpty(), ofHealth);
+    private ReportedState localState() {
+        return new ReportedState(members.table(), views.get(), unmet.isEmpty(), health);
     }
 
     /** Sets this node's health summary, which peers receive with the next heartbeat. */

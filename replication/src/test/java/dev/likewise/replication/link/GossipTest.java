@@ -70,6 +70,20 @@ class GossipTest {
         assertThat(a.driver.written).hasSize(1);
     }
 
+    /** Otherwise the receiver could start a cluster on the word of a node that goes on to purge without it. */
+    @Test
+    void allPeersContactedIsReportedOnlyToAKnownMember() {
+        connect();
+        assertThat(a.driver.lastWritten().getHello().getReport().getAllPeersContacted())
+                .isFalse();
+
+        receive(hello(B, report(1)));
+        a.gossip.tick(TestNode.at(1));
+        a.gossip.tick(TestNode.at(1 + a.gossip.idleMillis(TestNode.at(1))));
+
+        assertThat(a.driver.lastWritten().getReport().getAllPeersContacted()).isTrue();
+    }
+
     @Test
     void peerOnACopiedDiskIsRefused() {
         connect();

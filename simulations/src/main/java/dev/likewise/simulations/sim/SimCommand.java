@@ -6,7 +6,6 @@ import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Shell.StopSignal;
 import dev.likewise.cli.shell.Time;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -211,8 +210,8 @@ public final class SimCommand implements Callable<Integer> {
         if (mutation == null) {
             return Mutation.NONE;
         }
-        String names = Arrays.stream(Mutation.values()).map(Mutation::label).collect(Collectors.joining(", "));
-        return Arrays.stream(Mutation.values())
+        String names = Mutation.all().stream().map(Mutation::label).collect(Collectors.joining(", "));
+        return Mutation.all().stream()
                 .filter(one -> one.label().equals(mutation))
                 .findFirst()
                 .orElseThrow(() -> usageError("--mutation: " + mutation + " (expected: " + names + ")"));

@@ -271,16 +271,14 @@ final class SimReport {
     boolean mutations() {
         List<Map<String, Object>> results = new ArrayList<>();
         int missed = 0;
-        for (Mutation mutation : Mutation.values()) {
-            if (mutation != Mutation.NONE) {
-                Optional<String> detection = Swarm.detection(mutation);
-                missed += detection.isPresent() ? 0 : 1;
-                line(String.format(Locale.ROOT, "%-36s %s", mutation.label(), detection.orElse("NOT DETECTED")));
-                Map<String, Object> result = new LinkedHashMap<>();
-                result.put("name", mutation.label());
-                result.put("detected_by", detection.orElse(null));
-                results.add(result);
-            }
+        for (Mutation mutation : Mutation.all()) {
+            Optional<String> detection = Swarm.detection(mutation);
+            missed += detection.isPresent() ? 0 : 1;
+            line(String.format(Locale.ROOT, "%-36s %s", mutation.label(), detection.orElse("NOT DETECTED")));
+            Map<String, Object> result = new LinkedHashMap<>();
+            result.put("name", mutation.label());
+            result.put("detected_by", detection.orElse(null));
+            results.add(result);
         }
         return finish(
                 missed == 0,

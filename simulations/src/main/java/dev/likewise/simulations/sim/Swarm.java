@@ -76,11 +76,11 @@ final class Swarm {
 
     /** Returns where a mutation is detected and by which invariant, or empty if it survives. */
     static Optional<String> detection(Mutation mutation) {
-        Optional<Scenario> scenario = Scenarios.named(mutation.scenario());
+        Optional<Scenario> scenario = Scenarios.named(mutation.detector().scenario());
         return scenario.isPresent()
                 ? scenario.get()
                         .run(mutation, new Counters())
-                        .map(violation -> mutation.scenario() + ": " + violation.invariant())
+                        .map(violation -> scenario.get().name() + ": " + violation.invariant())
                 : firstDetection(mutation)
                         .map(failure -> "seed " + failure.seed() + ": "
                                 + failure.violation().invariant());
@@ -88,8 +88,8 @@ final class Swarm {
 
     /** Returns the failure of the first seed, from 1, that detects a mutation. */
     static Optional<Failure> firstDetection(Mutation mutation) {
-        return LongStream.rangeClosed(1, mutation.seeds())
-                .mapToObj(seed -> run(seed, mutation.mode(), mutation, new Counters()))
+        return LongStream.rangeClosed(1, mutation.detector().lastSeed())
+                .mapToObj(seed -> run(seed, mutation.detector().mode(), mutation, new Counters()))
                 .flatMap(Optional::stream)
                 .findFirst();
     }

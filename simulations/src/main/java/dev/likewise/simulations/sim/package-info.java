@@ -11,6 +11,6 @@
  * {@link dev.likewise.simulations.sim.Mutation} proves that an invariant can fail.
  *
  * <p>Code in this package reads no clock, starts no thread, and draws random numbers only from
- * {@link dev.likewise.simulations.sim.Seeded}.
+ * {@link dev.likewise.simulations.sim.SeededRandom}.
  */
 package dev.likewise.simulations.sim;

@@ -14,7 +14,7 @@ class MutationsTest {
 
         assertThat(run.status()).as(run.out()).isZero();
         assertThat(run.lines())
-                .hasSizeGreaterThanOrEqualTo(Mutation.values().length - 1)
-                .endsWith("PASSED: all " + (Mutation.values().length - 1) + " mutations were detected");
+                .hasSizeGreaterThanOrEqualTo(Mutation.all().size())
+                .endsWith("PASSED: all " + Mutation.all().size() + " mutations were detected");
     }
 }

@@ -50,7 +50,8 @@ class SimCommandTest {
 
     @Test
     void failureBeginsWithItsSeedAndACommandThatReproducesIt() {
-        Swarm.Failure found = Swarm.firstDetection(Mutation.NO_CORRECTION).orElseThrow();
+        Swarm.Failure found =
+                Swarm.firstDetection(ReplicaMutation.NO_CORRECTION).orElseThrow();
         String arguments = "--seed " + found.seed() + " --mutation no-correction";
 
         SimRun run = SimRun.of(arguments + " --seeds 50");
@@ -133,7 +134,7 @@ class SimCommandTest {
             value = {
                 "--trace | --trace needs --seed",
                 "--seed 1 --trace --json | --trace needs --seed",
-                "--mutation typo | --mutation: typo (expected: none, no-correction, ",
+                "--mutation typo | --mutation: typo (expected: no-correction, ",
                 "--scenario all --seeds 900 | --seeds has no effect with --scenario",
                 "--scenario all --shrink | --shrink has no effect with --scenario",
                 "--mutations --duration 1m | --duration has no effect with --mutations",

@@ -2,6 +2,7 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.MemberEntry;
 import dev.likewise.replication.proto.ReportFrame;
@@ -25,6 +26,20 @@ enum BootstrapMutation implements Mutation {
                     .filter(member -> !member.getReplica().startsWith(self.fullName()))
                     .toList();
             report.clearMembers().addAllMembers(otherNames).addMembers(Frames.entry(self, ClusterMember.UNKNOWN));
+            return broken.build();
+        }
+    },
+    /** A node tells a stranger that it has met all its peers, so the stranger may start a cluster without being known. */
+    HELLO_CLAIMS_ALL_MET(Detector.scenario("handshake-interrupted-during-bootstrap")) {
+        @Override
+        public Frame sent(Frame frame, Gossip gossip) {
+            if (!frame.hasHello()) {
+                return frame;
+            }
+            Frame.Builder broken = frame.toBuilder();
+            broken.getHelloBuilder()
+                    .getReportBuilder()
+                    .setAllPeersContacted(gossip.stability().unmetPeers().isEmpty());
             return broken.build();
         }
     },

@@ -7,6 +7,7 @@ import dev.likewise.node.api.PendingWrite;
 import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.ChangeBatch;
+import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.region.Region;
@@ -219,6 +220,11 @@ interface Mutation {
     /** Passes a durable step to the region, which holds its responses until the siblings acknowledge it. */
     default void hold(SimRegion simRegion, Now now, StepOutcome durable) {
         simRegion.region.durable(now, durable);
+    }
+
+    /** Returns the frame that a node sends, given what its links know at that time. */
+    default Frame sent(Frame frame, Gossip gossip) {
+        return frame;
     }
 
     /** Returns a received frame, as the links of a node see it. */

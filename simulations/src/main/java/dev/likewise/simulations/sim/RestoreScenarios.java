@@ -7,6 +7,7 @@ import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import dev.likewise.replication.replica.ReplicaSettings.RetentionSettings;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import dev.likewise.simulations.sim.Counters.Counter;
+import dev.likewise.simulations.sim.Simulation.Mode;
 import java.util.List;
 
 /** Scenarios in which a node returns to its cluster with an old or empty disk. */
@@ -67,6 +68,13 @@ final class RestoreScenarios {
                     "two bootstrap nodes lose their disks and find each other, while the third region is unreachable",
                     Scenarios.purged(3),
                     RestoreScenarios::twoRestartEmpty),
+            new Scenario(
+                    "handshake-interrupted-during-bootstrap",
+                    "a new node hears from an empty region, which never hears from it, bootstraps and purges",
+                    Scenarios.purged(3).with(Plan.Regions.of(2)),
+                    Mode.DISASTERS,
+                    0,
+                    RestoreScenarios::interruptedHandshake),
             Scenario.ofDisasters(
                     "every-node-is-joining",
                     "the last node with data is lost while the others re-bootstrap, and one quarantined store is restored",
@@ -216,6 +224,36 @@ final class RestoreScenarios {
                 "no node serves an empty cluster while a peer may have data",
                 cluster.world.node(0).process().isJoining()
                         && cluster.world.node(1).process().isJoining());
+        cluster.converge();
+        cluster.requireCounts(1);
+    }
+
+    /** Nodes 0 and 2 are siblings that list only each other, so they wait for the grace period and then start. */
+    private static void interruptedHandshake(Cluster cluster) {
+        World world = cluster.world;
+        world.nodes.forEach(node -> cluster.lose(node.index));
+        for (SimNode node : world.nodes) {
+            node.peers = List.of(SimNode.addressOf(0), SimNode.addressOf(2));
+            node.provision(StartMode.BOOTSTRAP);
+        }
+        cluster.boot(0);
+        cluster.boot(2);
+        cluster.run(100);
+        // The connections of node 1 open after 100 ms, and its Hellos would arrive after 200 ms.
+        List.of(0, 2).forEach(sibling -> world.network.partitions.slow(1, sibling, 100_000));
+        cluster.boot(1);
+        cluster.run(150);
+        cluster.isolate(1);
+        cluster.require(
+                "node 1 knows both siblings, which do not know it",
+                world.node(1).process().members().active().size() == 3
+                        && world.node(0).process().members().active().size() == 2);
+        cluster.await(
+                "the siblings start",
+                LIMIT_MILLIS,
+                () -> !world.node(0).process().isJoining());
+        cluster.like(0, "stays");
+        raiseHorizon(cluster, 0);
         cluster.converge();
         cluster.requireCounts(1);
     }

@@ -213,7 +213,7 @@ final class SimProcess implements LinkDriver {
         SimNetwork.Endpoint end = ends.get(link);
         if (end != null && end.isOpen()) {
             world.checker.written(end, frame);
-            end.write(frame.toByteArray());
+            end.write(world.mutation.sent(frame, gossip).toByteArray());
         }
     }
 

@@ -36,7 +36,17 @@ import java.util.stream.Stream;
  */
 interface Mutation {
     /** Breaks no rule. */
-    Mutation NONE = Correct.NONE;
+    Mutation NONE = new Mutation() {
+        @Override
+        public String name() {
+            return "NONE";
+        }
+
+        @Override
+        public Detector detector() {
+            return Detector.seeds(0);
+        }
+    };
 
     /** A timeout in milliseconds that no schedule reaches. */
     long NEVER = 1L << 40;
@@ -68,16 +78,6 @@ interface Mutation {
         /** For a mutation that random schedules expose too rarely. */
         static Detector scenario(String name) {
             return new Detector(Mode.RELIABLE_DISKS, 0, name);
-        }
-    }
-
-    /** The production behavior, which no schedule detects. */
-    enum Correct implements Mutation {
-        NONE;
-
-        @Override
-        public Detector detector() {
-            return Detector.seeds(0);
         }
     }
 

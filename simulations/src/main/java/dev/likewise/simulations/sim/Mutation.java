@@ -1,5 +1,6 @@
 package dev.likewise.simulations.sim;
 
+import com.google.errorprone.annotations.Immutable;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
@@ -56,6 +57,7 @@ interface Mutation {
      *
      * @param scenario the name of the scenario, or an empty string
      */
+    @Immutable
     record Detector(Mode mode, long lastSeed, String scenario) {
         private static final long USUAL_SEEDS = 40;
 

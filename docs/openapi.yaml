@@ -18,7 +18,8 @@ info:
     **Errors** are problem details (RFC 9457). The `default` response of an operation covers the statuses that any
     request can receive: 400, 401, 404, 405, 406, 408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
 
-    Every response names its origin in `Likewise-Region` and `Likewise-Node`. Every path supports OPTIONS, and every GET
+    Every response names its origin in `Likewise-Region` and `Likewise-Node`. If a gateway sends a tap or a comment
+    write to another region, they name the node that executed it. Every path supports OPTIONS, and every GET
     supports HEAD. `docs/reference/http-conventions.md` explains ids, retries, sessions and pagination.
   license:
     name: Apache-2.0
@@ -3389,7 +3390,8 @@ components:
       in: header
       description: >-
         1 to 128 printable ASCII characters, optionally quoted. The tap or comment is applied once, and for at least a
-        day the region replays the original response to a repeated tap.
+        day the region replays the original response to a repeated tap. While that region is unavailable, a gateway
+        responds with 503, unless the tap states its age or the comment has an `id`.
       schema:
         type: string
         minLength: 1

@@ -17,6 +17,11 @@ public interface IdempotencyRecords {
      */
     Optional<IdempotencyRecord> find(String user, IdempotencyKey key);
 
+    /** Finds the record of a tap that has an idempotency key. */
+    default Optional<IdempotencyRecord> find(TapRequest tap) {
+        return find(tap.user(), tap.idempotencyKey().orElseThrow());
+    }
+
     /** Returns true if memory alone proves that there is no such record. Never blocks or throws. */
     default boolean isKnownAbsent(String user, IdempotencyKey key) {
         return false;

@@ -104,6 +104,14 @@ public record TapRequest(
     }
 
     /**
+     * Returns whether only the idempotency record keeps a retry of this tap from overriding a later tap. A tap with an
+     * age loses to later taps in every region.
+     */
+    public boolean dependsOnKey() {
+        return idempotencyKey.isPresent() && age.micros() == 0;
+    }
+
+    /**
      * Returns a hash that distinguishes different requests that use the same idempotency key. It excludes the age,
      * because a retry is older than the first attempt.
      */

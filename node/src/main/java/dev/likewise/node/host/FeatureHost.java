@@ -24,6 +24,7 @@ import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.HttpServer.EventLoops;
 import dev.likewise.node.http.server.ReadPool;
+import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Router;
 import dev.likewise.node.http.server.Tls;
@@ -185,9 +186,9 @@ public final class FeatureHost implements AutoCloseable {
             String setting, InetSocketAddress address, Optional<TlsFiles> tls, Budgets budgets, Dispatcher dispatcher)
             throws IOException {
         HeaderBlock common = HeaderBlock.of(
-                "Likewise-Region",
+                Response.REGION_HEADER,
                 services.view().regionName(),
-                "Likewise-Node",
+                Response.NODE_HEADER,
                 services.view().name());
         Optional<Tls> certificate =
                 tls.isPresent() ? Optional.of(Tls.open(tls.get(), services.supervisor())) : Optional.empty();

@@ -5,7 +5,6 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
-import dev.likewise.replication.proto.ForwardedReadResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,8 +17,8 @@ public final class CellResponses {
     private CellResponses() {}
 
     /** Relays a node's response or error to the client when it arrives. */
-    public static void relay(CompletableFuture<ForwardedReadResponse> request, Responder responder) {
-        request.whenComplete((done, failure) -> responder.guard(() -> responder.respond(Response.of(await(request)))));
+    public static void relay(CompletableFuture<Response> request, Responder responder) {
+        request.whenComplete((done, failure) -> responder.guard(() -> responder.respond(await(request))));
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.http.server.Response;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.proto.Call;
@@ -52,7 +53,11 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
     private static final long RETRY_MILLIS = 2;
 
     /** A reply, with the cell that was called and the link on which the reply arrived. */
-    record CellReply(Cell cell, CellLink link, CallReply reply) {}
+    record CellReply(Cell cell, CellLink link, CallReply reply) {
+        ReplicaId node() {
+            return link.nodeState().replica();
+        }
+    }
 
     private final String region;
     private final LinkPool links;
@@ -121,23 +126,29 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
 
     /** Returns the node that receives a cell's reads without a user, or {@code null} if no node is serving. */
     CellLink nearest(Cell cell) {
-        return selectNode(cell.name(), defaultRoutingKey, false, List.of());
+        return selectNode(cell.name(), defaultRoutingKey, false, false, List.of());
     }
 
     /**
      * Selects the node for a call. It prefers a responsive node, then one in this region, and then the user's home node
      * in the order of {@link Homes}, so that the node does not have to forward a tap.
      *
+     * @param dependsOnKey whether only the nodes of the {@link KeyRegion} qualify
      * @return {@code null} if no serving node is left
      */
-    private CellLink selectNode(String cell, String user, boolean writes, List<CellLink> tried) {
+    private CellLink selectNode(String cell, String user, boolean writes, boolean dependsOnKey, List<CellLink> tried) {
         long now = System.nanoTime();
         long hash = SubjectHash.of(user);
         CellLink best = null;
         int bestRank = -1;
         long bestWeight = 0;
         for (CellLink link : links.all()) {
-            if (link.serves(writes) && link.cell().equals(cell) && !tried.contains(link)) {
+            if (link.serves(writes)
+                    && link.cell().equals(cell)
+                    && !tried.contains(link)
+                    && (!dependsOnKey
+                            || KeyRegion.includes(
+                                    link.nodeState().replica(), link.nodeState().members(), region))) {
                 int rank = (link.isQuiet(now) ? 0 : 2)
                         + (link.nodeState().replica().region().equals(region) ? 1 : 0);
                 long weight = Homes.weight(hash, link.nodeState().replica());
@@ -183,14 +194,16 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
      * Sends a write to the cell that owns a position, and fails over to the next node if one is lost. A tap may
      * therefore be written twice, which changes no count.
      *
+     * @param dependsOnKey whether the write must stay in the {@link KeyRegion}
      * @param call builds the call for each attempt, so that it can include the time that the write has waited
      * @param onUnknownOutcome runs if a node may have applied the write without confirming it, after which a rejection no longer
      *     guarantees that the write had no effect
      */
     CompletableFuture<CellReply> write(
-            long position, String user, Supplier<Call.Builder> call, Runnable onUnknownOutcome) {
+            long position, String user, boolean dependsOnKey, Supplier<Call.Builder> call, Runnable onUnknownOutcome) {
         return withMap(
-                map -> new Attempts(map.cellOf(position), user, call, Kind.WRITE, onUnknownOutcome).next(),
+                map -> new Attempts(map.cellOf(position), user, call, Kind.WRITE, dependsOnKey, onUnknownOutcome)
+                        .next(),
                 true,
                 System.nanoTime() + TIMEOUT_NANOS,
                 0);
@@ -202,10 +215,17 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
      * @param user {@code null} if the call has no user
      */
     CompletableFuture<CellReply> callCell(Cell cell, String user, Call call) {
+        return callCell(cell, user, call, false);
+    }
+
+    /** @param dependsOnKey whether the call must stay in the {@link KeyRegion} */
+    CompletableFuture<CellReply> callCell(Cell cell, String user, Call call, boolean dependsOnKey) {
         boolean isSafe =
                 !call.hasRequest() || call.getRequest().getRead().getMethod().equals("GET");
         String routingKey = Objects.requireNonNullElse(user, defaultRoutingKey);
-        return new Attempts(cell, routingKey, call::toBuilder, isSafe ? Kind.READ : Kind.WRITE_ONCE, () -> {}).next();
+        return new Attempts(
+                        cell, routingKey, call::toBuilder, isSafe ? Kind.READ : Kind.WRITE_ONCE, dependsOnKey, () -> {})
+                .next();
     }
 
     private enum Kind {
@@ -221,22 +241,30 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
         private final String user;
         private final Supplier<Call.Builder> call;
         private final Kind kind;
+        private final boolean dependsOnKey;
         private final Runnable unknown;
         private final List<CellLink> tried = new ArrayList<>();
 
         /** The last error, except that {@code MISDIRECTED} is never replaced, because a newer map may still help. */
         private ServiceException refusal;
 
-        Attempts(Cell cell, String user, Supplier<Call.Builder> call, Kind kind, Runnable unknown) {
+        Attempts(
+                Cell cell,
+                String user,
+                Supplier<Call.Builder> call,
+                Kind kind,
+                boolean dependsOnKey,
+                Runnable unknown) {
             this.cell = cell;
             this.user = user;
             this.call = call;
             this.kind = kind;
+            this.dependsOnKey = dependsOnKey;
             this.unknown = unknown;
         }
 
         CompletableFuture<CellReply> next() {
-            CellLink link = selectNode(cell.name(), user, kind != Kind.READ, tried);
+            CellLink link = selectNode(cell.name(), user, kind != Kind.READ, dependsOnKey, tried);
             if (link == null || (refusal != null && hasMapChanged())) {
                 return CompletableFuture.failedFuture(noNodeLeft());
             }
@@ -279,6 +307,11 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
             if (hasMapChanged() || (refusal == null && cell.urls().stream().anyMatch(links::isOnFirstAttempt))) {
                 return new ServiceException(ErrorCode.MISDIRECTED, "the cell map has just changed");
             }
+            if (dependsOnKey
+                    && !CellResponses.is(refusal, ErrorCode.MISDIRECTED)
+                    && selectNode(cell.name(), user, true, false, tried) != null) {
+                return KeyRegion.unavailable(cell.name());
+            }
             boolean isMoreSpecific = kind != Kind.READ
                     || CellResponses.is(refusal, ErrorCode.MISDIRECTED)
                     || CellResponses.is(refusal, ErrorCode.EVENTS_GONE);
@@ -296,6 +329,17 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
     public CompletableFuture<ForwardedReadResponse> request(Cell cell, String user, ForwardedRead http) {
         return callCell(cell, user, requestCall(user, http).build())
                 .thenApply(replied -> replied.reply().getResponse().getRead());
+    }
+
+    /**
+     * Like {@link #request(Cell, String, ForwardedRead)}, for a write whose response is relayed to the client.
+     *
+     * @param dependsOnKey whether the write must stay in the {@link KeyRegion}
+     */
+    public CompletableFuture<Response> requestWrite(Cell cell, String user, ForwardedRead http, boolean dependsOnKey) {
+        return callCell(cell, user, requestCall(user, http).build(), dependsOnKey)
+                .thenApply(replied ->
+                        Response.of(replied.reply().getResponse().getRead()).executedBy(replied.node()));
     }
 
     /** Executes a route of the public port on a specific node, regardless of which users it owns. */

@@ -8,6 +8,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.api.Reads;
+import dev.likewise.node.api.TapRequest;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.IdempotencyEntry;
@@ -151,14 +152,23 @@ final class RemoteReads implements Reads, IdempotencyRecords {
 
     @Override
     public Optional<IdempotencyRecord> find(String user, IdempotencyKey key) {
+        return find(user, key, true);
+    }
+
+    @Override
+    public Optional<IdempotencyRecord> find(TapRequest tap) {
+        return find(tap.user(), tap.idempotencyKey().orElseThrow(), tap.dependsOnKey());
+    }
+
+    private Optional<IdempotencyRecord> find(String user, IdempotencyKey key, boolean dependsOnKey) {
         Call call = Call.newBuilder()
                 .setIdempotencyRecord(IdempotencyEntry.newBuilder()
                         .setUser(user)
                         .setKeyHigh(key.high())
                         .setKeyLow(key.low()))
                 .build();
-        CallReply reply = CellResponses.await(
-                        cells.withMap(map -> cells.callCell(map.cellOf(UserRange.positionOf(user)), user, call)))
+        CallReply reply = CellResponses.await(cells.withMap(
+                        map -> cells.callCell(map.cellOf(UserRange.positionOf(user)), user, call, dependsOnKey)))
                 .reply();
         return reply.hasIdempotencyRecord()
                 ? Optional.of(IdempotencyEntries.idempotencyRecord(reply.getIdempotencyRecord()))

@@ -3,6 +3,7 @@ package dev.likewise.node.cells.gateway;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.PauseWatch;
@@ -12,6 +13,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.Writes;
+import dev.likewise.node.cells.gateway.Cells.CellReply;
 import dev.likewise.node.cells.link.ForwardedTaps;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.replication.proto.Call;
@@ -117,6 +119,7 @@ public final class RemoteWrites implements Writes {
     /** One write, from its arrival to its completion. Its attempts run one at a time. */
     private final class Write {
         private final RegisterKey key;
+        private final boolean dependsOnKey;
         private final ForwardedTap.Builder tap;
         private final Function<ForwardedTap.Builder, Call.Builder> call;
         private final long retryUntilNanos;
@@ -131,11 +134,13 @@ public final class RemoteWrites implements Writes {
          */
         Write(
                 RegisterKey key,
+                boolean dependsOnKey,
                 ForwardedTap.Builder tap,
                 Function<ForwardedTap.Builder, Call.Builder> call,
                 long retryNanos) {
             long now = System.nanoTime();
             this.key = key;
+            this.dependsOnKey = dependsOnKey;
             this.tap = tap;
             this.call = call;
             this.retryUntilNanos = now + retryNanos;
@@ -146,7 +151,7 @@ public final class RemoteWrites implements Writes {
          * Sends the write once the previous write to the same register has completed, because a retry could otherwise
          * overtake its successor.
          */
-        CompletableFuture<CallReply> start() {
+        CompletableFuture<CellReply> start() {
             Turn own = new Turn(
                     waitingSinceNanos - TimeUnit.MICROSECONDS.toNanos(tap.getAgeMicros()), tap.getAgeMicros(), 0);
             CompletableFuture<Turn> before = lastWrites.put(key, completed);
@@ -169,26 +174,26 @@ public final class RemoteWrites implements Writes {
         /**
          * @param turn is passed to the next write when this one completes
          */
-        private CompletableFuture<CallReply> sendAndComplete(Turn turn) {
-            return send().whenComplete((reply, failure) -> {
+        private CompletableFuture<CellReply> sendAndComplete(Turn turn) {
+            return send().whenComplete((replied, failure) -> {
                 lastWrites.remove(key, completed);
-                completed.complete(turn.withReply(reply));
+                completed.complete(turn.withReply(failure == null ? replied.reply() : null));
             });
         }
 
-        private CompletableFuture<CallReply> send() {
+        private CompletableFuture<CellReply> send() {
             boolean ofUser = key.subject().relation().placement() == Relation.Placement.BY_SUBJECT;
             String user = ofUser ? key.subject().id() : key.element();
-            return cells.write(UserRange.positionOf(key), user, this::attempt, () -> mayBeWritten = true)
+            return cells.write(UserRange.positionOf(key), user, dependsOnKey, this::attempt, () -> mayBeWritten = true)
                     .thenApply(replied -> {
                         cacheWrittenPart(replied);
                         reads.lists().invalidateSample(key);
-                        return replied.reply();
+                        return replied;
                     })
                     .exceptionallyCompose(this::handleFailure);
         }
 
-        private void cacheWrittenPart(Cells.CellReply replied) {
+        private void cacheWrittenPart(CellReply replied) {
             if (replied.reply().hasParts()) {
                 List<Part> written = Part.decode(replied.reply().getParts(), List.of(key.subject()), replied.link());
                 parts.put(replied.cell().range(), key.subject(), written.get(0));
@@ -200,7 +205,7 @@ public final class RemoteWrites implements Writes {
             return call.apply(tap).setAfter(afterStamp);
         }
 
-        private CompletableFuture<CallReply> handleFailure(Throwable failure) {
+        private CompletableFuture<CellReply> handleFailure(Throwable failure) {
             if (CellResponses.is(failure, ErrorCode.OVERLOADED) && System.nanoTime() - retryUntilNanos < 0) {
                 return CellResponses.delay(OVERLOAD_RETRY_MILLIS).thenCompose(paused -> send());
             }
@@ -214,13 +219,20 @@ public final class RemoteWrites implements Writes {
     }
 
     /**
+     * The result of {@link #sendTap}.
+     *
+     * @param node the node that has executed the tap; empty if the response is a refusal
+     */
+    public record TapReply(ForwardResponseFrame response, Optional<ReplicaId> node) {}
+
+    /**
      * Sends a tap to its user's home node, and meanwhile fetches the other cells' parts of its count.
      *
      * @param keyName the name of the idempotency key, for error messages
      * @return never fails; a refusal is part of the response
      * @throws ServiceException if this process was paused, so that the age of the tap is unknown
      */
-    public CompletableFuture<ForwardResponseFrame> sendTap(TapRequest request, String keyName) {
+    public CompletableFuture<TapReply> sendTap(TapRequest request, String keyName) {
         if (!isAgeKnown(request.age())) {
             throw ageUnknown();
         }
@@ -228,6 +240,7 @@ public final class RemoteWrites implements Writes {
         CompletableFuture<?> others = reads.prefetchForTap(key.subject(), rangeOf(key));
         Write write = new Write(
                 key,
+                request.dependsOnKey(),
                 ForwardedTaps.encode(request, keyName),
                 tap -> Call.newBuilder()
                         .setTap(ForwardFrame.newBuilder()
@@ -235,14 +248,16 @@ public final class RemoteWrites implements Writes {
                                 .setTap(tap)),
                 0);
         return write.start()
-                .thenApply(CallReply::getResponse)
+                .thenApply(replied -> new TapReply(replied.reply().getResponse(), Optional.of(replied.node())))
                 .thenCompose(response -> others.isDone()
                         ? CompletableFuture.completedFuture(response)
                         : others.handle((known, failed) -> response)
                                 .completeOnTimeout(withoutCount(response), PARTS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
-                .exceptionally(failure -> ForwardResponseFrame.newBuilder()
-                        .setProblem(problem(failure).toForward())
-                        .build());
+                .exceptionally(failure -> new TapReply(
+                        ForwardResponseFrame.newBuilder()
+                                .setProblem(problem(failure).toForward())
+                                .build(),
+                        Optional.empty()));
     }
 
     private static ServiceException ageUnknown() {
@@ -255,10 +270,12 @@ public final class RemoteWrites implements Writes {
                 : UserRange.NONE;
     }
 
-    private static ForwardResponseFrame withoutCount(ForwardResponseFrame response) {
-        return response.toBuilder()
-                .setTap(response.getTap().toBuilder().setHidden(true))
-                .build();
+    private static TapReply withoutCount(TapReply reply) {
+        return new TapReply(
+                reply.response().toBuilder()
+                        .setTap(reply.response().getTap().toBuilder().setHidden(true))
+                        .build(),
+                reply.node());
     }
 
     private static ServiceException problem(Throwable failure) {
@@ -281,10 +298,10 @@ public final class RemoteWrites implements Writes {
             inFlight.decrementAndGet();
             return SubmitResult.OVERLOADED;
         }
-        CompletableFuture<CallReply> written = isAgeKnown(pending.request().age())
+        CompletableFuture<CellReply> written = isAgeKnown(pending.request().age())
                 ? writeOf(pending).start()
                 : CompletableFuture.failedFuture(ageUnknown());
-        written.whenComplete((reply, failure) -> {
+        written.thenApply(CellReply::reply).whenComplete((reply, failure) -> {
             inFlight.decrementAndGet();
             pending.executor().execute(() -> {
                 if (failure == null) {
@@ -307,6 +324,7 @@ public final class RemoteWrites implements Writes {
                 .ifPresent(backdated -> write.setDate(backdated.date().packed()));
         return new Write(
                 pending.key(),
+                request.dependsOnKey(),
                 ForwardedTaps.encode(request, "key"),
                 encoded -> Call.newBuilder().setWrite(write.setTap(encoded)),
                 OVERLOAD_TIMEOUT_NANOS);

@@ -38,8 +38,9 @@ public final class CommentsFeature implements Feature, PostExtra {
     /** The maximum number of previews in one request. Each may need an initial scan and has up to 20 kB of text. */
     static final int PREVIEWS_MAX = 50;
 
-    private static final String COMMENTS = "/v1/posts/{post}/comments";
+    static final String COMMENTS = "/v1/posts/{post}/comments";
     private static final String COMMENT = COMMENTS + "/{id}";
+    static final String COMMENT_LIKE = COMMENT + "/like";
 
     private final LikeServices likes;
     private final Services services;
@@ -82,8 +83,8 @@ public final class CommentsFeature implements Feature, PostExtra {
                 RouteSpec.get(COMMENT + "/replies", bind.apply(feature -> feature.pages::replies)),
                 RouteSpec.changeWithBody(PATCH, COMMENT, bind.apply(feature -> feature.writes::edit)),
                 RouteSpec.change(DELETE, COMMENT, bind.apply(feature -> feature.moderation::delete)),
-                RouteSpec.change(PUT, COMMENT + "/like", bind.apply(feature -> feature.writes::like)),
-                RouteSpec.change(DELETE, COMMENT + "/like", bind.apply(feature -> feature.writes::like)),
+                RouteSpec.change(PUT, COMMENT_LIKE, bind.apply(feature -> feature.writes::like)),
+                RouteSpec.change(DELETE, COMMENT_LIKE, bind.apply(feature -> feature.writes::like)),
                 RouteSpec.change(PUT, COMMENT + "/pin", bind.apply(feature -> feature.authors::pin)),
                 RouteSpec.change(DELETE, COMMENT + "/pin", bind.apply(feature -> feature.authors::pin)),
                 RouteSpec.changeWithBody(POST, COMMENT + "/reports", bind.apply(feature -> feature.moderation::report)),

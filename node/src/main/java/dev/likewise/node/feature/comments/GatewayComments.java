@@ -12,11 +12,14 @@ import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.PostExtra;
 import dev.likewise.node.feature.likes.SessionToken;
+import dev.likewise.node.feature.likes.TapRoute;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.limit.RateLimits;
+import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.json.JsonObject;
@@ -62,7 +65,7 @@ public final class GatewayComments implements Feature, Route, PostExtra {
     }
 
     /**
-     * Relays a request. If the response to a write is lost, the client receives 503, because {@link Cells#request} does
+     * Relays a request. If the response to a write is lost, the client receives 503, because {@link Cells#requestWrite} does
      * not resend it.
      */
     @Override
@@ -73,10 +76,26 @@ public final class GatewayComments implements Feature, Route, PostExtra {
         if (needsUser && services.credentials().areMissing(request)) {
             throw services.credentials().missing();
         }
+        boolean dependsOnKey = !request.isSafe() && dependsOnKey(request);
         likes.reader().run(responder, reader -> {
-            ForwardedRead.Builder call = request.toCell(rates.clientOf(request));
-            CellResponses.relay(callFirstCell(user, call.setHidesCounts(reader.hidesAllCounts(user))), responder);
+            ForwardedRead.Builder call =
+                    request.toCell(rates.clientOf(request)).setHidesCounts(reader.hidesAllCounts(user));
+            CompletableFuture<Response> response = request.isSafe()
+                    ? callFirstCell(user, call).thenApply(Response::of)
+                    : cells.withMap(map -> cells.requestWrite(map.cellOf(0), user, call.build(), dependsOnKey));
+            CellResponses.relay(response, responder);
         });
+    }
+
+    /** Returns whether only its idempotency record makes a retry of a write safe. Most routes ignore the key. */
+    private boolean dependsOnKey(Request request) {
+        return switch (request.spec().template()) {
+            case CommentsFeature.COMMENTS ->
+                TapRoute.idempotencyKey(request).isPresent()
+                        && WriteRoutes.id(JsonFields.read(request.body()), "id").isEmpty();
+            case CommentsFeature.COMMENT_LIKE -> new TapRoute(likes, true).dependsOnKey(request);
+            default -> false;
+        };
     }
 
     @Override

@@ -117,7 +117,7 @@ final class WriteRoutes {
         }
     }
 
-    private static Optional<String> id(JsonFields body, String field) {
+    static Optional<String> id(JsonFields body, String field) {
         return body.has(field) ? body.idOrNull(field).map(text -> CommentIds.check(field, text)) : Optional.empty();
     }
 

@@ -67,7 +67,7 @@ public final class IdempotencyKeys {
 
     /** Returns the record stored under a tap's key. Blocks. */
     Optional<IdempotencyRecord> find(TapRequest tap) {
-        return records.find(tap.user(), tap.idempotencyKey().orElseThrow());
+        return records.find(tap);
     }
 
     /** Returns true if memory alone proves that a tap's key has no record. Never blocks. */

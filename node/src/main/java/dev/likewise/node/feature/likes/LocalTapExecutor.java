@@ -135,7 +135,8 @@ final class LocalTapExecutor implements TapExecutor {
                 hidden,
                 false,
                 Optional.empty(),
-                tally(tap, entries, result.register(), sessionTap));
+                tally(tap, entries, result.register(), sessionTap),
+                Optional.empty());
     }
 
     /** Replays the original response for an idempotency key, with the current durability. Blocks. */
@@ -156,8 +157,8 @@ final class LocalTapExecutor implements TapExecutor {
         boolean hidden = reader.isHidden(tap.key());
         Optional<Boolean> current = changedSince ? Optional.of(currentLike.liked()) : Optional.empty();
         Optional<Reactions.ReactionTally> tally = tally(tap, entries, register, tap.lastTap());
-        Consumer<Durability> respond = durability ->
-                callback.complete(new TapResponse(tap.key(), outcome, durability, hidden, true, current, tally));
+        Consumer<Durability> respond = durability -> callback.complete(
+                new TapResponse(tap.key(), outcome, durability, hidden, true, current, tally, Optional.empty()));
         PendingWrite barrier =
                 PendingWrite.of(tap).asBarrier().replyTo(callback, (result, durability) -> respond.accept(durability));
         if (!confirmsReplays() || writes.delegate().submit(barrier) != Writes.SubmitResult.ACCEPTED) {

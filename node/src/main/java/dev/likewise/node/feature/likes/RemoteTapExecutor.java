@@ -41,9 +41,9 @@ final class RemoteTapExecutor implements TapExecutor {
 
     private void send(TapRequest tap, TapCallback callback) {
         cells.sendTap(tap, callback.keyName())
-                .thenAccept(response -> callback.executor()
-                        .execute(() ->
-                                callback.guard(() -> respond(tap, TapResponse.of(tap.key(), response), callback))));
+                .thenAccept(reply -> callback.executor()
+                        .execute(() -> callback.guard(() ->
+                                respond(tap, TapResponse.of(tap.key(), reply.response(), reply.node()), callback))));
     }
 
     /**

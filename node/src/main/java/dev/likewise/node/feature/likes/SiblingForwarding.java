@@ -21,6 +21,7 @@ import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.ForwardResponseFrame;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Fence;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
@@ -117,7 +118,7 @@ public final class SiblingForwarding implements Feature {
 
         @Override
         public void responded(ForwardResponseFrame response) {
-            resume(callback, () -> callback.complete(TapResponse.of(tap.key(), response)));
+            resume(callback, () -> callback.complete(TapResponse.of(tap.key(), response, Optional.empty())));
         }
 
         @Override

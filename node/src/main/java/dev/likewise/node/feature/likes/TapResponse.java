@@ -2,6 +2,7 @@ package dev.likewise.node.feature.likes;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.replication.proto.ForwardResponseFrame;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param replayed whether this repeats the response to an earlier tap with the same idempotency key
  * @param current in a replayed response, whether the user likes the post now; empty unless the like has changed since
  * @param reactions the post's current reactions; empty if neither the tap nor the post has any
+ * @param node on a gateway, the node that has executed the tap; empty on a node
  */
 public record TapResponse(
         RegisterKey key,
@@ -27,7 +29,8 @@ public record TapResponse(
         boolean hidden,
         boolean replayed,
         Optional<Boolean> current,
-        Optional<Reactions.ReactionTally> reactions) {
+        Optional<Reactions.ReactionTally> reactions,
+        Optional<ReplicaId> node) {
 
     /**
      * Returns the user's session after this tap. Only a tap that was just written is certain to be the user's latest,
@@ -46,11 +49,11 @@ public record TapResponse(
     }
 
     TapResponse withoutCounts() {
-        return new TapResponse(key, outcome, durability, true, replayed, current, reactions);
+        return new TapResponse(key, outcome, durability, true, replayed, current, reactions, node);
     }
 
     TapResponse withCounts(long count, boolean isHidden, Optional<Reactions.ReactionTally> tally) {
-        return new TapResponse(key, outcome.withCount(count), durability, isHidden, replayed, current, tally);
+        return new TapResponse(key, outcome.withCount(count), durability, isHidden, replayed, current, tally, node);
     }
 
     /** Returns the outcome label of this response in metrics. */
@@ -80,7 +83,7 @@ public record TapResponse(
      *
      * @throws ServiceException if the tap was rejected
      */
-    static TapResponse of(RegisterKey key, ForwardResponseFrame response) {
+    static TapResponse of(RegisterKey key, ForwardResponseFrame response, Optional<ReplicaId> node) {
         if (response.hasProblem()) {
             throw ServiceException.of(response.getProblem());
         }
@@ -95,6 +98,7 @@ public record TapResponse(
                 forwarded.getReactionCountsCount() == 0
                         ? Optional.empty()
                         : Optional.of(new Reactions.ReactionTally(
-                                forwarded.getReactionCountsList(), forwarded.getOwnReactionsList())));
+                                forwarded.getReactionCountsList(), forwarded.getOwnReactionsList())),
+                node);
     }
 }

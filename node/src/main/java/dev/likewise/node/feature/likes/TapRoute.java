@@ -114,6 +114,11 @@ public final class TapRoute implements Route {
         return () -> callback.guard(() -> taps.submit(request, tap, callback));
     }
 
+    /** Like {@link TapRequest#dependsOnKey}, for a tap that a gateway relays without parsing it. */
+    public boolean dependsOnKey(Request request) {
+        return idempotencyKey(request).isPresent() && age(request).micros() == 0;
+    }
+
     /** Sends the HTTP response with the updated session token. The status is 201 for a new like, and otherwise 200. */
     private record HttpCallback(
             TapRequest tap,
@@ -150,6 +155,7 @@ public final class TapRoute implements Route {
             Response response = Response.of(
                             created ? HttpResponseStatus.CREATED : HttpResponseStatus.OK, LikeResponses.TAP, json)
                     .with(LikeResponses.SESSION, SessionToken.encode(tap.user(), result.addTo(session)));
+            result.node().ifPresent(response::executedBy);
             if (tap.strict()) {
                 response.with(PREFERENCE_APPLIED_HEADER, STRICT_HANDLING);
             }

@@ -16,6 +16,7 @@ import dev.likewise.node.host.Services;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.json.JsonObject;
@@ -105,13 +106,14 @@ public final class GatewayViewers implements Feature, Route, PostExtra {
         int number = nextCell.getAndIncrement();
         CellResponses.relay(
                 cells.withMap(map -> {
-                    List<Cell> order = new ArrayList<>(map.cells());
-                    int first = roundRobin
-                            ? Math.floorMod(number, order.size())
-                            : order.indexOf(map.cellOf(UserRange.positionOf(user)));
-                    Collections.rotate(order, -first);
-                    return send(order, user, views);
-                }),
+                            List<Cell> order = new ArrayList<>(map.cells());
+                            int first = roundRobin
+                                    ? Math.floorMod(number, order.size())
+                                    : order.indexOf(map.cellOf(UserRange.positionOf(user)));
+                            Collections.rotate(order, -first);
+                            return send(order, user, views);
+                        })
+                        .thenApply(Response::of),
                 responder);
     }
 

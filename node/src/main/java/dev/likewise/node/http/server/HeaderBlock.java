@@ -63,6 +63,26 @@ public final class HeaderBlock {
                 .toList());
     }
 
+    boolean has(String name, String value) {
+        return namesAndValues.get(indexOfValue(name)).equals(value);
+    }
+
+    /** These headers, with another value for one of them. */
+    HeaderBlock replacing(String name, String value) {
+        String[] changed = namesAndValues.toArray(String[]::new);
+        changed[indexOfValue(name)] = value;
+        return of(changed);
+    }
+
+    private int indexOfValue(String name) {
+        for (int i = 0; i < namesAndValues.size(); i += 2) {
+            if (namesAndValues.get(i).equals(name)) {
+                return i + 1;
+            }
+        }
+        throw new IllegalArgumentException("no header " + name);
+    }
+
     /** Name, value, name, value. */
     List<String> toStrings() {
         return namesAndValues;

@@ -297,7 +297,7 @@ public final class Request {
         return server;
     }
 
-    RouteSpec spec() {
+    public RouteSpec spec() {
         return spec;
     }
 

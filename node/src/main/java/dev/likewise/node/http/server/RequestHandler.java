@@ -405,7 +405,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
 
         OutgoingResponse outgoing(Framing framing) {
             HeaderBlock cors = server.dispatcher().cors().forRequest(head.headers());
-            return new OutgoingResponse(response, owner().commonHeaders(), cors, framing, wantsBody());
+            return new OutgoingResponse(response, response.common(owner().commonHeaders()), cors, framing, wantsBody());
         }
 
         void add(ByteBuf part) {

@@ -1,6 +1,7 @@
 package dev.likewise.node.http.server;
 
 import com.google.protobuf.ByteString;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.json.JsonText;
 import dev.likewise.replication.proto.ForwardedReadResponse;
@@ -15,6 +16,11 @@ import java.util.List;
  * {@link Responder}.
  */
 public final class Response {
+    /** The headers that name the origin of every response. */
+    public static final String REGION_HEADER = "Likewise-Region";
+
+    public static final String NODE_HEADER = "Likewise-Node";
+
     private static final HeaderBlock UNCACHED_JSON =
             HeaderBlock.of("Content-Type", "application/json", "Cache-Control", "no-store");
 
@@ -33,6 +39,7 @@ public final class Response {
     private StreamedBody streamed;
     private WebSocket socket;
     private ShedReason shed;
+    private ReplicaId executedBy;
 
     private Response(HttpResponseStatus status, HeaderBlock fixed, byte[] body, int length) {
         this.status = status;
@@ -110,6 +117,19 @@ public final class Response {
         extra.add(name);
         extra.add(value);
         return this;
+    }
+
+    /** Names the node that has executed a write for this gateway. The headers show it if it is in another region. */
+    public Response executedBy(ReplicaId node) {
+        executedBy = node;
+        return this;
+    }
+
+    /** Returns the headers of all of a server's responses, adjusted for {@link #executedBy}. */
+    HeaderBlock common(HeaderBlock ofServer) {
+        return executedBy == null || ofServer.has(REGION_HEADER, executedBy.region())
+                ? ofServer
+                : ofServer.replacing(REGION_HEADER, executedBy.region()).replacing(NODE_HEADER, executedBy.node());
     }
 
     public HttpResponseStatus status() {

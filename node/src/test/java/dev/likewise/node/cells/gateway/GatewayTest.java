@@ -243,6 +243,7 @@ class GatewayTest {
         HttpRequest like = HttpRequest.newBuilder(URI.create(
                         "http://127.0.0.1:" + gateway.httpAddress().getPort() + "/v1/posts/p/likes?user=ann"))
                 .header("Idempotency-Key", "k")
+                .header("Likewise-Tap-Age", "1")
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
 

@@ -1,0 +1,188 @@
+package dev.likewise.node.cells.gateway;
+
+import static dev.likewise.node.cells.gateway.Client.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.node.Gateway;
+import dev.likewise.node.TestCells;
+import dev.likewise.node.TestCluster;
+import dev.likewise.node.feature.comments.CommentIds;
+import dev.likewise.testkit.Slow;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Retries requests at a gateway after the region that has their idempotency records has lost a node. */
+@Slow
+class KeyedFailoverTest {
+    private static final String KEY = "Idempotency-Key";
+    private static final String AGE = "Likewise-Tap-Age";
+    private static final String LIKES = "/v1/posts/p/likes";
+    private static final String COMMENTS = "/v1/posts/p/comments";
+    private static final String HELLO = "{\"text\":\"hello\"}";
+
+    @TempDir
+    Path dir;
+
+    private TestCells cells;
+    private TestCluster cell;
+    private Gateway gateway;
+    private Client ann;
+
+    @BeforeEach
+    void open() {
+        cells = new TestCells(dir);
+    }
+
+    @AfterEach
+    void close() {
+        cells.close();
+    }
+
+    private void start(String gatewayRegion) {
+        cell = cells.cell("a", "us", "eu");
+        connect(cells.gateway(gatewayRegion));
+    }
+
+    private void connect(Gateway started) {
+        gateway = started;
+        ann = new Client(gateway.httpAddress(), "ann");
+        await().until(() -> gateway.client().cells().links().all().stream()
+                .allMatch(link -> link.nodeState().members().active().size()
+                        == gateway.view().peers().size()));
+    }
+
+    private void stop(String node) {
+        cell.awaitConverged();
+        cell.stop(node);
+        await().until(() -> gateway.view().peers().stream().anyMatch(peer -> !peer.isUp()));
+    }
+
+    private static void assertRefused(HttpResponse<String> response) {
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(503);
+        assertThat(response.body()).contains("not-writable", AGE, "age_ms", "an id");
+    }
+
+    private static void assertExecutedIn(String region, HttpResponse<String> response) {
+        assertThat(response.headers().allValues("Likewise-Region")).containsExactly(region);
+    }
+
+    private static String millisSince(long nanos) {
+        return Long.toString((System.nanoTime() - nanos) / 1_000_000);
+    }
+
+    @Test
+    void retriedLikeFailsOverOnlyWithItsAgeAndDoesNotUndoAnUnlike() {
+        start("us");
+        long tapped = System.nanoTime();
+        assertExecutedIn("us", ann.ok("POST", LIKES, "", KEY, "k"));
+        ann.ok("DELETE", LIKES, "");
+        stop("us");
+
+        assertRefused(ann.call("POST", LIKES, "", KEY, "k"));
+        assertRefused(ann.call("POST", LIKES, "", KEY, "k", AGE, "0"));
+        // The margin covers the time in transit, which a client's age omits.
+        HttpResponse<String> aged = ann.ok("POST", LIKES, "", KEY, "k", AGE, millisSince(tapped - 60_000_000_000L));
+
+        assertThat(aged.body()).contains("\"superseded\":true");
+        assertExecutedIn("eu", aged);
+        assertThat(ann.get(LIKES).flag("liked")).isFalse();
+    }
+
+    @Test
+    void retriedCommentIsNotDuplicated() {
+        start("us");
+        String like =
+                COMMENTS + "/" + ann.json("POST", COMMENTS, HELLO, KEY, "k").text("id") + "/like";
+        stop("us");
+
+        assertRefused(ann.call("POST", COMMENTS, HELLO, KEY, "k"));
+        assertRefused(ann.call("POST", COMMENTS, HELLO, KEY, "k", AGE, "500"));
+        assertRefused(ann.call("POST", COMMENTS, "{\"text\":\"hello\",\"id\":null}", KEY, "k"));
+        assertRefused(ann.call("PUT", like, "", KEY, "l"));
+
+        assertThat(ann.get(COMMENTS).list("comments")).hasSize(1);
+    }
+
+    @Test
+    void writesThatDoNotDependOnAKeyFailOverAndNameTheirRegion() {
+        start("us");
+        String withId = "{\"text\":\"hello\",\"id\":\"" + CommentIds.generate(Instant.now()) + "\"}";
+        String comment =
+                COMMENTS + "/" + ann.json("POST", COMMENTS, withId, KEY, "k").text("id");
+        stop("us");
+
+        HttpResponse<String> like = ann.ok("POST", LIKES, "");
+        assertExecutedIn("eu", like);
+        assertThat(like.headers().allValues("Likewise-Node")).containsExactly("eu-1");
+        assertExecutedIn("eu", ann.ok("POST", COMMENTS, withId, KEY, "k"));
+        assertExecutedIn("eu", ann.ok("PUT", comment + "/like", "", KEY, "l", AGE, "500"));
+        assertExecutedIn("eu", ann.ok("PATCH", comment, "{\"text\":\"bye\"}", KEY, "ignored"));
+        assertThat(ann.get(COMMENTS).list("comments")).hasSize(1);
+    }
+
+    @Test
+    void retriedBatchFailsOverOnlyWithAges() {
+        start("us");
+        String line = "{\"user\":\"ann\",\"post\":\"p\",\"action\":\"like\",\"key\":\"k\"}";
+        assertThat(batch(line).body()).contains("\"changed\":1");
+        ann.ok("DELETE", LIKES, "");
+        stop("us");
+
+        assertRefused(batch(line));
+        assertThat(batch(line.replace("}", ",\"age_ms\":600000}")).body()).contains("\"accepted\":1");
+
+        assertThat(ann.get(LIKES).flag("liked")).isFalse();
+    }
+
+    private HttpResponse<String> batch(String lines) {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + gateway.httpAddress().getPort() + "/v1/likes:batch"))
+                .version(HttpClient.Version.HTTP_1_1)
+                .header("Content-Type", "application/x-ndjson")
+                .POST(HttpRequest.BodyPublishers.ofString(lines))
+                .build();
+        return HttpClient.newHttpClient()
+                .sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .join();
+    }
+
+    @Test
+    void keyedLikeFailsOverToASibling() {
+        cell = cells.cell("a", "us", "eu");
+        String sibling = TestCells.adminUrl(cell.start(cell.config("us", "us-2").with("cell", "a")));
+        connect(cells.gateway(cells.config("us")
+                .with(
+                        "cell-url",
+                        "a=" + TestCells.adminUrl(cell.get("us")),
+                        "a=" + TestCells.adminUrl(cell.get("eu")),
+                        "a=" + sibling)));
+        eventually(() -> assertThat(ann.json("POST", LIKES, "", KEY, "k").text("durability"))
+                .isEqualTo("region"));
+        stop("us");
+
+        eventually(
+                () -> assertThat(ann.ok("POST", LIKES, "", KEY, "k").headers().firstValue("Idempotent-Replayed"))
+                        .contains("true"));
+    }
+
+    @Test
+    void gatewayInARegionWithoutNodesUsesTheKeysOfTheFirstRegion() {
+        start("ap");
+        for (int user = 0; user < 10; user++) {
+            assertExecutedIn("eu", Client.of(gateway, "a", user).ok("POST", LIKES, "", KEY, "k"));
+        }
+        stop("eu");
+
+        assertRefused(ann.call("POST", LIKES, "", KEY, "k"));
+        assertExecutedIn("us", ann.ok("POST", LIKES, ""));
+    }
+}

@@ -3849,7 +3849,7 @@ components:
     Tap:
       description: >-
         `reactions` and `mine` are present if the tap names a reaction, or if the post has received reactions other than
-        the plain like.
+        the plain like. A gateway that cannot reach all cells omits `count`, `display`, `approx` and `reactions`.
       type: object
       required: [post, user, liked, changed, version, durability]
       if:
@@ -3857,8 +3857,8 @@ components:
       then:
         not:
           required: [count]
-      else:
-        required: [count, display, approx]
+      dependentRequired:
+        count: [display, approx]
       properties:
         post:
           type: string

@@ -31,8 +31,9 @@ export const isObject = (value) => typeof value === 'object' && value !== null;
 /** Returns whether a value is a valid count. A proxy's `{}` or a message from a later version may not be. */
 export const isCount = (value) => isObject(value) && (value.hidden === true || Number.isSafeInteger(value.count));
 
-/** Returns whether a value is a valid count with `liked`, such as the response to a tap. */
-export const isLike = (value) => isCount(value) && typeof (value.current ?? value.liked) === 'boolean';
+/** Returns whether a value is a valid response to a tap. It has no count if a gateway cannot reach all cells. */
+export const isLike = (value) => (isCount(value) || (typeof value?.changed === 'boolean' && !('count' in value)))
+  && typeof (value.current ?? value.liked) === 'boolean';
 
 /** Returns why a node would reject a post id, and with it the whole request, or null if the id is valid. */
 export function validatePostId(id) {

@@ -1,7 +1,7 @@
 // The write path: applies a tap optimistically, debounces it, and retries it until a node accepts or rejects it.
 
 import { backoff, readStored, userKey, writeStored } from './options.js';
-import { DAY_MS, isTransient, newIdempotencyKey } from './protocol.js';
+import { DAY_MS, isCount, isTransient, newIdempotencyKey } from './protocol.js';
 
 const SIGNING_KEY_WAIT_MS = 600_000; // how long a tap waits for a node to receive the signing key of its token
 
@@ -115,12 +115,14 @@ export class TapSender {
   #applyResponse(post, body) {
     post.outcomeUnknown = false;
     post.tapResponses += 1;
+    const wasLiked = post.serverLiked === true;
     post.serverLiked = body.current ?? body.liked; // the result of this tap, or of a later one
     // If a user may have several reactions, they are independent of the like, so this response does not cover them.
     if (post.details.several_reactions) delete body.reactions;
     else post.ownReactions = body.mine ?? [];
     post.isAheadOfRegion = body.superseded === true; // this region may not have the newer tap yet
-    post.applyCount(body);
+    if (isCount(body)) post.applyCount(body);
+    else if (post.serverCount !== null) post.serverCount += Number(post.serverLiked) - Number(wasLiked);
     // Delay the next poll, because caches may not include the tap yet.
     post.dueAt = Math.max(post.dueAt, this.#options.now() + this.#options.livePollMs);
   }

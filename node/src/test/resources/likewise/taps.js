@@ -52,6 +52,16 @@ export const tests = {
     }
   },
 
+  async responseWithoutCountKeepsTheCountShown() {
+    const { clock, net, client } = await reading();
+    net.once(isTap, () => response(201, { liked: true, changed: true }));
+    client.like('p');
+    await clock.advance(DEBOUNCE);
+    const { liked, count, hidden, pending } = client.state('p');
+    equal([liked, count, hidden, pending], [true, 8, false, false]);
+    equal(net.taps.length, 1, 'taps');
+  },
+
   async errorWithoutProblemBodyIsStillRejection() {
     const { clock, net, client } = await reading();
     net.once(isTap, () => response(404, null));

@@ -50,8 +50,8 @@ public record Counts(Map<String, PostCountView> posts, Optional<Instant> asOf, L
     /**
      * The count of one post.
      *
-     * @param count 0 if it is hidden
-     * @param display the short form; empty if the count is hidden
+     * @param count 0 if it is hidden or unknown
+     * @param display the short form; empty if the count is hidden or unknown
      * @param approx whether {@code display} is rounded
      * @param hidden whether the author or the viewer hides the count
      * @param liked whether the user likes the post, if the user is known
@@ -72,10 +72,12 @@ public record Counts(Map<String, PostCountView> posts, Optional<Instant> asOf, L
             long viewers) {
         static PostCountView of(JsonObject json) {
             boolean hidden = json.optionalFlag("hidden");
+            // A gateway that cannot reach all cells responds to a tap without a count.
+            boolean omitted = hidden || (json.has("changed") && !json.has("count"));
             return new PostCountView(
-                    hidden ? 0 : json.number("count"),
-                    hidden ? "" : json.text("display"),
-                    !hidden && json.flag("approx"),
+                    omitted ? 0 : json.number("count"),
+                    omitted ? "" : json.text("display"),
+                    !omitted && json.flag("approx"),
                     hidden,
                     json.has("liked") ? Optional.of(json.flag("liked")) : Optional.empty(),
                     reactionsIn(json),

@@ -175,9 +175,10 @@ public abstract class TapCommand extends ClientCommand {
     }
 
     private static String count(TapReceived tap) {
-        return tap.counted().hidden()
-                ? "count hidden"
-                : Text.count(tap.counted().count(), "like");
+        if (tap.counted().display().isEmpty()) {
+            return tap.counted().hidden() ? "count hidden" : "count unknown";
+        }
+        return Text.count(tap.counted().count(), "like");
     }
 
     private static String where(NodeResponse<TapReceived> response) {

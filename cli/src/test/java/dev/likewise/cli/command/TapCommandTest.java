@@ -95,6 +95,15 @@ class TapCommandTest {
     }
 
     @Test
+    void missingCountIsReportedAsUnknown() {
+        us.respondOnceWith(Reply.json("{\"liked\":true,\"changed\":true,\"version\":\"v\",\"durability\":\"node\"}"));
+
+        assertThat(CommandRun.of("like", "p1", "--user", "u1", "--url", us.url())
+                        .out())
+                .isEqualTo("p1 is now liked by u1: count unknown (us/us-1, on one disk)\n");
+    }
+
+    @Test
     void supersededTapIsReported() {
         us.respondOnceWith(
                 Reply.json("{\"liked\":false,\"changed\":false,\"superseded\":true,\"count\":0,\"display\":\"0\","

@@ -60,8 +60,12 @@ public interface NodeView extends ServerView {
     /** Returns what this node and the other members are known to have. */
     Stability stability();
 
-    /** Returns, for each replica, a comma-separated list of its applied sequence numbers in the shards of a post. */
     @Override
+    default SortedMap<String, String> applied(Subject post, Reads read) {
+        return applied(post);
+    }
+
+    /** Returns, for each replica, a comma-separated list of its applied sequence numbers in the shards of a post. */
     default SortedMap<String, String> applied(Subject post) {
         List<ShardView> all = shards();
         List<VersionVector> applied = IntStream.of(placement().shardsOf(post))

@@ -42,8 +42,12 @@ public interface ServerView {
 
     List<PeerStatus> peers();
 
-    /** Returns, for each replica, how far its log is applied in the shards of a post. May block. */
-    SortedMap<String, String> applied(Subject post);
+    /**
+     * Returns, for each replica, how far its log is applied in the shards of a post.
+     *
+     * @param read the values that a {@link ReadRunner} has supplied, through which a gateway waits for its cells
+     */
+    SortedMap<String, String> applied(Subject post, Reads read);
 
     /** Returns the members of a region from which nothing has ever been received, so that counts still wait for them. */
     List<String> neverSeen(String region);

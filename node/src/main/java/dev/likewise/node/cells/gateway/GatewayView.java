@@ -10,6 +10,7 @@ import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.PeerStatus;
+import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.ServerView;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.Settings.ReplicationSettings;
@@ -38,6 +39,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class GatewayView implements ServerView {
     private static final Freshness UNKNOWN = new Freshness(Instant.EPOCH, new TreeSet<>(), Map.of());
+
+    /** The approximate memory of one cell's log positions. */
+    private static final int APPLIED_BYTES = 1 << 10;
 
     private record AsOfSample(long atNanos, Instant asOf) {}
 
@@ -281,13 +285,19 @@ final class GatewayView implements ServerView {
     }
 
     @Override
-    public SortedMap<String, String> applied(Subject post) {
+    public SortedMap<String, String> applied(Subject post, Reads read) {
         Call call = Call.newBuilder().setApplied(post.id()).build();
+        long bytes = (long) cells.map().cells().size() * APPLIED_BYTES;
+        List<Cells.CellReply> replies = FetchedValues.of(read)
+                .await(
+                        call,
+                        bytes,
+                        all -> bytes,
+                        () -> cells.withMap(map -> CellResponses.all(map.cells().stream()
+                                .map(cell -> cells.callCell(cell, null, call))
+                                .toList())));
         SortedMap<String, String> applied = new TreeMap<>();
-        CellResponses.await(cells.withMap(map -> CellResponses.all(map.cells().stream()
-                        .map(cell -> cells.callCell(cell, null, call))
-                        .toList())))
-                .forEach(replied -> applied.putAll(replied.reply().getAppliedMap()));
+        replies.forEach(replied -> applied.putAll(replied.reply().getAppliedMap()));
         return applied;
     }
 

@@ -222,8 +222,9 @@ public final class RemoteWrites implements Writes {
      * The result of {@link #sendTap}.
      *
      * @param node the node that has executed the tap; empty if the response is a refusal
+     * @param partsAreLate whether another cell has not sent its part of the count in time
      */
-    public record TapReply(ForwardResponseFrame response, Optional<ReplicaId> node) {}
+    public record TapReply(ForwardResponseFrame response, Optional<ReplicaId> node, boolean partsAreLate) {}
 
     /**
      * Sends a tap to its user's home node, and meanwhile fetches the other cells' parts of its count.
@@ -248,16 +249,16 @@ public final class RemoteWrites implements Writes {
                                 .setTap(tap)),
                 0);
         return write.start()
-                .thenApply(replied -> new TapReply(replied.reply().getResponse(), Optional.of(replied.node())))
-                .thenCompose(response -> others.isDone()
-                        ? CompletableFuture.completedFuture(response)
-                        : others.handle((known, failed) -> response)
-                                .completeOnTimeout(withoutCount(response), PARTS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+                .thenCompose(replied -> others.handle((known, failed) -> false)
+                        .completeOnTimeout(true, PARTS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .thenApply(
+                                late -> new TapReply(replied.reply().getResponse(), Optional.of(replied.node()), late)))
                 .exceptionally(failure -> new TapReply(
                         ForwardResponseFrame.newBuilder()
                                 .setProblem(problem(failure).toForward())
                                 .build(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        false));
     }
 
     private static ServiceException ageUnknown() {
@@ -268,14 +269,6 @@ public final class RemoteWrites implements Writes {
         return cells.map().isComplete()
                 ? cells.map().cellOf(UserRange.positionOf(key)).range()
                 : UserRange.NONE;
-    }
-
-    private static TapReply withoutCount(TapReply reply) {
-        return new TapReply(
-                reply.response().toBuilder()
-                        .setTap(reply.response().getTap().toBuilder().setHidden(true))
-                        .build(),
-                reply.node());
     }
 
     private static ServiceException problem(Throwable failure) {

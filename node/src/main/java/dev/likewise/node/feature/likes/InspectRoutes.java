@@ -81,25 +81,29 @@ final class InspectRoutes {
         Subject post = Subject.post(request.pathId("post"));
         services.credentials().requireScope(request, SCOPE);
         String viewer = request.caller().user();
-        services.respondFromDisk(responder, () -> LikeResponses.ok(LikeResponses.NO_STORE, readVector(post, viewer)));
+        // Read the lag and the positions first. Otherwise they could cover taps that the counter entries lack.
+        Map<String, Long> lagMillis = new TreeMap<>(view.freshness().lagMillis());
+        likes.reader()
+                .respondCold(
+                        responder,
+                        reader ->
+                                LikeResponses.ok(LikeResponses.NO_STORE, readVector(reader, post, viewer, lagMillis)));
     }
 
-    private VectorView readVector(Subject post, String viewer) {
-        // Read the positions and the lag first. Otherwise they could cover taps that the counter entries lack.
-        Map<String, String> applied = view.applied(post);
-        Map<String, Long> lagMillis = new TreeMap<>(view.freshness().lagMillis());
-        if (likes.reader().isHidden(post.id(), viewer)) {
+    private VectorView readVector(LikeReader reader, Subject post, String viewer, Map<String, Long> lagMillis) {
+        Map<String, String> applied = view.applied(post, reader.reads());
+        if (reader.isHidden(post.id(), viewer)) {
             return new VectorView(
                     post.id(), true, Optional.empty(), Optional.empty(), Optional.empty(), 0, applied, lagMillis);
         }
-        PnVector entries = likes.reader().counterEntries(post);
+        PnVector entries = reader.counterEntries(post);
         return new VectorView(
                 post.id(),
                 false,
                 Optional.of(entries.count()),
                 Optional.of(entries.raw()),
                 Optional.of(byRegion(entries)),
-                likes.reader().register(RegisterKey.base(post.id())).weight(),
+                reader.register(RegisterKey.base(post.id())).weight(),
                 applied,
                 lagMillis);
     }
@@ -129,11 +133,12 @@ final class InspectRoutes {
                 request.pathId("post"), Query.checkedAccountOrVisitor("user", request.pathText("user")));
         services.writes().requireInThisCell(key);
         services.credentials().requireScope(request, SCOPE);
-        services.respondFromDisk(responder, () -> LikeResponses.ok(LikeResponses.NO_STORE, readRegister(key)));
+        likes.reader()
+                .respondCold(responder, reader -> LikeResponses.ok(LikeResponses.NO_STORE, readRegister(reader, key)));
     }
 
-    private RegisterView readRegister(RegisterKey key) {
-        LwwRegister register = likes.reader().register(key);
+    private static RegisterView readRegister(LikeReader reader, RegisterKey key) {
+        LwwRegister register = reader.register(key);
         Optional<Stamp> stamp = register.isNever() ? Optional.empty() : Optional.of(register.stamp());
         return new RegisterView(
                 key.subject().id(),

@@ -111,15 +111,17 @@ public final class LikeResponses {
         if (outcome.kind() == TapOutcome.TapEffect.SUPERSEDED) {
             json.raw(SUPERSEDED);
         }
-        count(json.raw(','), outcome.count(), response.hidden());
+        if (response.hidden() || response.showsCounts()) {
+            count(json.raw(','), outcome.count(), response.hidden());
+        }
         version(json, outcome.version())
                 .raw(DURABILITY)
                 .plain(response.durability().label())
                 .raw('"');
         response.current().ifPresent(liked -> json.raw(CURRENT).bool(liked));
         response.reactions()
-                .ifPresent(tally ->
-                        reactions.appendMine(response.hidden() ? json : reactions.appendCounts(json, tally), tally));
+                .ifPresent(tally -> reactions.appendMine(
+                        response.showsCounts() ? reactions.appendCounts(json, tally) : json, tally));
         return json;
     }
 

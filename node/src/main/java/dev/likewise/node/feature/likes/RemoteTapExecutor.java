@@ -41,21 +41,21 @@ final class RemoteTapExecutor implements TapExecutor {
 
     private void send(TapRequest tap, TapCallback callback) {
         cells.sendTap(tap, callback.keyName())
-                .thenAccept(reply -> callback.executor()
-                        .execute(() -> callback.guard(() ->
-                                respond(tap, TapResponse.of(tap.key(), reply.response(), reply.node()), callback))));
+                .thenAccept(reply ->
+                        callback.executor().execute(() -> callback.guard(() -> respond(tap, reply, callback))));
     }
 
     /**
      * Responds with the total count. The tap is already durable, so if another cell is unreachable, the user still
      * receives a response, but without a count.
      */
-    private void respond(TapRequest tap, TapResponse fromCell, TapCallback callback) {
-        if (fromCell.hidden()) {
-            callback.complete(fromCell);
+    private void respond(TapRequest tap, RemoteWrites.TapReply reply, TapCallback callback) {
+        TapResponse fromCell = TapResponse.of(tap.key(), reply.response(), reply.node());
+        if (fromCell.hidden() || reply.partsAreLate()) {
+            callback.complete(fromCell.withUnknownCount());
             return;
         }
-        Requester lenient = callback.onRefusal(problem -> callback.complete(fromCell.withoutCounts()));
+        Requester lenient = callback.onRefusal(problem -> callback.complete(fromCell.withUnknownCount()));
         lenient.guard(() -> reader.run(lenient, from -> callback.complete(withTotalCount(tap, fromCell, from))));
     }
 

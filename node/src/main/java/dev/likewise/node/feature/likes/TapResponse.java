@@ -52,6 +52,15 @@ public record TapResponse(
         return new TapResponse(key, outcome, durability, true, replayed, current, reactions, node);
     }
 
+    /** For a gateway that lacks another cell's part of the count. */
+    TapResponse withUnknownCount() {
+        return withCounts(TapOutcome.COUNT_UNKNOWN, hidden, reactions);
+    }
+
+    boolean showsCounts() {
+        return !hidden && outcome.count() != TapOutcome.COUNT_UNKNOWN;
+    }
+
     TapResponse withCounts(long count, boolean isHidden, Optional<Reactions.ReactionTally> tally) {
         return new TapResponse(key, outcome.withCount(count), durability, isHidden, replayed, current, tally, node);
     }

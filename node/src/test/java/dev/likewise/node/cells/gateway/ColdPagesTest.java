@@ -155,6 +155,42 @@ class ColdPagesTest {
     }
 
     @Test
+    void inspectionsThatWaitForAStoppedCellHoldNoThread() {
+        Gateway gateway = cells.gateway(config());
+        Client ofA = Client.of(gateway, "a", 0);
+        String register = "/v1/posts/p/likers/" + Client.of(gateway, "b", 0).user();
+        CellLink toB = freezeLinkToB(gateway);
+
+        List<CompletableFuture<HttpResponse<String>>> waiting = Stream.of("/v1/posts/p/vector", register)
+                .map(path -> ofA.send("GET", path, ""))
+                .toList();
+        eventually(() -> assertThat(toB.calls()).isEqualTo(waiting.size()));
+
+        ofA.ok("PUT", "/v1/posts/q/settings", HIDE);
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
+        thawed.complete(null);
+        assertThat(waiting).allMatch(read -> read.join().statusCode() == 200);
+    }
+
+    @Test
+    void tapOmitsAnUnknownCountWithoutCallingItHidden() {
+        Gateway gateway = cells.gateway(config());
+        Client ofA = Client.of(gateway, "a", 0);
+        Client hidesCounts = Client.of(gateway, "a", 1);
+        hidesCounts.ok("PUT", "/v1/me/settings", "{\"hide_counts\":true}");
+        freezeLinkToB(gateway);
+
+        assertThat(ofA.json("POST", "/v1/posts/p/likes", "{\"reaction\":\"😂\"}")
+                        .members())
+                .containsEntry("liked", true)
+                .containsKey("mine")
+                .doesNotContainKeys("hidden", "count", "reactions");
+        assertThat(hidesCounts.json("POST", "/v1/posts/p/likes", "").members())
+                .containsEntry("hidden", true)
+                .doesNotContainKeys("count");
+    }
+
+    @Test
     void readsBeyondTheBudgetAreShedWhileCachedOnesSucceed() {
         Gateway gateway =
                 cells.gateway(config().with("requests-bytes-max", "1MiB").with("count-cache", "1min"));

@@ -206,6 +206,7 @@ class GatewayTest {
         assertThat(unknownPost.json().has("count"))
                 .as("a partial count is omitted")
                 .isFalse();
+        assertThat(unknownPost.json().members()).doesNotContainKey("hidden");
         assertThat(count(gateway, "q", null).status()).isEqualTo(503);
     }
 

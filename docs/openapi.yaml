@@ -2833,7 +2833,9 @@ paths:
       summary: Erase users and posts
       description: >-
         Asks all regions to erase up to 1,000 users and 1,000 posts. This cannot be undone. See
-        `docs/how-to/operate/erasure.md`.
+        `docs/how-to/operate/erasure.md`. With cells, send the request to every cell, with that cell's `range_from` and
+        `range_to`. The response is 421 if the range is not the node's, or if the request has no range and another cell
+        may have some of the data.
       requestBody:
         required: true
         content:
@@ -2852,6 +2854,8 @@ paths:
         "403":
           $ref: "#/components/responses/Problem"
         "415":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/TryAgain"
@@ -5606,6 +5610,12 @@ components:
         dry_run:
           type: boolean
           description: Only report the progress of these erasures.
+        range_from:
+          type: integer
+          description: The start of the range that the caller expects this cell to own; see `GET /v1/admin/cells`.
+        range_to:
+          type: integer
+          description: The first position after that range.
     ErasureProof:
       type: string
       pattern: "^(user|post)-[0-9a-f]{32}$"

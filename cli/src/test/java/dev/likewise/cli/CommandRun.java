@@ -59,6 +59,11 @@ public final class CommandRun {
                 Map.of("NO_COLOR", "1"), true, new SkippingTime(), question -> Optional.of(response), arguments);
     }
 
+    /** Like {@link #withNodes}, with a user at the prompt. */
+    public static CommandRun prompting(Prompt user, String... arguments) {
+        return new CommandRun(Map.of("NO_COLOR", "1"), true, Time.SYSTEM, user, arguments);
+    }
+
     /** Runs against real nodes, which need real time between polls. */
     public static CommandRun withNodes(String... arguments) {
         return withNodes(Map.of(), arguments);

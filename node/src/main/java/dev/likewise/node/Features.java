@@ -69,7 +69,7 @@ final class Features {
                 new TrendingFeature(likes, node.hotPosts()),
                 new ChangesFeature(node.events(), view, cell, likes),
                 new ImportRoute(node.writes(), cell, node.reads(), view, services.clock(), services.pool()),
-                new ErasureFeature(node.erasures()),
+                new ErasureFeature(node.erasures(), cell),
                 local.siblings(),
                 new GatewayLinks(
                         new GatewayLinks.NodeParts(view, cell, node.idempotencyRecords(), local.gateways()), services),

@@ -3,6 +3,7 @@ package dev.likewise.cli.client;
 import dev.likewise.cli.client.NodeClient.FeedPage;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Backups.Backup;
 import dev.likewise.node.api.CellStatus;
@@ -309,8 +310,9 @@ public final class AdminClient implements AutoCloseable {
      * Submits erasure requests for users and posts, or with {@code dryRun} only returns their progress.
      *
      * @param erasures at most {@link Erasures#REQUESTS_MAX}, users first
+     * @param range the users that the node's cell must own, or it rejects the request
      */
-    public NodeResponse<Erasures.ErasureRequests> erase(List<Erasure> erasures, boolean dryRun) {
+    public NodeResponse<Erasures.ErasureRequests> erase(List<Erasure> erasures, UserRange range, boolean dryRun) {
         Map<String, Object> wanted = new LinkedHashMap<>();
         for (Erasure.ErasureKind kind : Erasure.ErasureKind.values()) {
             wanted.put(
@@ -320,6 +322,8 @@ public final class AdminClient implements AutoCloseable {
                             .map(Erasure::id)
                             .toList());
         }
+        wanted.put("range_from", range.from());
+        wanted.put("range_to", range.to());
         wanted.put("dry_run", dryRun);
         return caller.send(post("erasures", wanted), Erasures.ErasureRequests.class);
     }

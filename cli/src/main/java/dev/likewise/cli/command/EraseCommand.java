@@ -3,7 +3,6 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.Confirmation;
-import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.dump.IdDamage;
 import dev.likewise.cli.shell.ExitCode;
@@ -199,6 +198,7 @@ public final class EraseCommand extends ClientCommand {
         }
         confirmation.require(
                 shell, "would remove " + what + ", permanently and in all regions.", "erase", "nothing was removed");
+        cells.requireSameRanges();
         String audit = recordProofs(erasures.stream().map(Erasure::proof).toList(), output);
         List<String> acceptedBy = replicas(cells);
         submit(cells, erasures, false);
@@ -230,7 +230,7 @@ public final class EraseCommand extends ClientCommand {
     /** Calls every cell, because a post has likes in all of them and a user has comments in the first. */
     private static ErasureRequests submit(CellNodes cells, List<Erasure> erasures, boolean dryRun) {
         return cells.parts().stream()
-                .map(part -> submit(part.node(), erasures, dryRun))
+                .map(part -> submit(part, erasures, dryRun))
                 .reduce(EraseCommand::sum)
                 .orElseThrow();
     }
@@ -259,11 +259,11 @@ public final class EraseCommand extends ClientCommand {
     }
 
     /** Sends the erasures in batches and combines the responses. */
-    private static ErasureRequests submit(AdminClient node, List<Erasure> erasures, boolean dryRun) {
+    private static ErasureRequests submit(CellNodes.Part cell, List<Erasure> erasures, boolean dryRun) {
         List<ErasureRequests> parts = inBatches(
                 erasures,
                 Erasures.REQUESTS_MAX,
-                piece -> node.erase(piece, dryRun).value());
+                piece -> cell.node().erase(piece, cell.range(), dryRun).value());
         return combine(parts.stream().flatMap(part -> part.erasures().stream()).toList(), parts);
     }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Shell.Prompt;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -131,6 +133,32 @@ class CellsCommandTest {
                         == 2);
         succeeds("export", export.toString(), "--admin", admin(a));
         succeeds("import", export.toString(), "--check", "--admin", admin(a));
+    }
+
+    @Test
+    void eraseDoesNothingIfACellSplitsDuringItsPrompt() throws IOException {
+        succeeds("import", likes(), "--admin", admin(a));
+        Node c = first.start(first.config("eu", "eu-c").with("cell", "c"));
+        Prompt slowUser = question -> {
+            await().ignoreExceptions()
+                    .untilAsserted(() -> a.splits()
+                            .split("c", List.of(admin(c)))
+                            .toCompletableFuture()
+                            .get());
+            await().until(() -> c.cell().range().from() > 0
+                    && !a.cell().isSplitting()
+                    && !c.cell().isSplitting());
+            return Optional.of("erase");
+        };
+
+        CommandRun erase = CommandRun.prompting(slowUser, "erase", "--post", "p", "--admin", admin(a));
+
+        assertThat(erase.exitCode()).as(erase.toString()).isEqualTo(ExitCode.REFUSED);
+        assertThat(erase.err()).contains("a cell was split", "run this again");
+        assertThat(erase.out()).doesNotContain("proof");
+        assertThat(succeeds("erase", "--post", "p", "--yes", "--admin", admin(a))
+                        .lines())
+                .contains("removed 40 likes of 1 post");
     }
 
     @Test

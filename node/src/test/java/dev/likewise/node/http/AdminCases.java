@@ -239,6 +239,11 @@ final class AdminCases {
         return List.of(
                 request,
                 request.named("a dry run of an erasure request").sendingJson("{\"users\":[\"u1\"],\"dry_run\":true}"),
+                request.named("an erasure request with the range of its cell")
+                        .sendingJson("{\"users\":[\"u1\"],\"range_from\":0,\"range_to\":4294967296}"),
+                request.named("an erasure request that needs another cell")
+                        .after(NodeFixtures::twoCells)
+                        .refused(421, "misdirected"),
                 request.named("an erasure request without users or posts")
                         .sendingJson("{}")
                         .refusedFor("users"),

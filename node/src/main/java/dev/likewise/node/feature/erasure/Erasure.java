@@ -9,6 +9,7 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.security.Pseudonyms;
 import dev.likewise.replication.store.StoredRegister;
@@ -52,6 +53,14 @@ public record Erasure(ErasureKind kind, String id) {
     /** Returns the key of the request. */
     public RegisterKey requestKey() {
         return new RegisterKey(kind.requests(), id);
+    }
+
+    /**
+     * Returns whether a cell with this range has all the data. A post has likes in every cell, and a user has data in
+     * their own cell and in the first.
+     */
+    boolean isWithin(UserRange range) {
+        return kind == ErasureKind.POST ? range.isAll() : range.contains(0) && range.contains(UserRange.positionOf(id));
     }
 
     /** Returns the kind, a hyphen, and the first 128 bits of the id's SHA-256. A proof can confirm a guessed id. */

@@ -1,6 +1,8 @@
 package dev.likewise.node.feature.erasure;
 
+import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.HttpServer;
@@ -19,10 +21,12 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** The admin routes that erase users and posts. Ids are sent only in request bodies, because proxies log paths. */
-public record ErasureFeature(Erasures erasures) implements Feature {
+public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature {
     private static final String USERS = "users";
     private static final String POSTS = "posts";
     private static final String DRY_RUN = "dry_run";
+    private static final String RANGE_FROM = "range_from";
+    private static final String RANGE_TO = "range_to";
     private static final String PROOFS = "proofs";
     private static final String REPAIR = "repair";
     private static final int RETRY_SECONDS = 1;
@@ -47,7 +51,7 @@ public record ErasureFeature(Erasures erasures) implements Feature {
     /** {@code POST /v1/admin/erasures}: responds once the requests are durable. */
     void erase(Request request, Responder responder) {
         JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(USERS, POSTS, DRY_RUN));
+        fields.requireOnly(Set.of(USERS, POSTS, DRY_RUN, RANGE_FROM, RANGE_TO));
         List<Erasure> all = new ArrayList<>();
         fields.strings(USERS, Erasures.REQUESTS_MAX)
                 .forEach(user ->
@@ -56,10 +60,32 @@ public record ErasureFeature(Erasures erasures) implements Feature {
         if (all.isEmpty()) {
             throw ServiceException.field(USERS, "users, posts: both are empty (expected: at least one id)");
         }
-        if (fields.flag(DRY_RUN, false)) {
-            respond(responder, erasures.status(all), ErrorCode.NOT_READABLE);
-        } else {
-            respond(responder, erasures.erase(all), ErrorCode.NOT_WRITABLE);
+        boolean dryRun = fields.flag(DRY_RUN, false);
+        requireRightCell(fields, all);
+        CompletionStage<?> result = dryRun ? erasures.status(all) : erasures.erase(all);
+        result.whenComplete((response, failure) -> responder.guard(() -> {
+            // The cell may have split while the request was waiting.
+            requireRightCell(fields, all);
+            respond(responder, result, dryRun ? ErrorCode.NOT_READABLE : ErrorCode.NOT_WRITABLE);
+        }));
+    }
+
+    /**
+     * A caller that states a range calls every cell, and misses none if all its ranges are current. Any other caller
+     * takes the response for the whole erasure, so this cell must have all the data.
+     */
+    private void requireRightCell(JsonFields fields, List<Erasure> all) {
+        UserRange own = cell.range();
+        long from = fields.integer(RANGE_FROM, 0);
+        long to = fields.integer(RANGE_TO, UserRange.POSITIONS);
+        boolean statesRange = fields.has(RANGE_FROM) || fields.has(RANGE_TO);
+        boolean isRight = statesRange
+                ? from == own.from() && to == own.to()
+                : all.stream().allMatch(erasure -> erasure.isWithin(own));
+        if (!isRight) {
+            throw cell.misdirected("this cell has only the users " + own + ", so the erasure would be incomplete: run"
+                    + " 'likewise erase', or send the request to every cell with the current range_from and range_to"
+                    + " of that cell (see GET /v1/admin/cells)");
         }
     }
 

@@ -15,6 +15,7 @@ import dev.likewise.replication.stability.CausalBarrier;
 import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.NodeStore;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,12 +55,16 @@ public final class ErasureRounds {
     public record PassContext(Stability stability, UserRange range, boolean splitting, long wallMicros) {
         /**
          * Returns the member that processes the requests that a replica wrote. If all did, each would remove the same
-         * likes, and counts would briefly be far too low. During a split, each half needs its own.
+         * likes, and counts would briefly be far too low. During a split, each half needs its own. The half
+         * without the writer prefers the writer's region, because any other may be unreachable.
          */
         Optional<ReplicaId> workerFor(ReplicaId writer) {
             MemberTable members = stability.members();
             String cell = members.get(stability.self()).cell();
-            return Stream.concat(Stream.of(members.successorOf(writer)), members.active().stream())
+            ReplicaId first = members.successorOf(writer);
+            Stream<ReplicaId> others = members.active().stream()
+                    .sorted(Comparator.comparing(member -> !member.region().equals(first.region())));
+            return Stream.concat(Stream.of(first), others)
                     .filter(member -> !splitting || members.get(member).cell().equals(cell))
                     .findFirst();
         }

@@ -116,4 +116,21 @@ class ErasureInCellsTest {
         }
         await().until(() -> likes() == 18);
     }
+
+    /** The region {@code ap} sorts first, and its absence also keeps the split from completing. */
+    @Test
+    void bothHalvesOfASplitEraseWhileAnotherRegionIsUnreachable() throws Exception {
+        join("ap", "a");
+        join("ap", "b");
+        cluster.awaitConverged();
+        cluster.stop("ap-a");
+        beginSplit();
+        cluster.stop("ap-b");
+        await().until(() -> likes() == 20);
+
+        assertThat(erase(a, "\"posts\":[\"p\"]" + within(a.cell().range())).statusCode())
+                .isEqualTo(200);
+
+        await().untilAsserted(() -> assertThat(likes()).isZero());
+    }
 }

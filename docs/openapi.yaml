@@ -2786,6 +2786,46 @@ paths:
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/admin/cells:recover:
+    post:
+      operationId: recoverCell
+      tags: ["Admin: cells"]
+      security:
+        - {}
+        - adminToken: []
+      summary: Replace a lost cell
+      description: >-
+        Makes this cluster the cell that the node's setting names, and deletes the data of all other users. See
+        `docs/how-to/operate/recover-a-cell.md`.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                allow_empty:
+                  description: Whether to proceed although the node has no data.
+                  type: boolean
+                  default: false
+      responses:
+        "200":
+          description: The node serves the cell, and deletes the other users in the background.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Split"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/admin/backup:
     post:
       operationId: backUp
@@ -4544,7 +4584,7 @@ components:
           type: integer
     CellEntry:
       type: object
-      required: [name, version, from, urls]
+      required: [name, version, from, urls, stage, anchors, voters]
       properties:
         name:
           type: string
@@ -4554,6 +4594,20 @@ components:
           description: The cell's first position; 4294967296 if it has no users. It ends where the next cell begins.
           type: integer
         urls:
+          type: array
+          items:
+            type: string
+        stage:
+          description: Only a committed cell owns its users permanently.
+          type: string
+          enum: [proposed, aborting, committed]
+        anchors:
+          description: For a cell of the first map, its members at that time, which identify its data.
+          type: array
+          items:
+            type: string
+        voters:
+          description: For a cell that a split has committed, the members at the cutover.
           type: array
           items:
             type: string
@@ -4708,7 +4762,7 @@ components:
           description: The cell that splits; empty if none does.
         into:
           type: string
-          description: The new cell; empty if none splits.
+          description: The new cell; empty if none splits, or if the cell is being recovered.
         waits_for:
           type: array
           description: One sentence for each thing that this node waits for.
@@ -4716,7 +4770,7 @@ components:
             type: string
         scanned:
           type: integer
-          description: How many registers have been scanned for dropping, on the most advanced member.
+          description: How many rows have been scanned since the cutover, on the most advanced member.
         idle_seconds:
           type: integer
           description: How long no member has made progress.

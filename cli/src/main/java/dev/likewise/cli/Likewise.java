@@ -168,7 +168,7 @@ public final class Likewise extends CommandGroup {
                 "Cluster",
                 List.of(
                         command(cluster(shell), "Manage the replicas: members, peers, retire, audit, wait"),
-                        command(cells(shell), "Manage the cells: list, split, status, abort, urls")));
+                        command(cells(shell), "Manage the cells: list, split, status, abort, recover, urls")));
         sections.put("Test", testCommands(shell));
         sections.put(
                 "Other",
@@ -194,6 +194,7 @@ public final class Likewise extends CommandGroup {
                 .addSubcommand(command(new SplitCommand.StartSplit(shell), "Move half of a cell's users to a new cell"))
                 .addSubcommand(command(new SplitCommand.Status(shell), "Show the progress of a split"))
                 .addSubcommand(command(new SplitCommand.Abort(shell), "Abort a split"))
+                .addSubcommand(command(new SplitCommand.Recover(shell), "Replace a lost cell"))
                 .addSubcommand(command(new CellsCommand.Urls(shell), "Replace the URLs of a cell"));
     }
 

@@ -74,6 +74,7 @@ class CommandOptionsTest {
             new Use("cells split", ADMIN, "--into b --cell-url http://b:7080"),
             new Use("cells status", ADMIN, ""),
             new Use("cells abort", ADMIN, ""),
+            new Use("cells recover", ADMIN, ""),
             new Use("cluster retire", ADMIN, "eu/eu-1/0a"),
             new Use("erase", ADMIN + " --user", "--user u"),
             new Use("backup", ADMIN, "name"),

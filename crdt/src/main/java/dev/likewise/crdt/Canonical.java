@@ -35,6 +35,8 @@ public final class Canonical<T> {
             new Canonical<>(VersionVector::writeTo, VersionVector::readFrom);
     public static final Canonical<MemberTable> MEMBER_TABLE =
             new Canonical<>(MemberTable::writeTo, MemberTable::readFrom);
+    public static final Canonical<CellMap> CELL_MAP = new Canonical<>(CellMap::writeTo, CellMap::readFrom);
+    public static final Canonical<CellState> CELL_STATE = new Canonical<>(CellState::writeTo, CellState::readFrom);
 
     private final BiConsumer<T, Output> writer;
     private final Function<Input, T> reader;
@@ -95,6 +97,16 @@ public final class Canonical<T> {
 
         void text(String text) {
             bytes(Ids.utf8(text));
+        }
+
+        void strings(List<String> texts) {
+            count(texts.size());
+            texts.forEach(this::text);
+        }
+
+        void range(UserRange range) {
+            unsigned(range.from());
+            unsigned(range.to());
         }
 
         void bytes(byte[] some) {
@@ -182,6 +194,10 @@ public final class Canonical<T> {
                 strings.add(text());
             }
             return strings;
+        }
+
+        UserRange range() {
+            return new UserRange(unsigned(), unsigned());
         }
 
         ReplicaId replica() {

@@ -12,11 +12,8 @@ import java.util.List;
  * @param http the base URLs for clients
  * @param retired whether the replica is retired, which is permanent
  * @param cell the node's {@code cell} setting; versioned together with the addresses
- * @param left whether the replica's cell has left this cluster in a split. Such a replica is retired here but remains
- *     active in its own cluster, so it must not be told to re-bootstrap (ADR 0038).
  */
-public record ClusterMember(
-        long addressVersion, List<String> gossip, List<String> http, boolean retired, String cell, boolean left) {
+public record ClusterMember(long addressVersion, List<String> gossip, List<String> http, boolean retired, String cell) {
     /** The default cell name. */
     public static final String MAIN_CELL = "main";
 
@@ -31,21 +28,17 @@ public record ClusterMember(
             .thenComparing(ClusterMember::http, LEXICOGRAPHIC)
             .thenComparing(ClusterMember::cell);
 
-    // Flag bits of the canonical encoding.
-    private static final int RETIRED = 1;
-    private static final int LEFT = 2;
-
     /** Creates a member of the {@link #MAIN_CELL}. */
     public ClusterMember(long addressVersion, List<String> gossip, List<String> http, boolean retired) {
-        this(addressVersion, gossip, http, retired, MAIN_CELL, false);
+        this(addressVersion, gossip, http, retired, MAIN_CELL);
     }
 
     public ClusterMember {
         if (addressVersion < 0) {
             throw new IllegalArgumentException("address version: " + addressVersion + " (expected: >= 0)");
         }
-        if (!CellMap.isName(cell) || (left && !retired)) {
-            throw new IllegalArgumentException("a member whose cell has no valid name, or has left while it is active");
+        if (!CellMap.isName(cell)) {
+            throw new IllegalArgumentException("a member whose cell has no valid name");
         }
         gossip = List.copyOf(gossip);
         http = List.copyOf(http);
@@ -53,42 +46,29 @@ public record ClusterMember(
 
     /** Returns a retired copy of this member. */
     public ClusterMember asRetired() {
-        return new ClusterMember(addressVersion, gossip, http, true, cell, left);
+        return new ClusterMember(addressVersion, gossip, http, true, cell);
     }
 
-    ClusterMember asLeft() {
-        return new ClusterMember(addressVersion, gossip, http, true, cell, true);
-    }
-
-    /** Merges two entries. The newer addresses win, and the flags {@code retired} and {@code left} are sticky. */
+    /** Merges two entries. The newer addresses win, and a retirement is permanent. */
     public static ClusterMember merge(ClusterMember a, ClusterMember b) {
         ClusterMember newer = BY_ADDRESS_VERSION.compare(a, b) >= 0 ? a : b;
-        if (a.left || b.left) {
-            return newer.asLeft();
-        }
         return a.retired || b.retired ? newer.asRetired() : newer;
     }
 
     void writeTo(Canonical.Output out) {
         out.unsigned(addressVersion);
-        writeStrings(out, gossip);
-        writeStrings(out, http);
-        out.unsigned((retired ? RETIRED : 0) | (left ? LEFT : 0));
+        out.strings(gossip);
+        out.strings(http);
+        out.unsigned(retired ? 1 : 0);
         out.text(cell);
-    }
-
-    private static void writeStrings(Canonical.Output out, List<String> texts) {
-        out.count(texts.size());
-        texts.forEach(out::text);
     }
 
     static ClusterMember readFrom(Canonical.Input in) {
         long version = in.unsigned();
         List<String> gossip = in.strings();
         List<String> http = in.strings();
-        long flags = in.unsigned();
-        in.require((flags & ~(RETIRED | LEFT)) == 0, "an unknown flag");
-        String cell = in.text();
-        return new ClusterMember(version, gossip, http, (flags & RETIRED) != 0, cell, (flags & LEFT) != 0);
+        long retired = in.unsigned();
+        in.require(retired == 0 || retired == 1, "an unknown flag");
+        return new ClusterMember(version, gossip, http, retired == 1, in.text());
     }
 }

@@ -96,15 +96,6 @@ public final class CountingRule {
     }
 
     /**
-     * Removes a register that now belongs to another cell. Because the tombstone has no credits, each replica reverses
-     * its own credit, and it is harmless if two replicas drop the same register (ADR 0038).
-     */
-    public static LwwRegister drop(LwwRegister old, Stamp stamp) {
-        return new LwwRegister(
-                stamp, false, Credits.NONE, stamp.time(), old.body().removed());
-    }
-
-    /**
      * Returns the time that a new write to this register must exceed. A tombstone with credits reserves the timestamp
      * right after its own for {@link #settle}, so that settling never wins over a tap.
      */

@@ -8,31 +8,64 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * All replicas known to this node, including retired ones. The table is a grow-only map CRDT whose entries are merged
- * by {@link ClusterMember#merge}. Immutable, and sorted by id.
+ * All replicas known to this node, including retired ones, and the {@link CellState} of their cluster. The table is a
+ * grow-only map CRDT whose entries are merged by {@link ClusterMember#merge}. Immutable, and sorted by id.
  */
 public final class MemberTable {
     /** No members. */
-    public static final MemberTable EMPTY = new MemberTable(new TreeMap<>());
+    public static final MemberTable EMPTY = new MemberTable(new TreeMap<>(), CellState.NONE);
 
     private final NavigableMap<ReplicaId, ClusterMember> members;
+    private final CellState cell;
 
-    private MemberTable(NavigableMap<ReplicaId, ClusterMember> members) {
+    private MemberTable(NavigableMap<ReplicaId, ClusterMember> members, CellState cell) {
         this.members = members;
+        this.cell = cell;
     }
 
     /** Returns a copy with one member merged in. */
     public MemberTable with(ReplicaId id, ClusterMember member) {
         NavigableMap<ReplicaId, ClusterMember> changed = new TreeMap<>(members);
         changed.merge(id, member, ClusterMember::merge);
-        return new MemberTable(changed);
+        return new MemberTable(changed, cell);
     }
 
-    /** Merges the entries of each replica by {@link ClusterMember#merge}. */
+    /** Returns a copy with a cell state merged in. */
+    public MemberTable with(CellState state) {
+        return new MemberTable(members, CellState.merge(cell, state));
+    }
+
+    /**
+     * Returns a member's table with a cell map of the same installation merged in; the cluster must be a cell. If the
+     * map commits a split that this table knows and in which the member has voted, this is the member's cutover, after
+     * which it holds only its own half.
+     */
+    public MemberTable withMap(CellMap map, ReplicaId self) {
+        CellState next = cell.with(map);
+        UserRange held = cell.held();
+        return with(cell.receiver()
+                .flatMap(receiver -> next.map().entry(receiver.name()))
+                .filter(entry -> entry.from() == held.middle() && entry.voters().contains(self.toString()))
+                .map(entry -> entry.name().equals(get(self).cell())
+                        ? next.narrowedTo(entry.name(), held.halfWith(held.middle()))
+                        : next.narrowedTo(cell.name(), held.halfWith(held.from())))
+                .orElse(next));
+    }
+
+    public CellState cell() {
+        return cell;
+    }
+
+    /** Returns whether two clusters have a common history. Replica ids are unique, so a shared one proves that. */
+    public boolean isRelatedTo(MemberTable other) {
+        return !Collections.disjoint(members.keySet(), other.members.keySet());
+    }
+
+    /** Merges the entries of each replica by {@link ClusterMember#merge}, and the cell states. */
     public static MemberTable merge(MemberTable a, MemberTable b) {
         NavigableMap<ReplicaId, ClusterMember> merged = new TreeMap<>(a.members);
         b.members.forEach((id, member) -> merged.merge(id, member, ClusterMember::merge));
-        return new MemberTable(merged);
+        return new MemberTable(merged, CellState.merge(a.cell, b.cell));
     }
 
     /** Returns one member, or {@link ClusterMember#UNKNOWN} if it is not in the table. */
@@ -89,17 +122,12 @@ public final class MemberTable {
         return isRetired(id) ? active().stream().findFirst().orElse(id) : id;
     }
 
-    /** Whether a cell has left this cluster in a split. */
-    public boolean hasLeft(String cell) {
-        return members.values().stream()
-                .anyMatch(member -> member.left() && member.cell().equals(cell));
-    }
-
-    /** Returns the table after a cell has left, in which all members of that cell are retired. */
-    public MemberTable without(String cell) {
-        NavigableMap<ReplicaId, ClusterMember> changed = new TreeMap<>(members);
-        changed.replaceAll((id, member) -> member.cell().equals(cell) ? member.asLeft() : member);
-        return new MemberTable(changed);
+    /**
+     * Whether a member belongs to another cell, normally since a split. It is retired here but remains active in its
+     * own cluster, so it must not be told to re-bootstrap.
+     */
+    public boolean hasLeft(ReplicaId id) {
+        return members.containsKey(id) && cell.isElsewhere(get(id).cell());
     }
 
     /** Returns the retired replicas, sorted. */
@@ -128,6 +156,9 @@ public final class MemberTable {
             out.replica(id);
             member.writeTo(out);
         });
+        if (!cell.isNone()) {
+            cell.writeTo(out);
+        }
     }
 
     static MemberTable readFrom(Canonical.Input in) {
@@ -138,21 +169,26 @@ public final class MemberTable {
             in.require(read.isEmpty() || read.lastKey().compareTo(id) < 0, "members out of order");
             read.put(id, ClusterMember.readFrom(in));
         }
-        return new MemberTable(read);
+        if (!in.hasMore()) {
+            return new MemberTable(read, CellState.NONE);
+        }
+        CellState cell = CellState.readFrom(in);
+        in.require(!cell.isNone(), "a cell without a name");
+        return new MemberTable(read, cell);
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof MemberTable that && members.equals(that.members);
+        return other instanceof MemberTable that && members.equals(that.members) && cell.equals(that.cell);
     }
 
     @Override
     public int hashCode() {
-        return members.hashCode();
+        return 31 * members.hashCode() + cell.hashCode();
     }
 
     @Override
     public String toString() {
-        return members.toString();
+        return members + (cell.isNone() ? "" : " of " + cell);
     }
 }

@@ -143,10 +143,6 @@ public final class Relation implements Comparable<Relation> {
     public static final Relation VIEWERS =
             row(20, POST, OPAQUE, BODY, EVERY_CELL, DENSE, INTERNAL, BY_KEY, "viewers", "sketches of viewers");
 
-    /** The {@link CellMap}, and the phase markers of a split (ADR 0038). */
-    public static final Relation CELLS =
-            row(21, OPAQUE, OPAQUE, BODY, EVERY_CELL, DENSE, INTERNAL, RETAINED, NOT_EXPORTED, "cell metadata");
-
     /** The body is a {@link ReportedText}, and the element is the version of that text. */
     public static final Relation REPORTED_TEXT = row(
             22, COMMENT_ID, OPAQUE, BODY, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "reported_text", "reported texts");

@@ -63,6 +63,11 @@ public record UserRange(long from, long to) {
         return isAll() || contains(positionOf(key));
     }
 
+    /** Returns whether this range contains all users of a non-empty range. */
+    public boolean encloses(UserRange other) {
+        return !other.isEmpty() && from <= other.from && other.to <= to;
+    }
+
     public boolean isAll() {
         return from == 0 && to == POSITIONS;
     }
@@ -74,6 +79,11 @@ public record UserRange(long from, long to) {
     /** Returns the position at which a cell with this range splits. The new cell receives the upper half. */
     public long middle() {
         return from + (to - from) / 2;
+    }
+
+    /** Returns the half of this range that contains a position. */
+    public UserRange halfWith(long position) {
+        return position < middle() ? new UserRange(from, middle()) : new UserRange(middle(), to);
     }
 
     @Override

@@ -6,21 +6,32 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CellMapTest {
     private static final List<String> URL = List.of("http://a:7080");
-    private static final CellMap TWO = CellMap.even(Map.of("b", URL, "a", URL));
+    private static final CellMap TWO = CellMap.even(Map.of("b", URL, "a", URL), cell -> Set.of(anchor(cell)));
+
+    private static ReplicaId anchor(String cell) {
+        return ReplicaId.of("eu", cell, "1");
+    }
 
     /** Few names and positions, so that entries collide. The first cell keeps position 0, as it always does. */
     private static CellMap random(Random random) {
-        CellMap map = TWO;
+        CellMap map = CellMap.even(Map.of("b", URL, "a", URL), cell -> Set.of(anchor(cell + random.nextInt(2))));
         for (int i = random.nextInt(4); i > 0; i--) {
-            map = map.with(
-                    String.valueOf("bcd".charAt(random.nextInt(3))),
+            String name = String.valueOf("bcd".charAt(random.nextInt(3)));
+            map = map.propose(
+                    name,
                     UserRange.POSITIONS / 4 * (1 + random.nextInt(4)),
                     List.of("http://host" + random.nextInt(2)));
+            map = switch (random.nextInt(4)) {
+                case 0 -> map.abort(name);
+                case 1 -> map.commit(name, Set.of(anchor("n" + random.nextInt(2))));
+                default -> map;
+            };
         }
         return map;
     }
@@ -35,7 +46,8 @@ class CellMapTest {
             CellMap merged = CellMap.merge(CellMap.merge(x, y), z);
 
             assertThat(merged).isEqualTo(CellMap.merge(CellMap.merge(z, y), CellMap.merge(x, z)));
-            assertThat(merged.version()).isGreaterThanOrEqualTo(x.version());
+            assertThat(Canonical.CELL_MAP.decode(Canonical.CELL_MAP.encode(merged)))
+                    .isEqualTo(merged);
             long next = 0;
             for (CellMap.Cell cell : merged.cells()) {
                 assertThat(cell.range().from()).isEqualTo(next);
@@ -48,13 +60,24 @@ class CellMapTest {
     @Test
     void twoCellsSplitAtTheSameTime() {
         CellMap merged = CellMap.merge(
-                TWO.with("c", TWO.rangeOf("a").middle(), URL),
-                TWO.with("d", TWO.rangeOf("b").middle(), URL));
+                TWO.propose("c", TWO.rangeOf("a").middle(), URL),
+                TWO.propose("d", TWO.rangeOf("b").middle(), URL));
 
         assertThat(merged)
                 .hasToString(
                         "version 4 [a 00000000-3fffffff, c 40000000-7fffffff, b 80000000-bfffffff, d c0000000-ffffffff]");
-        assertThat(merged.with("c", UserRange.POSITIONS, URL).rangeOf("a")).isEqualTo(TWO.rangeOf("a"));
+        assertThat(merged.propose("c", UserRange.POSITIONS, URL).rangeOf("a")).isEqualTo(TWO.rangeOf("a"));
+    }
+
+    @Test
+    void abortByAStaleNodeDoesNotTakeBackACommittedCell() {
+        CellMap proposed = TWO.propose("c", TWO.rangeOf("a").middle(), URL);
+        CellMap committed = proposed.commit("c", Set.of(anchor("a")));
+        CellMap aborted = proposed.abort("c").propose("c", UserRange.POSITIONS, List.of());
+
+        assertThat(CellMap.merge(aborted, committed)).isEqualTo(committed);
+        assertThat(committed.ancestorOf("c")).isEqualTo(TWO.entry("a"));
+        assertThat(aborted.ancestorOf("c")).isEmpty();
     }
 
     @Test
@@ -77,7 +100,7 @@ class CellMapTest {
     @Test
     void aUrlWithAPathIsRefused() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> TWO.with("a", 0, List.of("http://a:7080/v1")))
+                .isThrownBy(() -> TWO.withUrls("a", List.of("http://a:7080/v1")))
                 .withMessageContaining("without a path");
     }
 }

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -34,6 +36,12 @@ class GoldenFilesTest {
             .add(EARLY.time())
             .apply(LwwRegister.NEVER, EARLY)
             .orElseThrow();
+
+    private static final CellMap SPLIT_MAP = CellMap.even(Map.of("a", List.of("http://a:7080")), cell -> Set.of(EU))
+            .propose("b", UserRange.ALL.middle(), List.of("http://b:7080"))
+            .commit("b", Set.of(EU, US));
+    private static final CellState SPLIT_CELL =
+            new CellState(SPLIT_MAP, "b", UserRange.ALL, UserRange.ALL, SPLIT_MAP.rangeOf("b"));
 
     private static final List<GoldenFile<?>> FILES = List.of(
             GoldenFile.of(
@@ -130,7 +138,13 @@ class GoldenFilesTest {
                                                     3,
                                                     List.of("eu.example:7001", "[::1]:7001"),
                                                     List.of("http://eu.example:8080"),
-                                                    false)))));
+                                                    false))),
+                    entry(
+                            "cell",
+                            MemberTable.EMPTY.with(EU, ClusterMember.UNKNOWN).with(SPLIT_CELL))),
+            GoldenFile.of(Canonical.CELL_MAP, "cell_map", entry("empty", CellMap.EMPTY), entry("split", SPLIT_MAP)),
+            GoldenFile.of(
+                    Canonical.CELL_STATE, "cell_state", entry("none", CellState.NONE), entry("dropping", SPLIT_CELL)));
 
     @BeforeAll
     static void writeIfAsked() throws IOException {

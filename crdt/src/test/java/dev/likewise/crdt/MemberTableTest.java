@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class MemberTableTest {
@@ -28,17 +30,33 @@ class MemberTableTest {
     }
 
     @Test
-    void aCellLeavesWithAllItsMembersAndNeverComesBack() {
-        ClusterMember ofB = new ClusterMember(2, MOVED.gossip(), MOVED.http(), false, "b", false);
-        MemberTable both = MemberTable.EMPTY.with(EU, BEFORE).with(US, ofB);
+    void onlyAVoterThatKnowsTheSplitCutsOver() {
+        ClusterMember ofB = new ClusterMember(2, MOVED.gossip(), MOVED.http(), false, "b");
+        CellMap first = CellMap.even(Map.of("main", List.of()), cell -> Set.of(EU));
+        CellMap proposed = first.propose("b", UserRange.ALL.middle(), List.of());
+        CellMap committed = proposed.commit("b", Set.of(EU, US));
+        MemberTable before = MemberTable.EMPTY
+                .with(EU, BEFORE)
+                .with(US, ofB)
+                .with(new CellState(first, "main", UserRange.ALL, UserRange.ALL, UserRange.ALL));
+        MemberTable during = before.withMap(proposed, EU);
 
-        MemberTable apart = MemberTable.merge(both.without("b"), both);
+        MemberTable after = during.withMap(committed, EU);
 
-        assertThat(apart.active()).containsExactly(EU);
-        assertThat(apart.hasLeft("b")).isTrue();
-        assertThat(both.with(US, ofB.asRetired()).hasLeft("b")).isFalse();
-        assertThat(Canonical.MEMBER_TABLE.decode(Canonical.MEMBER_TABLE.encode(apart)))
-                .isEqualTo(apart);
+        assertThat(after.cell().held()).isEqualTo(committed.rangeOf("main"));
+        assertThat(during.withMap(committed, US).cell().held()).isEqualTo(committed.rangeOf("b"));
+        assertThat(after.hasLeft(US)).isTrue();
+        assertThat(during.hasLeft(US)).isFalse();
+        assertThat(MemberTable.merge(during, after))
+                .isEqualTo(MemberTable.merge(after, during))
+                .isEqualTo(after);
+        assertThat(Canonical.MEMBER_TABLE.decode(Canonical.MEMBER_TABLE.encode(after)))
+                .isEqualTo(after);
+        for (MemberTable stale :
+                List.of(before.withMap(committed, EU), during.withMap(proposed.commit("b", Set.of(US)), EU))) {
+            assertThat(stale.cell().held()).isEqualTo(UserRange.ALL);
+            assertThat(stale.cell().rangeOf("main")).isEqualTo(UserRange.NONE);
+        }
     }
 
     @Test

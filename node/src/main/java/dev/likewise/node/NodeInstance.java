@@ -14,7 +14,7 @@ import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.cells.local.LocalCell;
-import dev.likewise.node.cells.local.Split;
+import dev.likewise.node.cells.local.LocalSplit;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.feature.erasure.Eraser;
 import dev.likewise.node.feature.erasure.ErasureRecoveryFilter;
@@ -111,7 +111,7 @@ final class NodeInstance implements AutoCloseable {
     private final Availability availability;
     private final TrendCounter trending = new TrendCounter(clock::ticks, clock::wallMicros);
     private final LocalCell cell;
-    private final Split split;
+    private final LocalSplit split;
     private final PeerLinks links;
     private final SiblingLinks siblings;
     private final SiblingIdempotencyRecords idempotencyRecords;
@@ -159,7 +159,6 @@ final class NodeInstance implements AutoCloseable {
                 new Listener(onQuarantine),
                 supervisor);
         availability = engine.availability();
-        cell = new LocalCell(config.settings().node().cell(), config.placement(), engine, supervisor);
 
         backups = new StoreBackups(
                 home.files(),
@@ -183,19 +182,12 @@ final class NodeInstance implements AutoCloseable {
         LocalNode local = new LocalNode(self, engine::members, engine::views);
         links = new PeerLinks(
                 PeerSettings.of(config), local, clock::now, this::gossip, new Inbox(), this::healthSummary, supervisor);
+        cell = new LocalCell(config.settings().node().cell(), config.placement(), engine, links, supervisor);
         eraser = new Eraser(config, engine, links::stability, cell, home.files(), clock, supervisor);
-        split = new Split(
-                cell,
-                engine,
-                links,
-                clock,
-                config.settings().engine().splitPercent(),
-                this::isRecoveringWrites,
-                supervisor);
+        split = new LocalSplit(cell, links, this::isRecoveringWrites, supervisor);
         writeRecovery = new WriteRecovery(
                 home,
                 engine,
-                split::handsOver,
                 old -> new ErasureRecoveryFilter(engine.reads(), old),
                 WithheldWrites::importLine,
                 supervisor);
@@ -313,6 +305,7 @@ final class NodeInstance implements AutoCloseable {
                 servers().flatMap(host -> host.services().rates().hint()),
                 backups.failure(),
                 eraser.scrubFailure(),
+                cell.mismatch(),
                 dataWatch.damagedFiles(),
                 writeRecovery.incomplete());
     }
@@ -391,7 +384,6 @@ final class NodeInstance implements AutoCloseable {
         boolean needsInitialSync = joining;
         engine.start();
         cell.load();
-        split.requireOwnHalf();
         http = backend.serve(config.api(), regions.map(LocalServers.class::cast), System::nanoTime);
         if (joining) {
             LOG.info(
@@ -501,7 +493,7 @@ final class NodeInstance implements AutoCloseable {
         Gossip gossip = new Gossip(
                 config.gossip(),
                 engine.self(),
-                new ClusterMember(0, List.of(link), List.of(url), false, cell.name(), false),
+                new ClusterMember(0, List.of(link), List.of(url), false, cell.name()),
                 engine.members(),
                 engine::views,
                 new SplittableRandom(),
@@ -853,6 +845,11 @@ final class NodeInstance implements AutoCloseable {
         @Override
         public void quarantined(String reason) {
             onQuarantine.accept(NodeInstance.this, reason);
+        }
+
+        @Override
+        public void membersSaved(MemberTable members, CountWatch counts) {
+            cell.membersSaved(members, counts);
         }
 
         @Override

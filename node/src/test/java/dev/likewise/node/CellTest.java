@@ -1,7 +1,6 @@
 package dev.likewise.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -10,7 +9,7 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.BackdatedWrites;
@@ -54,11 +53,8 @@ import redis.clients.jedis.Jedis;
 /** Tests real nodes that form a cell: how they store the cell map, and whose writes they accept. */
 @Slow
 class CellTest {
-    private static final List<String> URLS = List.of("http://127.0.0.1:1");
-    private static final CellMap ONE = CellMap.even(Map.of("a", URLS));
-    private static final CellMap TWO = CellMap.even(Map.of("a", URLS, "b", URLS));
-    private static final UserRange LOWER = TWO.rangeOf("a");
-    private static final UserRange UPPER = TWO.rangeOf("b");
+    private static final UserRange LOWER = UserRange.ALL.halfWith(0);
+    private static final UserRange UPPER = UserRange.ALL.halfWith(LOWER.to());
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -84,6 +80,14 @@ class CellTest {
         return node;
     }
 
+    private static CellMap firstMap(Node node, String... cells) {
+        return TestCells.firstMap(node.view().self(), cells);
+    }
+
+    private static void revertSplit(Node node) {
+        node.cell().mergeMap(node.cell().map().propose("b", UserRange.POSITIONS, List.of()));
+    }
+
     private static List<String> users(UserRange range, int count) {
         return IntStream.iterate(0, n -> n + 1)
                 .mapToObj(n -> "u" + n)
@@ -103,7 +107,8 @@ class CellTest {
         Node eu = bootstrap("b");
         Node us = join("us", "b");
 
-        eu.cell().mergeMap(TWO);
+        CellMap two = firstMap(eu, "a", "b");
+        eu.cell().mergeMap(two);
 
         assertThat(eu.writes().range()).isEqualTo(UPPER);
         await().until(() -> us.writes().range().equals(UPPER));
@@ -115,25 +120,27 @@ class CellTest {
         cluster.stop("ap");
         cluster.stop("eu");
         Node again = bootstrap("b");
-        assertThat(again.cell().map()).isEqualTo(TWO);
+        assertThat(again.cell().map()).isEqualTo(two);
         like(again, "p", users(UPPER, 1));
         assertThatThrownBy(() -> like(again, "p", users(LOWER, 1))).hasMessageContaining("MISDIRECTED");
         assertThat(TestCluster.count(again, "p")).isOne();
     }
 
     @Test
-    void gatewayCannotShrinkTheRangeOfACell() throws Exception {
+    void firstMapMustFitTheData() throws Exception {
         Node eu = bootstrap("a");
         like(eu, "p", users(UPPER, 1));
+        CellMap one = firstMap(eu, "a");
+        CellMap foreign = TestCells.firstMap(ReplicaId.of("eu", "other", "1"), "a");
 
-        assertThatThrownBy(() -> eu.cell().mergeMap(TWO)).hasMessageContaining("has data already");
-        assertThatThrownBy(() -> eu.cell().mergeMap(CellMap.even(Map.of("b", URLS))))
-                .hasMessageContaining("this node's cell, a");
-        eu.cell().mergeMap(ONE);
-        assertThatThrownBy(() -> eu.cell().mergeMap(TWO)).hasMessageContaining("changes the users of cell a");
-        CellMap moved = ONE.with("a", 0, List.of("http://127.0.0.1:2"));
+        assertThatThrownBy(() -> eu.cell().mergeMap(firstMap(eu, "a", "b"))).hasMessageContaining("has data already");
+        assertThatThrownBy(() -> eu.cell().mergeMap(firstMap(eu, "b"))).hasMessageContaining("no users to cell a");
+        assertThatThrownBy(() -> eu.cell().mergeMap(foreign)).hasMessageContaining("does not have the data of cell a");
+        eu.cell().mergeMap(one);
+        assertThatThrownBy(() -> eu.cell().mergeMap(foreign)).hasMessageContaining("another installation");
+        CellMap moved = one.withUrls("a", List.of("http://127.0.0.1:2"));
         eu.cell().mergeMap(moved);
-        eu.cell().mergeMap(ONE);
+        eu.cell().mergeMap(one);
 
         assertThat(eu.cell().map()).isEqualTo(moved);
         assertThat(eu.cell().range()).isEqualTo(UserRange.ALL);
@@ -175,7 +182,7 @@ class CellTest {
         String own = users(LOWER, 1).get(0);
         String foreign = users(UPPER, 1).get(0);
 
-        eu.cell().change(TWO);
+        TestCells.proposeSplit(eu, "b");
 
         assertThat(call(eu.httpAddress(), "PUT", "/v1/me/likes/p?user=" + own, "")
                         .body())
@@ -222,12 +229,12 @@ class CellTest {
                 .map(reads -> reads.counterEntries(Subject.post("p")).count());
         assertThat(count.apply(LOWER)).isEmpty();
 
-        eu.cell().change(TWO);
+        TestCells.proposeSplit(eu, "b");
         assertThat(count.apply(LOWER)).hasValue(102L);
         assertThat(count.apply(UPPER)).isEmpty();
         assertThat(count.apply(UserRange.ALL)).isEmpty();
 
-        eu.cell().change(TWO.with("b", UserRange.POSITIONS, URLS));
+        revertSplit(eu);
         assertThat(count.apply(UserRange.ALL)).as("after the split is aborted").hasValue(105L);
         like(eu, "p", users(UPPER, 4));
     }
@@ -242,7 +249,7 @@ class CellTest {
         // An offline member keeps the split from completing.
         join("ap", "a");
         cluster.stop("ap");
-        eu.cell().change(TWO);
+        TestCells.proposeSplit(eu, "b");
         await().until(() -> us.writes().range().equals(UPPER));
 
         for (String post : posts) {
@@ -277,14 +284,14 @@ class CellTest {
         Node eu = bootstrap("a");
         like(eu, "p", users(LOWER, 2));
         like(eu, "p", users(UPPER, 3));
-        eu.cell().change(TWO);
+        TestCells.proposeSplit(eu, "b");
         List<Erasure> post = List.of(new Erasure(Erasure.ErasureKind.POST, "p"));
 
         eu.erasures().erase(post).toCompletableFuture().join();
         await().until(() -> TestCluster.count(eu, "p") == 0);
         await().during(Duration.ofSeconds(2)).until(() -> stateOf(eu, post) == Erasures.ErasureState.OPEN);
 
-        eu.cell().change(TWO.with("b", UserRange.POSITIONS, URLS));
+        revertSplit(eu);
         await().until(() -> stateOf(eu, post) == Erasures.ErasureState.REMOVED);
         assertThat(TestCluster.count(eu, "p")).isZero();
     }
@@ -298,7 +305,7 @@ class CellTest {
         // An offline member keeps the halves linked.
         join("ap", "a");
         cluster.stop("ap");
-        eu.cell().change(TWO);
+        TestCells.proposeSplit(eu, "b");
         await().until(() -> us.cell().isSplitting() && TestCluster.count(us, "p") == 3);
         List<Erasure> post = List.of(new Erasure(Erasure.ErasureKind.POST, "p"));
 
@@ -340,8 +347,9 @@ class CellTest {
                 if (index == 0) {
                     return late;
                 }
-                eu.cell().change(TWO);
-                assertThatCode(writes::drainAndSealRange).doesNotThrowAnyException();
+                TestCells.proposeSplit(eu, "b");
+                await().until(() -> eu.view().shards().stream()
+                        .allMatch(view -> view.cell().state().isSplitting()));
                 return unlike(users(LOWER, 1).get(0));
             }
 
@@ -362,14 +370,10 @@ class CellTest {
     @Test
     void droppedLikeIsNotReportedAsAnUnlike() throws Exception {
         Node eu = bootstrap("a");
-        LocalWrites writes = (LocalWrites) eu.writes();
-        PendingWrite own = unlike(users(LOWER, 1).get(0));
-        CompletableFuture<WriteResult> ownResult = BackdatedWrites.futureOf(own);
-        PendingWrite foreign = unlike(users(UPPER, 1).get(0));
-        CompletableFuture<WriteResult> foreignResult = BackdatedWrites.futureOf(foreign);
-        like(eu, "p", List.of(own.key().element(), foreign.key().element()));
-        eu.cell().change(TWO);
-        writes.drainAndSealRange();
+        join("us", "b");
+        RegisterKey own = RegisterKey.like("p", users(LOWER, 1).get(0));
+        RegisterKey foreign = RegisterKey.like("p", users(UPPER, 1).get(0));
+        like(eu, "p", List.of(own.element(), foreign.element()));
         List<RegisterKey> notified = new CopyOnWriteArrayList<>();
         eu.reads().watch(new Reads.CountWatch() {
             @Override
@@ -377,21 +381,20 @@ class CellTest {
 
             @Override
             public void changed(RegisterKey key, boolean present) {
-                // The node also writes its phase markers, at any time.
-                if (key.subject().relation() == Relation.LIKE) {
-                    notified.add(key);
-                }
+                notified.add(key);
             }
 
             @Override
             public void changedAll() {}
         });
 
-        writes.submit(List.of(own, foreign.allowForeign()));
+        TestCells.proposeSplit(eu, "b");
+        await().until(() -> !eu.cell().isSplitting());
+        TestCluster.await(List.of(TestCluster.tap(eu, "p", own.element(), false)));
 
-        TestCluster.await(List.of(ownResult, foreignResult));
+        assertThat(eu.reads().registers(List.of(foreign)).get(0).isNone()).isTrue();
         assertThat(eu.reads().counterEntries(Subject.post("p")).count()).isZero();
-        assertThat(notified).containsExactly(own.key());
+        assertThat(notified).containsExactly(own);
     }
 
     @Test
@@ -401,7 +404,7 @@ class CellTest {
         like(eu, "large", users(LOWER, 1_300));
         like(eu, "large", users(UPPER, 1_300));
 
-        eu.cell().change(TWO);
+        TestCells.proposeSplit(eu, "b");
 
         await().until(() -> eu.reads().publishedEntries(Subject.post("large")) != null);
         assertThat(TestCluster.count(eu, "large")).isEqualTo(1_300);
@@ -413,7 +416,7 @@ class CellTest {
                 cluster.config("eu").with("bootstrap", "true").with("cell", "a").with("store-retry", "100ms"));
         Faults faults = eu.faults().orElseThrow();
         List<String> users = users(LOWER, 2);
-        eu.cell().change(TWO);
+        TestCells.proposeSplit(eu, "b");
         like(eu, "p", users.subList(0, 1));
         assertThat(TestCluster.count(eu, "p")).isOne();
 

@@ -1,6 +1,7 @@
 package dev.likewise.node;
 
 import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
@@ -12,14 +13,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** Cells and gateways in this process, on free ports and real disks. */
 public final class TestCells implements AutoCloseable {
+    public static final List<String> DEAD_URLS = List.of("http://127.0.0.1:1");
+
     private final Path dir;
     private final Map<String, TestCluster> cells = new TreeMap<>();
     private final List<String> cellUrls = new ArrayList<>();
@@ -88,6 +93,21 @@ public final class TestCells implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns a first map in which one node is the anchor of all cells, none of which a gateway can reach. */
+    public static CellMap firstMap(ReplicaId anchor, String... cells) {
+        return CellMap.even(
+                Stream.of(cells).collect(Collectors.toMap(cell -> cell, cell -> DEAD_URLS)), cell -> Set.of(anchor));
+    }
+
+    /** Starts a split without the checks of an operator's request. A cluster that has no map becomes the only cell. */
+    public static void proposeSplit(Node node, String into) {
+        if (node.cell().map().equals(CellMap.EMPTY)) {
+            node.cell().mergeMap(firstMap(node.view().self(), node.cell().name()));
+        }
+        long middle = node.view().members().cell().held().middle();
+        node.cell().mergeMap(node.cell().map().propose(into, middle, DEAD_URLS));
     }
 
     /** Returns an infinite stream of the users {@code u0}, {@code u1} and so on that belong to one cell. */

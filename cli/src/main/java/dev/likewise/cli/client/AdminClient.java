@@ -15,7 +15,6 @@ import dev.likewise.node.api.NodeStatus.MemberStatus;
 import dev.likewise.node.api.NodeView.Digests;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.api.Retirements.Retired;
-import dev.likewise.node.api.Splits;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.feature.transfer.DumpLine;
@@ -23,6 +22,7 @@ import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
 import dev.likewise.node.json.JsonException;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.json.JsonText;
+import dev.likewise.replication.cells.SplitProgress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;
@@ -166,22 +166,33 @@ public final class AdminClient implements AutoCloseable {
                 .filter(response -> response.value().version() > 0);
     }
 
-    /** Returns the progress of the split of the node's cell. */
-    public Splits.SplitProgress splitProgress() {
-        return caller.send(get("v1", "admin", "split"), Splits.SplitProgress.class)
+    /** Returns the node's {@code cell} setting, whether or not it has a cell map. */
+    public String cellSetting() {
+        return caller.send(get("v1", "admin", "cells"), CellStatus.class)
+                .value()
+                .cell();
+    }
+
+    /** Makes the node's cluster replace its lost cell. */
+    public SplitProgress recoverCell(boolean allowEmpty) {
+        return caller.send(post("cells:recover", Map.of("allow_empty", allowEmpty)), SplitProgress.class)
                 .value();
     }
 
+    /** Returns the progress of the split of the node's cell. */
+    public SplitProgress splitProgress() {
+        return caller.send(get("v1", "admin", "split"), SplitProgress.class).value();
+    }
+
     /** Starts a split that moves half of the users of the node's cell to a new cell. */
-    public Splits.SplitProgress startSplit(String into, List<String> urls) {
-        return caller.send(post("cells:split", Map.of("into", into, "urls", urls)), Splits.SplitProgress.class)
+    public SplitProgress startSplit(String into, List<String> urls) {
+        return caller.send(post("cells:split", Map.of("into", into, "urls", urls)), SplitProgress.class)
                 .value();
     }
 
     /** Requests that all members abort the split. */
-    public Splits.SplitProgress abortSplit() {
-        return caller.send(post("cells:abort", Map.of()), Splits.SplitProgress.class)
-                .value();
+    public SplitProgress abortSplit() {
+        return caller.send(post("cells:abort", Map.of()), SplitProgress.class).value();
     }
 
     /** Replaces the URLs of the node's own cell in the map. */

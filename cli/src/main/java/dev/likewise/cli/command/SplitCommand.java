@@ -4,6 +4,7 @@ import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.Confirmation;
 import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
@@ -11,8 +12,8 @@ import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.node.api.CellStatus;
-import dev.likewise.node.api.Splits.SplitProgress;
 import dev.likewise.node.config.HttpUrl;
+import dev.likewise.replication.cells.SplitProgress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -44,10 +45,11 @@ public abstract class SplitCommand extends ClientCommand {
         if (!progress.isRunning()) {
             return "no split is running";
         }
-        StringBuilder describe = new StringBuilder(
-                "cell " + progress.from() + " is splitting into " + progress.into() + ": " + progress.step());
+        String activity = progress.into().isEmpty() ? "recovering" : "splitting into " + progress.into();
+        StringBuilder describe =
+                new StringBuilder("cell " + progress.from() + " is " + activity + ": " + progress.step());
         if (progress.scanned() > 0) {
-            describe.append(", ").append(progress.scanned()).append(" registers read");
+            describe.append(", ").append(progress.scanned()).append(" rows read");
         }
         progress.waitsFor().forEach(sentence -> describe.append("\n  waiting: ").append(sentence));
         return describe.toString();
@@ -60,9 +62,7 @@ public abstract class SplitCommand extends ClientCommand {
      * @param split whether the desired outcome is a completed split rather than an aborted one
      */
     final int watch(AdminClient node, Output output, SplitProgress first, String into, boolean split) {
-        printProgress(output, first);
-        SplitProgress last = new Polling(shell.time(), timeoutOr(TIMEOUT))
-                .until(progress -> !progress.isRunning(), () -> printProgress(output, node.splitProgress()));
+        SplitProgress last = poll(node, output, first);
         if (last.isRunning()) {
             output.result(
                     Map.of("outcome", "running", "split", last),
@@ -79,6 +79,13 @@ public abstract class SplitCommand extends ClientCommand {
                                 + cells.cell()
                         : "the split is aborted; stop the nodes of cell " + into + " and retire them, or split again");
         return hasUsers == split ? ExitCode.OK : ExitCode.NO;
+    }
+
+    /** Prints the progress until it has ended on this node or the timeout expires, and returns the last one. */
+    final SplitProgress poll(AdminClient node, Output output, SplitProgress first) {
+        printProgress(output, first);
+        return new Polling(shell.time(), timeoutOr(TIMEOUT))
+                .until(progress -> !progress.isRunning(), () -> printProgress(output, node.splitProgress()));
     }
 
     private SplitProgress printProgress(Output output, SplitProgress progress) {
@@ -116,8 +123,9 @@ public abstract class SplitCommand extends ClientCommand {
 
         @Option(
                 names = "--no-check",
-                description = "Do not ask each URL whether it is a node of the new cell. Use this if only the gateways"
-                        + " reach the URLs. A wrong URL then locks the moved users out.")
+                description =
+                        "Do not ask each URL whether it is a node of the new cell, nor the other cells whether"
+                                + " its name is free. Use this if only the gateways reach the URLs. A wrong URL then locks the moved users out.")
         boolean noCheck;
 
         @Mixin
@@ -140,6 +148,7 @@ public abstract class SplitCommand extends ClientCommand {
                 requireSameUrls(cells.map().entry(into).orElseThrow());
             } else {
                 checkUrls(node);
+                checkName(node);
             }
             String describe = hasBegun
                     ? "would change nothing: cell " + into + " already owns its users"
@@ -167,7 +176,7 @@ public abstract class SplitCommand extends ClientCommand {
         private void checkUrls(AdminClient old) {
             CellMap.CellAssignment entry;
             try {
-                entry = new CellMap.CellAssignment(into, 1, 0, cellUrls);
+                entry = CellMap.CellAssignment.announced(into, cellUrls);
             } catch (IllegalArgumentException e) {
                 throw Failure.usage(e.getMessage());
             }
@@ -181,6 +190,15 @@ public abstract class SplitCommand extends ClientCommand {
                     throw Failure.refused("--cell-url " + url + ": " + issue + " (expected: the admin port of a node"
                             + " that has joined with --cell " + into + "). Use --no-check if only gateways reach it");
                 });
+            }
+        }
+
+        /** Cells learn of each other's splits only through gateways, so this node may not know that the name is taken. */
+        private void checkName(AdminClient node) {
+            if (!noCheck
+                    && CellNodes.discover(node, admins::clientOf).parts().stream()
+                            .anyMatch(part -> part.cell().equals(into))) {
+                throw Failure.refused("another cell has split into " + into + " already: choose another name");
             }
         }
 
@@ -221,6 +239,51 @@ public abstract class SplitCommand extends ClientCommand {
             // The response to the abort request omits the cell's name if the split ends at once.
             String into = node.splitProgress().into();
             return watch(node, output, node.abortSplit(), into, false);
+        }
+    }
+
+    /** {@code likewise cells recover}. */
+    @Command(
+            name = "recover",
+            description = "Makes a node replace its cell after all nodes of that cell were lost. First restore a backup"
+                    + " on it with --only-member, or import the archive into it, and let a gateway connect. The node"
+                    + " then deletes the data of all users that belong to other cells. Exits with status 0 if that has"
+                    + " ended, and with status 1 after --timeout (default: 1h).",
+            footer = {"", "Examples:", "  likewise cells recover --admin b-eu:7080"})
+    public static final class Recover extends SplitCommand {
+        @Option(
+                names = "--allow-empty",
+                description = "Proceed although the node has no data, giving up the cell's likes.")
+        boolean allowEmpty;
+
+        @Mixin
+        Confirmation confirmation;
+
+        public Recover(Shell shell) {
+            super(shell);
+        }
+
+        @Override
+        protected int run(Output output) {
+            AdminClient node = admins.onlyClient(ONE_NODE);
+            output.target(node.describe());
+            String cell = node.cellSetting();
+            String describe = "would make this node's cluster cell " + cell + ", and delete its data of other cells'"
+                    + " users; no other node of cell " + cell + " may be running";
+            if (confirmation.isDryRun()) {
+                output.result(Map.of("cell", cell, "dry_run", true), describe);
+                return ExitCode.OK;
+            }
+            confirmation.require(shell, describe, cell, "nothing was recovered");
+            SplitProgress last = poll(node, output, node.recoverCell(allowEmpty));
+            output.result(
+                    Map.of("outcome", last.isRunning() ? "running" : "recovered", "split", last),
+                    "cell " + cell + " serves "
+                            + node.cells().orElseThrow().value().range()
+                            + (last.isRunning()
+                                    ? ", and is still deleting other users; see 'likewise cells status'"
+                                    : ""));
+            return last.isRunning() ? ExitCode.NO : ExitCode.OK;
         }
     }
 

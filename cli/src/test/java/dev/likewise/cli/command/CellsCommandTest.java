@@ -8,6 +8,7 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Shell.Prompt;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.node.Node;
+import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.testkit.Slow;
@@ -42,7 +43,9 @@ class CellsCommandTest {
         second = new TestCluster(dir.resolve("b"));
         a = first.start(first.config("eu").with("bootstrap", "true").with("cell", "a"));
         b = second.start(second.config("eu").with("bootstrap", "true").with("cell", "b"));
-        CellMap map = CellMap.even(Map.of("a", List.of(admin(a)), "b", List.of("http://127.0.0.1:1", admin(b))));
+        CellMap map = CellMap.even(
+                Map.of("a", List.of(admin(a)), "b", List.of("http://127.0.0.1:1", admin(b))),
+                cell -> (cell.equals("a") ? a : b).view().members().active());
         a.cell().mergeMap(map);
         b.cell().mergeMap(map);
     }
@@ -88,7 +91,7 @@ class CellsCommandTest {
         assertThat(split(admin(c) + "," + admin(a)).err()).contains("this node is in cell a");
         assertThat(a.cell().map().entry("c")).isEmpty();
         c.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
-        a.cell().change(a.cell().map().with("c", a.cell().range().middle(), List.of()));
+        TestCells.proposeSplit(a, "c");
         await().untilAsserted(() -> assertThat(
                         succeeds("cells", "status", "--admin", admin(a)).out())
                 .contains("cell a is splitting into c: handing-over", "waiting: eu/eu-c/"));

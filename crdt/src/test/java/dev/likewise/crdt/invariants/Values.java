@@ -1,6 +1,8 @@
 package dev.likewise.crdt.invariants;
 
 import dev.likewise.crdt.Body;
+import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.Credits;
@@ -14,9 +16,12 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * Generators for all types of the module. They draw from few replicas, few times and small numbers, together with
@@ -110,6 +115,26 @@ public final class Values {
             table = table.with(replica, MEMBER.draw(random));
         }
         return table;
+    };
+
+    /** A first cell, and a few entries whose names and positions collide. */
+    public static final Gen<CellMap> CELL_MAP = random -> {
+        CellMap map = CellMap.even(Map.of("a", List.of()), cell -> Set.of(REPLICA.draw(random)));
+        for (String name : random.some(List.of("b", "c"))) {
+            map = map.propose(name, UserRange.POSITIONS / (random.coin() ? 2 : 4), List.of("http://" + name));
+            if (random.coin()) {
+                map = random.coin() ? map.abort(name) : map.commit(name, Set.copyOf(random.some(REPLICAS)));
+            }
+        }
+        return map;
+    };
+
+    public static final Gen<CellState> CELL_STATE = random -> {
+        UserRange counted = random.coin() ? UserRange.ALL : UserRange.ALL.halfWith(0);
+        UserRange held = random.coin() ? counted : counted.halfWith(0);
+        return random.chance(10)
+                ? CellState.NONE
+                : new CellState(CELL_MAP.draw(random), "a", UserRange.ALL, counted, held);
     };
 
     private Values() {}

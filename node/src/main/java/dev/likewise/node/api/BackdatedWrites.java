@@ -31,13 +31,6 @@ public final class BackdatedWrites {
         return submit(writes, all.stream().map(PendingWrite::of).toList());
     }
 
-    /** Like {@link #write}, for removing registers that another cell now owns. These do not count as unlikes. */
-    public static void drop(Writes writes, List<BackdatedWrite> all) throws InterruptedException {
-        submit(
-                writes,
-                all.stream().map(write -> PendingWrite.of(write).asDrop()).toList());
-    }
-
     /** Like {@link #write}, for changes that are computed from the old register. They get the current time. */
     public static List<WriteResult> change(Writes writes, Map<RegisterKey, RegisterMutator> all)
             throws InterruptedException {

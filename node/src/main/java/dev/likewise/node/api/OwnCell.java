@@ -21,13 +21,13 @@ public interface OwnCell {
      */
     boolean isSplitting();
 
-    /** Returns whether this node has any registers other than those of the cell map. Blocks. */
+    /** Returns whether this node has any registers. Blocks. */
     boolean hasData();
 
     /**
      * Durably merges a cell map from a gateway into this node's map. Blocks.
      *
-     * @throws IllegalArgumentException if this node must not accept the map. For example, the first map of a cluster
+     * @throws IllegalStateException if this node must not accept the map. For example, the first map of a cluster
      *     that already has likes must assign all users to it.
      */
     void mergeMap(CellMap received);

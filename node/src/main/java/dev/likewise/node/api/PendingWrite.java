@@ -25,8 +25,6 @@ public final class PendingWrite extends Input.LocalWrite {
     private final TapRequest request;
     private final boolean portable;
     private boolean barrier;
-    private boolean drop;
-    private boolean foreignAllowed;
     private Function<WriteResult, Optional<IdempotencyRecord>> idempotencyRecord = result -> Optional.empty();
     private Executor executor;
     private BiConsumer<WriteResult, Durability> onDurable;
@@ -83,18 +81,6 @@ public final class PendingWrite extends Input.LocalWrite {
         return this;
     }
 
-    /** Marks this write as the removal of a register that another cell now owns, rather than as a user's unlike. */
-    public PendingWrite asDrop() {
-        drop = true;
-        return allowForeign();
-    }
-
-    /** Allows this write to change a register of another cell. */
-    public PendingWrite allowForeign() {
-        foreignAllowed = true;
-        return this;
-    }
-
     /**
      * Stores an idempotency record atomically with this write.
      *
@@ -145,9 +131,9 @@ public final class PendingWrite extends Input.LocalWrite {
         return portable;
     }
 
-    /** Returns whether a node that owns this range may accept this write. */
+    /** Returns whether a node that owns this range may accept this write. The replica decides for a recovered one. */
     public boolean fits(UserRange range) {
-        return range.contains(key()) || foreignAllowed;
+        return range.contains(key()) || recovered().isPresent();
     }
 
     @Override
@@ -161,11 +147,6 @@ public final class PendingWrite extends Input.LocalWrite {
     }
 
     @Override
-    public boolean drops() {
-        return drop;
-    }
-
-    @Override
     public Optional<IdempotencyRecord> idempotencyRecord(WriteResult result) {
         return idempotencyRecord.apply(result);
     }
@@ -176,7 +157,12 @@ public final class PendingWrite extends Input.LocalWrite {
 
     /** Reports a durable result. Call it on the {@link #executor}. */
     public void complete(WriteResult result, Durability durability) {
-        onDurable.accept(result, durability);
+        if (result.kind() == WriteResult.WriteResultKind.MISDIRECTED
+                && recovered().isEmpty()) {
+            fail("this user now belongs to another cell");
+        } else {
+            onDurable.accept(result, durability);
+        }
     }
 
     /** Reports that the outcome is unknown. Call it on the {@link #executor}. */

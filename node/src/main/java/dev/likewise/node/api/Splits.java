@@ -1,5 +1,6 @@
 package dev.likewise.node.api;
 
+import dev.likewise.replication.cells.SplitProgress;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -22,25 +23,14 @@ public interface Splits {
     /** Asks all members to abort the split, which succeeds unless one of them has already cut over. */
     CompletionStage<SplitProgress> abort();
 
+    /**
+     * Makes this cluster the cell that its settings name, after that cell was lost, and starts to delete the data of all
+     * other users (docs/how-to/operate/recover-a-cell.md).
+     *
+     * @param allowEmpty whether to proceed if the node has no data
+     */
+    CompletionStage<SplitProgress> recover(boolean allowEmpty);
+
     /** Returns this node's progress as of its last poll. */
     SplitProgress progress();
-
-    /**
-     * The response of {@code /v1/admin/split}.
-     *
-     * @param step {@code none}, {@code handing-over}, {@code dropping}, {@code ending} or {@code aborting}
-     * @param from the cell that is splitting; empty if there is no split
-     * @param into the new cell; empty if there is no split
-     * @param waitsFor one message for each condition that this node is waiting for
-     * @param scanned the number of registers scanned in the dropping phase, by the member that is furthest ahead
-     * @param idleSeconds the time since any member last made progress
-     */
-    record SplitProgress(String step, String from, String into, List<String> waitsFor, long scanned, long idleSeconds) {
-        /** No split is running. */
-        public static final SplitProgress NONE = new SplitProgress("none", "", "", List.of(), 0, 0);
-
-        public boolean isRunning() {
-            return !step.equals(NONE.step);
-        }
-    }
 }

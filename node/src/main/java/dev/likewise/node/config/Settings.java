@@ -191,7 +191,7 @@ public record Settings(
                     value = "15",
                     range = "1 to 90",
                     help = "The percentage of time that a node spends deleting the other half's likes during a"
-                            + " cell split. A higher value finishes the split sooner, but slows down writes in the"
+                            + " cell split, while writes are arriving. A higher value finishes the split sooner, but slows down writes in the"
                             + " meantime.")
             int splitPercent,
 

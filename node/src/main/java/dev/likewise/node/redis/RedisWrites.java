@@ -145,6 +145,7 @@ final class RedisWrites {
                 case UNCHANGED -> complete(TapStatus.UNCHANGED, null);
                 case SUPERSEDED -> complete(TapStatus.SUPERSEDED, null);
                 case CLOCK_REFUSED, FENCED -> complete(TapStatus.REFUSED, RedisError.of(WriteErrors.clockRefused()));
+                case MISDIRECTED -> throw new IllegalStateException("a misdirected write completes as a failure");
             }
             onEngineCompletion();
         }

@@ -135,7 +135,13 @@ final class AdminCases {
                 .sendingJson("{\"into\":\"b\",\"urls\":[\"http://b-eu:7080\"]}");
         ApiCase abort = ApiCase.of("an abort", "POST", "/v1/admin/cells:abort", "/v1/admin/cells:abort")
                 .sendingJson("{}");
+        ApiCase recover = ApiCase.of("a recovery", "POST", "/v1/admin/cells:recover", "/v1/admin/cells:recover")
+                .sendingJson("{\"allow_empty\":true}");
         List<ApiCase> all = new ArrayList<>(List.of(
+                recover,
+                recover.named("a recovery with an unexpected field")
+                        .sendingJson("{\"cell\":\"b\"}")
+                        .refusedFor("cell"),
                 getCase("/v1/admin/split"),
                 split,
                 abort,
@@ -148,7 +154,7 @@ final class AdminCases {
                 abort.named("an abort with an unexpected field")
                         .sendingJson("{\"into\":\"b\"}")
                         .refusedFor("into")));
-        for (ApiCase request : List.of(split, abort)) {
+        for (ApiCase request : List.of(split, abort, recover)) {
             all.add(request.named("a request that conflicts with the state of the cell")
                     .after(running -> running.splits.failure = new IllegalStateException("the halves are apart"))
                     .refused(409, "split-refused"));

@@ -500,6 +500,7 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
                     VersionVector.EMPTY,
                     ForkTips.NONE,
                     0,
+                    ShardView.CellProgress.NONE,
                     Map.of()));
         }
         return views;

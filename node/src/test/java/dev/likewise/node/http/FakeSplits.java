@@ -1,6 +1,7 @@
 package dev.likewise.node.http;
 
 import dev.likewise.node.api.Splits;
+import dev.likewise.replication.cells.SplitProgress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,11 +21,16 @@ final class FakeSplits implements Splits {
         return request("aborting", progress.into());
     }
 
+    @Override
+    public CompletionStage<SplitProgress> recover(boolean allowEmpty) {
+        return request("dropping", "");
+    }
+
     private CompletionStage<SplitProgress> request(String step, String into) {
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
         }
-        progress = new SplitProgress(step, "main", into, List.of("eu/eu-1/1 has not responded yet"), 0, 3);
+        progress = new SplitProgress(step, "main", into, List.of("eu/eu-1/1 is not connected"), 0, 3);
         return CompletableFuture.completedFuture(progress);
     }
 

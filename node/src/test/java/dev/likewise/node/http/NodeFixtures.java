@@ -3,7 +3,6 @@ package dev.likewise.node.http;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.Body;
-import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
@@ -12,12 +11,11 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
+import dev.likewise.node.TestCells;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.feature.likes.SessionToken;
 import dev.likewise.replication.store.StoreException;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -98,8 +96,7 @@ final class NodeFixtures {
     }
 
     static void twoCells(RunningNode running) {
-        List<String> urls = List.of("http://127.0.0.1:1");
-        running.cell.mergeMap(CellMap.even(Map.of("main", urls, "other", urls)));
+        running.cell.mergeMap(TestCells.firstMap(FakeNode.SELF, "main", "other"));
     }
 
     /** Trims all events from the log. */

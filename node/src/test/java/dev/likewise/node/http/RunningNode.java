@@ -1,9 +1,11 @@
 package dev.likewise.node.http;
 
 import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.CellState;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.NodeBackend;
 import dev.likewise.node.ThroughGateway;
+import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads;
@@ -31,6 +33,8 @@ import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Waits;
 import io.netty.util.LeakPresenceDetector;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -47,6 +51,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -126,7 +131,7 @@ final class RunningNode implements AutoCloseable {
 
     /** The tests change the fake node without the gateway's knowledge, so the gateway must not cache counts. */
     private Gateway startGateway(ApiSettings settings) throws IOException {
-        CellMap map = CellMap.even(Map.of("a", List.of(), "b", List.of()));
+        CellMap map = CellMap.even(Map.of("a", List.of(), "b", List.of()), cell -> Set.of(FakeNode.SELF));
         List<String> urls = new ArrayList<>();
         for (CellMap.Cell one : map.cells()) {
             FakeNodeRange half = new FakeNodeRange(node, one.range());
@@ -199,7 +204,7 @@ final class RunningNode implements AutoCloseable {
                 node,
                 node,
                 node.events,
-                node,
+                reads == node ? node : viewOf(own),
                 audits,
                 retirements,
                 backups,
@@ -211,6 +216,21 @@ final class RunningNode implements AutoCloseable {
                 new TreeMap<>(Map.of("cluster", "test", "shards", "4")),
                 observed,
                 clock);
+    }
+
+    /** Returns the fake node as a member of a cell. */
+    private NodeView viewOf(OwnCell own) {
+        CellState state = new CellState(own.map(), own.name(), own.range(), own.range(), own.range());
+        return (NodeView) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {NodeView.class}, (proxy, method, args) -> {
+                    try {
+                        return method.getName().equals("members")
+                                ? node.members().with(state)
+                                : method.invoke(node, args);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
     }
 
     /** Opens a port for the Redis protocol. The caller closes it. */

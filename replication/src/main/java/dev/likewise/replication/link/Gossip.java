@@ -1,8 +1,10 @@
 package dev.likewise.replication.link;
 
+import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.link.CellHandshake.Side;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.link.Links.Link;
 import dev.likewise.replication.link.Reports.ReportedState;
@@ -33,7 +35,7 @@ import java.util.random.RandomGenerator;
  * thread.
  *
  * <p>It validates incoming frames and routes them to the shards, and sends the shards' messages. It also decides when
- * to dial ({@link PeerDialer}), which peers to refuse ({@link Handshake}), and which of two duplicate connections to
+ * to dial ({@link PeerDialer}), which peers to refuse ({@link Handshake}, {@link CellHandshake}), and which of two duplicate connections to
  * keep ({@link Links}).
  */
 public final class Gossip {
@@ -58,6 +60,7 @@ public final class Gossip {
 
     private Optional<PreviousIncarnations> previousIncarnations = Optional.empty();
     private String health = "";
+    private CellState confirmed = CellState.NONE;
     private boolean allPeersContacted;
     private long lastLinkId;
     private boolean stopped;
@@ -114,7 +117,7 @@ public final class Gossip {
         links.add(added);
         // The other side is not identified yet, so the Hello omits this node's health. Nor does it vouch for the
         // membership, because this node may start a cluster and purge before it learns of the other side.
-        ReportedState state = new ReportedState(members.table(), views.get(), false, "");
+        ReportedState state = new ReportedState(members.table(), views.get(), false, "", false);
         driver.write(link, added.hello(now, settings, self, run, state));
     }
 
@@ -174,7 +177,7 @@ public final class Gossip {
             repeatedHello(link, hello);
             return;
         }
-        Optional<Handshake.Refused> refused = handshake.check(hello, members.table());
+        Optional<Handshake.Refused> refused = handshake.check(hello).or(() -> checkMembership(now, hello));
         if (refused.isPresent()) {
             refuse(now, link, refused.get());
             return;
@@ -189,6 +192,53 @@ public final class Gossip {
         }
     }
 
+    /** Checks the cell before the retirement, because each half of a split lists the other's members as retired. */
+    private Optional<Handshake.Refused> checkMembership(Now now, HelloFrame hello) {
+        ReplicaId peer = ReplicaId.parse(hello.getReplica());
+        ReportFrame report = hello.getReport();
+        boolean isJoining =
+                report.getShardsList().stream().anyMatch(shard -> shard.getPending() && shard.getAppliedCount() == 0);
+        MemberTable theirs = Frames.merge(MemberTable.EMPTY, report.getMembersList());
+        CellHandshake cells = compareCells(now, new Side(peer, theirs.with(Frames.cell(report)), isJoining));
+        if (cells.hasPeerSettledElsewhere()) {
+            updateMembers(now, members.table().with(peer, theirs.get(peer).asRetired()));
+        }
+        if (cells.mustRebootstrap()) {
+            updateMembers(
+                    now,
+                    members.table()
+                            .with(peer, theirs.get(peer))
+                            .with(self, members.table().get(self).asRetired()));
+        }
+        return cells.checkHello()
+                .or(() -> Optional.of(peer)
+                        .filter(members.table()::isRetired)
+                        .map(retired -> Handshake.retired(retired, members.table())));
+    }
+
+    /** Also learns the peer's cell map, if the two have a common history. */
+    private CellHandshake compareCells(Now now, Side peer) {
+        CellHandshake cells = CellHandshake.between(new Side(self, members.table(), isFreeToJoin()), peer);
+        updateMembers(now, cells.own().members());
+        return cells;
+    }
+
+    /** A node that is not in a cell is bound to the first cluster from which it can have received a snapshot. */
+    private boolean isFreeToJoin() {
+        if (!members.table().cell().isNone()) {
+            return isJoining();
+        }
+        return views.get().stream().allMatch(ShardView::awaitsFirstSnapshot)
+                && links.open().stream()
+                        .filter(link -> links.isUp(link)
+                                && link.peerReports.cell().state().isNone())
+                        .allMatch(link -> link.peerReports.views().stream().allMatch(PeerView::awaitsFirstSnapshot));
+    }
+
+    private boolean isJoining() {
+        return views.get().stream().anyMatch(ShardView::awaitsFirstSnapshot);
+    }
+
     /** Ignores a repeated Hello, but rejects one from another replica, because a link belongs to one peer. */
     private static void repeatedHello(Link link, HelloFrame hello) {
         if (!hello.getReplica().equals(link.peer().toString())) {
@@ -198,9 +248,9 @@ public final class Gossip {
 
     private void establish(Now now, Link link, ReplicaId peer, ReportFrame report) {
         // These two calls throw if the report is malformed, so they come before any other change.
-        MemberTable merged = Frames.merge(members.table(), report.getMembersList());
+        MemberTable merged = withReport(report);
         link.applyReport(now, report);
-        if (closeIfSeparated(now, link, merged) || closeIfStartedAlone(now, link, report, merged)) {
+        if (closeIfStartedAlone(now, link, report, merged)) {
             return;
         }
         updateMembers(now, merged.with(peer, ClusterMember.UNKNOWN));
@@ -221,12 +271,11 @@ public final class Gossip {
     }
 
     private void report(Now now, Link link, ReportFrame report) {
-        MemberTable merged = Frames.merge(members.table(), report.getMembersList());
         List<Integer> shards = link.applyReport(now, report);
-        if (closeIfSeparated(now, link, merged)) {
+        if (report.hasCell() && closeIfInAnotherCell(now, link, report)) {
             return;
         }
-        updateMembers(now, merged);
+        updateMembers(now, withReport(report));
         if (!links.isUp(link)) {
             return;
         }
@@ -236,22 +285,26 @@ public final class Gossip {
         }
     }
 
+    private MemberTable withReport(ReportFrame report) {
+        return Frames.merge(members.table(), report.getMembersList()).with(Frames.cell(report));
+    }
+
     /**
      * Closes a link to the other half of a split. That half's member table lists this node as retired, so it must never
-     * be merged. A node that was not aware of the separation learns of it here.
+     * be merged.
      *
-     * @param merged this node's table merged with the peer's
-     * @return whether the link was closed
+     * @return whether the link is closed
      */
-    private boolean closeIfSeparated(Now now, Link link, MemberTable merged) {
-        ClusterMember peer = merged.get(link.peer());
-        if (!merged.hasLeft(members.cell()) && !merged.hasLeft(peer.cell())) {
-            return false;
+    private boolean closeIfInAnotherCell(Now now, Link link, ReportFrame report) {
+        MemberTable theirs = MemberTable.EMPTY
+                .with(link.peer(), members.table().get(link.peer()))
+                .with(Frames.cell(report));
+        Optional<Handshake.Refused> refused =
+                compareCells(now, new Side(link.peer(), theirs, false)).checkReport();
+        if (links.isUp(link)) {
+            refused.ifPresent(why -> refuse(now, link, why));
         }
-        refuse(now, link, Handshake.separated(link.peer()));
-        members.update(members.table().with(link.peer(), peer));
-        separateFrom(now, peer.cell());
-        return true;
+        return !links.isUp(link);
     }
 
     /**
@@ -263,8 +316,7 @@ public final class Gossip {
      */
     private boolean closeIfStartedAlone(Now now, Link link, ReportFrame hello, MemberTable merged) {
         // A joining node has started no cluster, and cannot provide a snapshot either.
-        if (link.peerReports.views().stream().anyMatch(PeerView::awaitsFirstSnapshot)
-                || views.get().stream().anyMatch(ShardView::awaitsFirstSnapshot)) {
+        if (link.peerReports.views().stream().anyMatch(PeerView::awaitsFirstSnapshot) || isJoining()) {
             return false;
         }
         MemberTable theirs = Frames.merge(MemberTable.EMPTY, hello.getMembersList());
@@ -280,11 +332,14 @@ public final class Gossip {
         return false;
     }
 
-    /** Permanently disconnects from another cell and retires its members here, which peers see as a retirement. */
-    public void separateFrom(Now now, String cell) {
-        if (!cell.equals(members.cell())) {
-            updateMembers(now, members.table().without(cell));
-        }
+    /** Returns this node's member table, which may be ahead of the durable one while the store is failing. */
+    public MemberTable members() {
+        return members.table();
+    }
+
+    /** Merges a cell state and members that this node has decided on. Peers learn of them with the next heartbeat. */
+    public void merge(Now now, MemberTable table) {
+        updateMembers(now, MemberTable.merge(members.table(), table));
     }
 
     private void updateMembers(Now now, MemberTable merged) {
@@ -294,9 +349,17 @@ public final class Gossip {
             for (ReplicaId retired : table.retired()) {
                 // The peer setting may still list a retired member, which this node can no longer meet.
                 unmet.removeAll(table.get(retired).gossip());
-                links.to(retired).ifPresent(link -> refuse(now, link, Handshake.retired(retired, table)));
+                links.to(retired).ifPresent(link -> dismiss(now, link, table));
             }
         });
+    }
+
+    private void dismiss(Now now, Link link, MemberTable table) {
+        if (table.hasLeft(link.peer())) {
+            // Tells the other half of the cutover, which it would otherwise learn only from its next handshake.
+            driver.write(link.id, link.heartbeat(now, localState()));
+        }
+        refuse(now, link, Handshake.retired(link.peer(), table));
     }
 
     private void refuse(Now now, Link link, Handshake.Refused why) {
@@ -311,6 +374,10 @@ public final class Gossip {
             dialer.address(link.id).ifPresent(separatedAddresses::add);
         } else if (code != RefusalFrame.Code.DUPLICATE) {
             driver.reportEvent(new LinkEvent(LinkEvent.LinkEventKind.REFUSED, name(link), reason));
+        }
+        if (code == RefusalFrame.Code.CELL && !members.table().cell().isNone()) {
+            // A node of another cell cannot reveal an unknown member of this one.
+            dialer.address(link.id).ifPresent(unmet::remove);
         }
         driver.write(link.id, Frames.refusal(code, reason));
         drop(now, link, "refused: " + reason, true);
@@ -332,9 +399,6 @@ public final class Gossip {
         }
         drop(now, link, "refused by the peer: " + reason, true);
         quarantineIfCopied(refusal.getCode());
-        if (refusal.getCode() == RefusalFrame.Code.SPLIT && link.peer() != null) {
-            separateFrom(now, members.table().get(link.peer()).cell());
-        }
     }
 
     private void quarantineIfCopied(RefusalFrame.Code code) {
@@ -428,7 +492,21 @@ public final class Gossip {
     }
 
     private ReportedState localState() {
-        return new ReportedState(members.table(), views.get(), unmet.isEmpty(), health);
+        MemberTable table = members.table();
+        boolean isConfirmed = !confirmed.isNone() && confirmed.equals(table.cell());
+        return new ReportedState(table, views.get(), unmet.isEmpty(), health, isConfirmed);
+    }
+
+    /** Tells the peers that this node has done everything that a cell state demands, for as long as it has that state. */
+    public void confirm(CellState state) {
+        confirmed = state;
+    }
+
+    /** Returns what each connected peer has last reported of its cell. */
+    public Map<ReplicaId, CellReport> cellsOfPeers() {
+        Map<ReplicaId, CellReport> reports = new TreeMap<>();
+        links.peers().forEach(peer -> links.to(peer).ifPresent(link -> reports.put(peer, link.peerReports.cell())));
+        return reports;
     }
 
     /** Sets this node's health summary, which peers receive with the next heartbeat. */
@@ -471,7 +549,7 @@ public final class Gossip {
         }
         members.separatedAddresses().forEach(separatedAddresses::add);
         for (PeerDialer.Target target : dialer.targets()) {
-            if (target.peer() != null && members.table().get(target.peer()).left()) {
+            if (target.peer() != null && members.table().hasLeft(target.peer())) {
                 separatedAddresses.add(target.address);
             }
         }
@@ -596,6 +674,14 @@ public final class Gossip {
         return new LinkStatus(
                 name, target.address, false, target.isRefused(), target.reason(), true, -1, -1, 0, -1, List.of());
     }
+
+    /**
+     * A peer's report of its cell.
+     *
+     * @param confirmed see {@link #confirm}
+     * @param scanned see {@link ShardView#scanned}
+     */
+    public record CellReport(CellState state, boolean confirmed, long scanned) {}
 
     /**
      * The status of one peer or address, for operators. Immutable.

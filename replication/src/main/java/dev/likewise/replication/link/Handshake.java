@@ -35,7 +35,7 @@ final class Handshake {
      *
      * @throws IllegalArgumentException if the Hello cannot be read
      */
-    Optional<Refused> check(HelloFrame hello, MemberTable members) {
+    Optional<Refused> check(HelloFrame hello) {
         if (hello.getProtocol() != PROTOCOL) {
             return refused(
                     RefusalFrame.Code.PROTOCOL,
@@ -60,9 +60,6 @@ final class Handshake {
         }
         if (peer.equals(self)) {
             return refused(RefusalFrame.Code.SELF, "this is the same replica, " + self);
-        }
-        if (members.isRetired(peer)) {
-            return Optional.of(retired(peer, members));
         }
         return Optional.empty();
     }
@@ -95,13 +92,9 @@ final class Handshake {
 
     /** Refuses a retired replica. One whose cell has left is still active there and must not be told it is retired. */
     static Refused retired(ReplicaId peer, MemberTable members) {
-        return members.get(peer).left()
-                ? separated(peer)
+        return members.hasLeft(peer)
+                ? new Refused(RefusalFrame.Code.SPLIT, "replica " + peer + " is in another cell since a split")
                 : new Refused(RefusalFrame.Code.RETIRED, "replica " + peer + " is retired");
-    }
-
-    static Refused separated(ReplicaId peer) {
-        return new Refused(RefusalFrame.Code.SPLIT, "replica " + peer + " is in another cell since a split");
     }
 
     private static Optional<Refused> refused(RefusalFrame.Code code, String reason) {

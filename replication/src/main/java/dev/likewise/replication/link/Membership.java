@@ -30,17 +30,16 @@ final class Membership {
         return table;
     }
 
-    /** Replaces the table with one into which the current table has already been merged. */
+    /** Replaces the table with one into which the current table has already been merged. Members of other cells are retired. */
     void update(MemberTable merged) {
         // Each tick calls this with an unchanged table.
         if (!merged.equals(table)) {
             table = withOwnEntry(merged);
-            // A member may become known after its cell has left.
-            table.asMap().values().stream()
-                    .filter(ClusterMember::left)
-                    .map(ClusterMember::cell)
-                    .distinct()
-                    .forEach(cell -> table = table.without(cell));
+            for (ReplicaId member : table.active()) {
+                if (table.hasLeft(member) && !member.equals(self)) {
+                    table = table.with(member, table.get(member).asRetired());
+                }
+            }
         }
     }
 
@@ -51,7 +50,7 @@ final class Membership {
 
     /** Returns the addresses of the members whose cells have left. */
     Stream<String> separatedAddresses() {
-        return table.asMap().values().stream().filter(ClusterMember::left).flatMap(member -> member.gossip().stream());
+        return table.retired().stream().filter(table::hasLeft).flatMap(member -> table.get(member).gossip().stream());
     }
 
     /** Returns the table if it has changed since the last call, or since startup. */
@@ -86,7 +85,6 @@ final class Membership {
         if (same || known.addressVersion() == Long.MAX_VALUE) {
             return known;
         }
-        return new ClusterMember(
-                known.addressVersion() + 1, now.gossip(), now.http(), known.retired(), now.cell(), known.left());
+        return new ClusterMember(known.addressVersion() + 1, now.gossip(), now.http(), known.retired(), now.cell());
     }
 }

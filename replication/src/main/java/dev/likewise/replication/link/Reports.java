@@ -1,11 +1,14 @@
 package dev.likewise.replication.link;
 
+import dev.likewise.crdt.Canonical;
+import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.link.Gossip.CellReport;
 import dev.likewise.replication.proto.MemberEntry;
 import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.proto.ShardReport;
@@ -13,6 +16,7 @@ import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.stability.Stability.MemberReport;
+import dev.likewise.replication.wire.CellFrames;
 import dev.likewise.replication.wire.Frames;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,8 +42,14 @@ final class Reports {
      * @param views its shards, by number
      * @param allPeersContacted whether it has contacted all its configured peers
      * @param health its health summary; may be empty
+     * @param cellConfirmed see {@link Gossip#confirm}
      */
-    record ReportedState(MemberTable members, List<ShardView> views, boolean allPeersContacted, String health) {
+    record ReportedState(
+            MemberTable members,
+            List<ShardView> views,
+            boolean allPeersContacted,
+            String health,
+            boolean cellConfirmed) {
         /** Whether the view of a shard is older than the last retirement. */
         boolean isRetiring() {
             int retired = members.retired().size();
@@ -65,7 +75,9 @@ final class Reports {
                     .setNumber(++number)
                     .setWallMicros(now.wallMicros())
                     .setAllPeersContacted(known.allPeersContacted())
-                    .setRetiring(known.isRetiring());
+                    .setRetiring(known.isRetiring())
+                    .setCellConfirmed(known.cellConfirmed())
+                    .setCellScanned(ShardView.scanned(known.views()));
             addMembers(report, known.members());
             if (!known.health().equals(seen.health())) {
                 report.setHealth(known.health());
@@ -87,6 +99,9 @@ final class Reports {
                     report.addMembers(Frames.entry(replica, member));
                 }
             });
+            if (!members.cell().equals(seen.members().cell())) {
+                report.setCell(CellFrames.bytes(Canonical.CELL_STATE, members.cell()));
+            }
         }
 
         private Optional<ShardReport> shardReport(ShardView view) {
@@ -146,6 +161,7 @@ final class Reports {
         private long number;
         private long receivedAt;
         private String health = "";
+        private CellReport cell = new CellReport(CellState.NONE, false, 0);
 
         Reader(int shards) {
             views = new ArrayList<>(Collections.nCopies(shards, PeerView.NOTHING));
@@ -176,6 +192,10 @@ final class Reports {
                 health = report.getHealth();
             }
             retiring = report.getRetiring();
+            cell = new CellReport(
+                    report.hasCell() ? Frames.cell(report) : cell.state(),
+                    report.getCellConfirmed(),
+                    report.getCellScanned());
             number = report.getNumber();
             receivedAt = ticks;
             return List.copyOf(shards);
@@ -234,6 +254,10 @@ final class Reports {
 
         MemberReport last() {
             return new MemberReport(receivedAt, retiring, views);
+        }
+
+        CellReport cell() {
+            return cell;
         }
 
         /** The peer's last health summary; empty if it has sent none. */

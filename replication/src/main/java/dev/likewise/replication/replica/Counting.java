@@ -15,7 +15,7 @@ import java.util.Map;
 /**
  * Applies the {@link CountingRule}: replaces LWW registers and adjusts PN-counter entries, always together (see
  * {@code docs/internals/counting.md}). Every register write goes through {@link #replace}, whether it comes from a
- * local write, a delta, a snapshot, a repair or settling.
+ * local write, a delta, a snapshot, a repair, settling or a split.
  *
  * <p>Invariant: the net value of the local counter entry is the sum of the local credits over the subject's registers.
  * The same holds for the entry of each retired replica once it has been derived. The audit checks this invariant, and
@@ -83,15 +83,22 @@ final class Counting {
         log.sealIfFull(step);
     }
 
+    /** Deletes the register of a loaded key that has moved to another cell. Peers receive only the counter entries. */
+    void drop(StepState step, RegisterKey key) {
+        replace(step, key, StoredRegister.NONE);
+        log.sealIfFull(step);
+    }
+
     /**
-     * Merges another replica's register into a loaded key. A resulting change of the local counter entry is called a
-     * correction.
+     * Merges another replica's register into a loaded key, unless it has moved to another cell. A resulting change of
+     * the local counter entry is called a correction.
      *
      * @param seq the sequence number of the delta that carried the register, in the log of its writer
      * @return whether the register has replaced the local one
      */
     boolean merge(StepState step, RegisterKey key, LwwRegister remote, long seq) {
-        if (!rules.replaces(remote, step.register(key).register())) {
+        if (rules.ignores(step.members.cell().hasMoved(key))
+                || !rules.replaces(remote, step.register(key).register())) {
             return false;
         }
         if (replace(step, key, StoredRegister.of(remote, seq)) != 0) {

@@ -79,7 +79,7 @@ final class Digests {
     /**
      * Starts a session if one is due, and ends one that has timed out.
      *
-     * @param pending whether the shard is fetching or merging a snapshot, so that its registers are ahead of its vector
+     * @param pending whether the registers do not correspond to the applied vector, as while a snapshot is merged
      */
     void tick(StepState step, boolean pending) {
         long now = step.now.ticks();

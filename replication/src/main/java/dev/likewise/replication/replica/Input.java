@@ -170,10 +170,7 @@ public sealed interface Input {
          */
         public final Optional<LwwRegister> apply(LwwRegister old, Stamp stamp) {
             if (backdated.isPresent()) {
-                return Optional.of(
-                        drops()
-                                ? CountingRule.drop(old, stamp)
-                                : backdated.get().apply(old, stamp));
+                return Optional.of(backdated.get().apply(old, stamp));
             }
             return change.isPresent()
                     ? change.get().apply(old, stamp)
@@ -193,13 +190,6 @@ public sealed interface Input {
         /** If false, the register is left unchanged; only the idempotency record is stored and made durable. */
         public boolean writes() {
             return true;
-        }
-
-        /**
-         * Whether this backdated write {@linkplain CountingRule#drop drops} another cell's register (not an unlike).
-         */
-        public boolean drops() {
-            return false;
         }
 
         /** Returns the idempotency record to store. Called during the step, unless the replica rejects the write. */

@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Finds the writes of one shard that a quarantined store has and the cluster lacks, after a node has re-bootstrapped
@@ -98,6 +99,7 @@ public final class LostWrites {
 
     private final ShardReader old;
     private final ShardReader fresh;
+    private final Predicate<RegisterKey> hasMoved;
     private final Deque<Log> logs = new ArrayDeque<>();
     private final List<UnverifiedRange> unverified = new ArrayList<>();
     private final Set<ReplicaId> inconclusiveOrigins = new HashSet<>();
@@ -107,8 +109,10 @@ public final class LostWrites {
     /**
      * @param old the shard in the quarantined store
      * @param fresh the same shard in the new store, which has merged its first snapshot
+     * @param hasMoved whether a split has moved a register to another cell, so that the new store says nothing about it
      */
-    public LostWrites(ShardReader old, ShardReader fresh) {
+    public LostWrites(ShardReader old, ShardReader fresh, Predicate<RegisterKey> hasMoved) {
+        this.hasMoved = hasMoved;
         this.old = old;
         this.fresh = fresh;
         VersionVector received = fresh.state().applied();
@@ -154,7 +158,7 @@ public final class LostWrites {
             RegisterKey key = rows.get(i).key();
             LwwRegister register = rows.get(i).stored().register();
             LwwRegister current = held.get(i).register();
-            if (isInconclusive(register, current, horizon)) {
+            if (hasMoved.test(key) || isInconclusive(register, current, horizon)) {
                 LostWrite write = new LostWrite(key, register, Finding.INCONCLUSIVE);
                 // A removal has usually just been purged in the new store, or else it is found in the logs. A deleted
                 // comment must not depend on them, because its replies need it.
@@ -230,7 +234,7 @@ public final class LostWrites {
                     && !isRecoveredAs(register, current)
                     && current.winsOver(register);
             if (surviving.get(i).register().stamp().equals(register.stamp())
-                    && (overridden || isInconclusive(register, current, horizon))) {
+                    && (overridden || hasMoved.test(keys.get(i)) || isInconclusive(register, current, horizon))) {
                 undecided.add(writes.get(i));
             }
         }

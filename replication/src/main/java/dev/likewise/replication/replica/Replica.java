@@ -51,6 +51,7 @@ public final class Replica implements Stepper {
     private final RetiredCounterEntries retired;
     private final CounterEntryPurging entryPurging;
     private final Counting counting;
+    private final CellRange range;
     private final WriteApplier writes;
     private final RemoteDeltas deltas;
     private final Peers peers;
@@ -118,7 +119,9 @@ public final class Replica implements Stepper {
         entryPurging = new CounterEntryPurging(self, rules, store, log);
         counting = new Counting(self, rules, retired, entryPurging, log);
         lane = new CountLaneValues(settings.lane(), rules);
-        writes = new WriteApplier(self, clock, rules, counting, log, lane);
+        range = new CellRange(self, rules, store, counting);
+        range.members(members);
+        writes = new WriteApplier(self, clock, rules, counting, log, lane, range);
         deltas = new RemoteDeltas(self, clock, rules, counting, forks);
         peers = new Peers(self, shard, settings, rules, store);
         donors = new SnapshotDonors(self, settings.relayGraceMillis(), peers);
@@ -153,6 +156,7 @@ public final class Replica implements Stepper {
                 unapplied,
                 state.forks(),
                 retired.count(),
+                range.progress(state, retired.isPending()),
                 peers.progress());
     }
 
@@ -180,7 +184,10 @@ public final class Replica implements Stepper {
     @Override
     public StepOutcome step(Now now, List<Input> inputs) {
         StepState step = new StepState(now, state, members, store);
-        retired.begin();
+        if (!range.mustDrop(state.held())) {
+            // Otherwise the pass would read registers that are about to be dropped, and buffer all their changes.
+            retired.begin();
+        }
         step.load(tappedKeys(inputs));
         Router router = new Router(step);
         inputs.forEach(input -> input.accept(router));
@@ -190,7 +197,11 @@ public final class Replica implements Stepper {
         if (step.proceeds) {
             proceed(step);
         }
-        step.unfinished |= purging.hasWork() || retired.hasWork() || source.hasWork() || sink.hasWork(step);
+        step.unfinished |= range.mustDrop(state.held())
+                || purging.hasWork()
+                || retired.hasWork()
+                || source.hasWork()
+                || sink.hasWork(step);
         log.seal(step);
         step.advance(self, log.end());
         digests.stepped(step);
@@ -236,16 +247,25 @@ public final class Replica implements Stepper {
         source.tick(step);
         sink.tick(step);
         requestFirstSnapshot(step);
-        digests.tick(step, isPending());
+        digests.tick(step, isIncomparable());
     }
 
     /** Performs one increment of each background task. */
     private void proceed(StepState step) {
         purging.work(step, mayPurge());
-        retired.work(step, batchRows);
+        if (retired.hasWork()) {
+            range.countScanned(retired.work(step, batchRows));
+        } else if (range.mustDrop(step.held)) {
+            range.drop(step, batchRows);
+        }
         source.serve(step);
         sink.merge(step).ifPresent(head -> merged(step, head));
-        digests.work(step, isPending());
+        digests.work(step, isIncomparable());
+    }
+
+    /** Whether the registers may differ from those of a peer that has applied the same deltas. */
+    private boolean isIncomparable() {
+        return isPending() || rules.pausesComparing(members.cell().isDropping() || range.mustDrop(state.held()));
     }
 
     private boolean mayPurge() {
@@ -293,7 +313,8 @@ public final class Replica implements Stepper {
                 .toList();
         boolean allAreEmpty = views.size() == others.size() && views.stream().allMatch(PeerView::awaitsFirstSnapshot);
         boolean allHaveMetAll = allPeersContacted && views.stream().allMatch(PeerView::allPeersContacted);
-        if (!rules.isNewCluster(allAreEmpty, allHaveMetAll)) {
+        if (!rules.isNewCluster(allAreEmpty, allHaveMetAll)
+                || rules.hasHadData(!members.cell().isNone())) {
             emptySince = OptionalLong.empty();
             return false;
         }
@@ -401,6 +422,7 @@ public final class Replica implements Stepper {
             members = update.table();
             step.members = members;
             retired.members(members);
+            range.members(members);
             rollbacks.members(members);
             members.retired().stream().filter(peer -> !acceptsFrom(peer)).forEach(peer -> {
                 peers.removeRetired(peer);
@@ -559,7 +581,7 @@ public final class Replica implements Stepper {
         @Override
         public Void digest(Message.Digest digest) {
             if (acceptsFrom(from)) {
-                digests.receive(step, from, digest, isPending());
+                digests.receive(step, from, digest, isIncomparable());
             }
             return null;
         }

@@ -87,14 +87,16 @@ final class RetiredCounterEntries {
         return pass != null;
     }
 
-    /** Performs one increment of the pass. */
-    void work(StepState step, int rows) {
-        if (pass != null && pass.step(step, Math.min(rows, BATCH_ROWS_MAX))) {
+    /** Performs one increment of the pass, which must have begun, and returns the most rows that it has read. */
+    int work(StepState step, int rows) {
+        int limit = Math.min(rows, BATCH_ROWS_MAX);
+        if (pass.step(step, limit)) {
             derived.addAll(pass.targets);
             underived.removeAll(pass.targets);
             step.derived.addAll(pass.targets);
             close();
         }
+        return limit;
     }
 
     /** Applies the counting rule for all retired replicas when a register is replaced. */

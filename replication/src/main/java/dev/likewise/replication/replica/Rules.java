@@ -278,6 +278,28 @@ class Rules {
         return senderHas;
     }
 
+    // Cells
+
+    /** Whether a cluster of empty members must not bootstrap. Gateways would take it for the cell that it was. */
+    boolean hasHadData(boolean isCell) {
+        return isCell;
+    }
+
+    /** Whether a local write is applied. After a cutover, nobody would take it to the cell that owns its user. */
+    boolean acceptsWrite(boolean inRange) {
+        return inRange;
+    }
+
+    /** Whether a remote register is ignored. Once it has moved, nothing would drop it again. */
+    boolean ignores(boolean moved) {
+        return moved;
+    }
+
+    /** Whether anti-entropy pauses. While members drop registers, the same deltas leave different ones. */
+    boolean pausesComparing(boolean dropping) {
+        return dropping;
+    }
+
     // Anti-entropy
 
     /** Whether the responder's applied vector can be the cut. The initiator can roll forward, but not back. */

@@ -1,9 +1,11 @@
 package dev.likewise.replication.replica;
 
+import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.store.ForkTips;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -25,6 +27,7 @@ import java.util.TreeSet;
  * @param unapplied positions in other logs that the shard knows of but has not applied
  * @param forks the tips of forked logs
  * @param retired the number of replicas that the shard knows to be retired, and from which it accepts nothing
+ * @param cell the shard's part in a split
  * @param peers what each peer has applied, even while it is disconnected; a peer is missing until its first link
  */
 public record ShardView(
@@ -40,6 +43,7 @@ public record ShardView(
         VersionVector unapplied,
         ForkTips forks,
         int retired,
+        CellProgress cell,
         Map<ReplicaId, PeerProgress> peers) {
     /** A shard that is not pending and knows no tombstones, forks, retired replicas or unapplied positions. */
     public ShardView(
@@ -63,6 +67,7 @@ public record ShardView(
                 VersionVector.EMPTY,
                 ForkTips.NONE,
                 0,
+                CellProgress.NONE,
                 Map.of());
     }
 
@@ -98,7 +103,25 @@ public record ShardView(
                 unapplied,
                 forks,
                 retired,
+                cell,
                 Map.of());
+    }
+
+    /** Returns the rows that these shards have scanned since the cutover of a split. */
+    public static long scanned(List<ShardView> views) {
+        return views.stream().mapToLong(view -> view.cell.scanned()).sum();
+    }
+
+    /**
+     * How far a shard has acted on the cell state.
+     *
+     * @param state the state by which it accepts writes and registers
+     * @param busy whether it has yet to drop moved registers, or to derive the counter entries of the other half
+     * @param scanned the rows that it has scanned for that since the cutover, or since it was loaded
+     */
+    public record CellProgress(CellState state, boolean busy, long scanned) {
+        /** The progress of a shard whose cluster is not a cell. */
+        public static final CellProgress NONE = new CellProgress(CellState.NONE, false, 0);
     }
 
     /**

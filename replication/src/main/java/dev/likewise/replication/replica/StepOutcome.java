@@ -119,7 +119,9 @@ public record StepOutcome(
              */
             CLOCK_REFUSED,
             /** The write cannot be stamped within its {@link Fence}. Nothing was written. */
-            FENCED
+            FENCED,
+            /** The register belongs to another cell. Nothing was written. */
+            MISDIRECTED
         }
     }
 }

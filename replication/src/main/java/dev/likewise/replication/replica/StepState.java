@@ -8,6 +8,7 @@ import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.store.Commit.CounterWrite;
 import dev.likewise.replication.store.Commit.ElementRowWrite;
@@ -15,6 +16,7 @@ import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.Commit.StageWrite;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.IdempotencyRecord;
+import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredDelta;
@@ -77,6 +79,9 @@ final class StepState {
     /** Retired replicas whose counter entries are completely derived as of this step. */
     final Set<ReplicaId> derived = new TreeSet<>();
 
+    /** See {@link ShardState#held}. */
+    UserRange held;
+
     // Statistics for metrics; see StepOutcome.StepCounts.
     int corrections;
     int served;
@@ -105,6 +110,7 @@ final class StepState {
         this.state = state;
         this.members = members;
         this.applied = state.applied();
+        this.held = state.held();
         this.store = store;
     }
 
@@ -147,6 +153,11 @@ final class StepState {
         }
     }
 
+    /** Loads a register that the caller has read from the store during this step. */
+    void load(KeyedRegister row) {
+        loaded.computeIfAbsent(row.key(), Slot::new).before = row.stored();
+    }
+
     /** Returns the register of a loaded key. */
     StoredRegister register(RegisterKey key) {
         Slot slot = loaded.get(key);
@@ -182,6 +193,7 @@ final class StepState {
                 && rowsToRebuild.isEmpty()
                 && derived.isEmpty()
                 && !forked
+                && held.equals(state.held())
                 && purged.asMap().isEmpty()
                 && horizon.equals(HybridTimestamp.ZERO);
     }
@@ -256,7 +268,10 @@ final class StepState {
 
     /** Returns the shard's new state, including everything that the step has purged and derived. */
     ShardState nextState(HybridTimestamp clock) {
-        return state.with(applied, clock).withPurged(purged, horizon).withDerived(derived);
+        return state.with(applied, clock)
+                .withPurged(purged, horizon)
+                .withDerived(derived)
+                .withHeld(held);
     }
 
     /** Returns the PN-counter of each changed subject. */

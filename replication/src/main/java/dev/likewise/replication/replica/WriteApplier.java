@@ -38,18 +38,26 @@ final class WriteApplier {
     private final Counting counting;
     private final DeltaLog log;
     private final CountLaneValues lane;
+    private final CellRange range;
 
     /** The real times, in ticks, of recent taps that were stamped in the future by a fast clock. Oldest first. */
     private final Map<RegisterKey, Long> futureTaps = new LinkedHashMap<>();
 
     WriteApplier(
-            ReplicaId self, HybridClock clock, Rules rules, Counting counting, DeltaLog log, CountLaneValues lane) {
+            ReplicaId self,
+            HybridClock clock,
+            Rules rules,
+            Counting counting,
+            DeltaLog log,
+            CountLaneValues lane,
+            CellRange range) {
         this.self = self;
         this.clock = clock;
         this.rules = rules;
         this.counting = counting;
         this.log = log;
         this.lane = lane;
+        this.range = range;
     }
 
     /** Whether a wall clock is in the years 2020 to 2099. */
@@ -60,6 +68,9 @@ final class WriteApplier {
     /** Applies one write whose register is loaded, and stores its idempotency record. */
     WriteResult apply(StepState step, Input.LocalWrite tap) {
         LwwRegister old = step.register(tap.key()).register();
+        if (!range.accepts(tap)) {
+            return result(step, tap, WriteResultKind.MISDIRECTED, old, old);
+        }
         // A base count is stored under a reserved user id, which only backdated writes may change.
         boolean writes =
                 tap.writes() && (tap.backdated().isPresent() || !tap.key().isBase());

@@ -1,6 +1,7 @@
 package dev.likewise.replication.stability;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.stability.Stability.MemberReport;
 import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.ShardState;
@@ -42,6 +43,11 @@ public final class CausalBarrier {
                     return new Frontier(state.applied(), state.forks());
                 })
                 .toList();
+    }
+
+    /** Takes the cut from the durable views of all shards, by number. */
+    public CausalBarrier(List<ShardView> views) {
+        cut = views.stream().map(Frontier::of).toList();
     }
 
     /**

@@ -1,7 +1,9 @@
 package dev.likewise.replication.store;
 
+import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
 import java.util.Collections;
 import java.util.Set;
@@ -19,6 +21,7 @@ import java.util.TreeSet;
  * @param forks the tips of forked logs
  * @param unproven positions in the logs of active replicas from which a snapshot advanced the applied vector; each may
  *     be on an unknown branch
+ * @param held the {@linkplain CellState#held held users} as of the last completed drop of moved registers
  */
 public record ShardState(
         VersionVector applied,
@@ -27,19 +30,20 @@ public record ShardState(
         HybridTimestamp clock,
         Set<ReplicaId> derived,
         ForkTips forks,
-        ForkTips unproven) {
+        ForkTips unproven,
+        UserRange held) {
     /** The state of a new shard. */
     public static final ShardState EMPTY = new ShardState(
             VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, HybridTimestamp.ZERO, Set.of());
 
-    /** Creates a state without forks. */
+    /** Creates a state without forks or splits. */
     public ShardState(
             VersionVector applied,
             VersionVector purged,
             HybridTimestamp horizon,
             HybridTimestamp clock,
             Set<ReplicaId> derived) {
-        this(applied, purged, horizon, clock, derived, ForkTips.NONE, ForkTips.NONE);
+        this(applied, purged, horizon, clock, derived, ForkTips.NONE, ForkTips.NONE, UserRange.ALL);
     }
 
     public ShardState {
@@ -48,7 +52,7 @@ public record ShardState(
 
     /** A copy with another applied vector and clock. */
     public ShardState with(VersionVector newApplied, HybridTimestamp newClock) {
-        return new ShardState(newApplied, purged, horizon, newClock, derived, forks, unproven);
+        return new ShardState(newApplied, purged, horizon, newClock, derived, forks, unproven, held);
     }
 
     /** A copy with the purged vector and the horizon advanced. Both are monotonic. */
@@ -60,18 +64,24 @@ public record ShardState(
                 clock,
                 derived,
                 forks,
-                unproven);
+                unproven,
+                held);
     }
 
     /** A copy with more replicas in {@code derived}. */
     public ShardState withDerived(Set<ReplicaId> more) {
         Set<ReplicaId> all = new TreeSet<>(derived);
         all.addAll(more);
-        return new ShardState(applied, purged, horizon, clock, all, forks, unproven);
+        return new ShardState(applied, purged, horizon, clock, all, forks, unproven, held);
     }
 
     /** A copy with tips added and the unproven positions replaced. */
     public ShardState withForks(ForkTips more, ForkTips nowUnproven) {
-        return new ShardState(applied, purged, horizon, clock, derived, ForkTips.merge(forks, more), nowUnproven);
+        return new ShardState(applied, purged, horizon, clock, derived, ForkTips.merge(forks, more), nowUnproven, held);
+    }
+
+    /** A copy with other held users. */
+    public ShardState withHeld(UserRange range) {
+        return new ShardState(applied, purged, horizon, clock, derived, forks, unproven, range);
     }
 }

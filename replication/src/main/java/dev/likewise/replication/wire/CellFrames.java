@@ -2,15 +2,12 @@ package dev.likewise.replication.wire;
 
 import com.google.protobuf.ByteString;
 import dev.likewise.crdt.Canonical;
-import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.proto.CellEntry;
-import dev.likewise.replication.proto.CellMapEntries;
 import dev.likewise.replication.proto.ForwardedTapOrBuilder;
 import dev.likewise.replication.proto.ListRow;
 import dev.likewise.replication.proto.SubjectName;
@@ -70,25 +67,6 @@ public final class CellFrames {
 
     public static ElementRow row(String element, ListRow row) {
         return new ElementRow(element, new HybridTimestamp(row.getTime()), subject(row.getSubject()));
-    }
-
-    public static CellMapEntries entries(CellMap map) {
-        CellMapEntries.Builder entries = CellMapEntries.newBuilder();
-        for (CellMap.CellAssignment entry : map.entries()) {
-            entries.addEntries(CellEntry.newBuilder()
-                    .setName(entry.name())
-                    .setVersion(entry.version())
-                    .setFrom(entry.from())
-                    .addAllUrls(entry.urls()));
-        }
-        return entries.build();
-    }
-
-    public static CellMap map(CellMapEntries entries) {
-        return CellMap.of(entries.getEntriesList().stream()
-                .map(entry -> new CellMap.CellAssignment(
-                        entry.getName(), entry.getVersion(), entry.getFrom(), entry.getUrlsList()))
-                .toList());
     }
 
     /** Returns the post or comment of a forwarded tap. */

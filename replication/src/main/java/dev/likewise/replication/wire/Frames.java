@@ -2,6 +2,8 @@ package dev.likewise.replication.wire;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.likewise.crdt.Canonical;
+import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.Ids;
@@ -22,6 +24,7 @@ import dev.likewise.replication.proto.MemberEntry;
 import dev.likewise.replication.proto.Position;
 import dev.likewise.replication.proto.PullFrame;
 import dev.likewise.replication.proto.RefusalFrame;
+import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.proto.SnapshotGoneFrame;
 import dev.likewise.replication.proto.SnapshotPartFrame;
 import dev.likewise.replication.proto.SnapshotPullFrame;
@@ -355,8 +358,12 @@ public final class Frames {
                 .addAllHttp(member.http())
                 .setRetired(member.retired())
                 .setCell(member.cell())
-                .setLeft(member.left())
                 .build();
+    }
+
+    /** Decodes the cell state of a report, or returns {@link CellState#NONE} if it has none. */
+    public static CellState cell(ReportFrame report) {
+        return report.hasCell() ? Canonical.CELL_STATE.decode(report.getCell().toByteArray()) : CellState.NONE;
     }
 
     /** Returns the table with the members of a report merged in. */
@@ -370,8 +377,7 @@ public final class Frames {
                             addresses(entry.getGossipList()),
                             addresses(entry.getHttpList()),
                             entry.getRetired(),
-                            entry.getCell(),
-                            entry.getLeft()));
+                            entry.getCell()));
         }
         return merged;
     }

@@ -114,6 +114,7 @@ class ClusterReaderTest {
                 VersionVector.EMPTY,
                 ForkTips.NONE,
                 members.retired().size(),
+                ShardView.CellProgress.NONE,
                 Map.of()));
         return new ClusterReader(
                         SELF,

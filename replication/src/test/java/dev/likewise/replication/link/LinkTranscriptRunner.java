@@ -1,9 +1,12 @@
 package dev.likewise.replication.link;
 
+import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.link.Gossip.LinkStatus;
 import dev.likewise.replication.proto.Frame;
@@ -58,9 +61,27 @@ final class LinkTranscriptRunner {
                         .malformedFrame(TestNode.at(millis), Long.parseLong(words.get(2)), "invalid frame"));
         commands.put("break", this::breakLink);
         commands.put("stop", words -> get(words.get(1)).gossip.stop(TestNode.at(millis)));
-        commands.put("separate", words -> get(words.get(1)).gossip.separateFrom(TestNode.at(millis), words.get(2)));
+        commands.put("split", this::split);
+        commands.put("commit", this::commit);
         commands.put("applied", this::applied);
         commands.put("status", this::status);
+    }
+
+    private void split(List<String> words) {
+        TestNode node = get(words.get(1));
+        CellMap map = CellMap.even(
+                        Map.of(words.get(2), List.of()),
+                        cell -> node.gossip.members().active())
+                .propose(words.get(3), UserRange.ALL.middle(), List.of());
+        CellState state = new CellState(map, words.get(2), UserRange.ALL, UserRange.ALL, UserRange.ALL);
+        node.gossip.merge(TestNode.at(millis), MemberTable.EMPTY.with(state));
+    }
+
+    private void commit(List<String> words) {
+        TestNode node = get(words.get(1));
+        MemberTable members = node.gossip.members();
+        CellMap committed = members.cell().map().commit(words.get(2), members.active());
+        node.gossip.merge(TestNode.at(millis), members.withMap(committed, node.id));
     }
 
     List<String> execute(String command) {
@@ -211,7 +232,9 @@ final class LinkTranscriptRunner {
         return table.asMap().entrySet().stream()
                 .map(entry -> entry.getKey().region()
                         + entry.getValue().gossip()
-                        + (entry.getValue().left() ? " left" : entry.getValue().retired() ? " retired" : ""))
+                        + (table.hasLeft(entry.getKey())
+                                ? " left"
+                                : entry.getValue().retired() ? " retired" : ""))
                 .toList();
     }
 

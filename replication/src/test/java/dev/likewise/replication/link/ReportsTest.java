@@ -44,13 +44,13 @@ class ReportsTest {
     }
 
     private ReportFrame write(MemberTable members, List<ShardView> views) {
-        return writer.next(TestNode.at(0), new ReportedState(members, views, false, ""))
+        return writer.next(TestNode.at(0), new ReportedState(members, views, false, "", false))
                 .build();
     }
 
     @Test
     void healthIsResentUntilAcknowledged() {
-        ReportedState sick = new ReportedState(MemberTable.EMPTY, views(), false, "sick");
+        ReportedState sick = new ReportedState(MemberTable.EMPTY, views(), false, "sick", false);
         writer.next(TestNode.at(0), sick);
         ReportFrame afterALostOne = writer.next(TestNode.at(1), sick).build();
         reader.apply(afterALostOne, 1);
@@ -90,7 +90,7 @@ class ReportsTest {
         reader.apply(write(MemberTable.EMPTY, views()), 1);
         assertThat(reader.views()).noneMatch(PeerView::allPeersContacted);
         writer.seen(1);
-        ReportFrame met = writer.next(TestNode.at(2), new ReportedState(MemberTable.EMPTY, views(), true, ""))
+        ReportFrame met = writer.next(TestNode.at(2), new ReportedState(MemberTable.EMPTY, views(), true, "", false))
                 .build();
         assertThat(met.getShardsList()).isEmpty();
         assertThat(reader.apply(met, 2)).containsExactly(0, 1, 2);
@@ -111,7 +111,7 @@ class ReportsTest {
             for (int step = 0; step < 60; step++) {
                 views = changed(views, random);
                 members = MemberTable.merge(members, Values.MEMBER_TABLE.draw(random));
-                inFlight.add(sending.next(TestNode.at(step), new ReportedState(members, views, false, ""))
+                inFlight.add(sending.next(TestNode.at(step), new ReportedState(members, views, false, "", false))
                         .build());
                 Collections.shuffle(inFlight, new Random(random.anyLong()));
                 while (random.coin() && !inFlight.isEmpty()) {
@@ -123,7 +123,7 @@ class ReportsTest {
             }
             sending.seen(receiving.number());
             received = deliver(
-                    sending.next(TestNode.at(99), new ReportedState(members, views, false, ""))
+                    sending.next(TestNode.at(99), new ReportedState(members, views, false, "", false))
                             .build(),
                     receiving,
                     received);

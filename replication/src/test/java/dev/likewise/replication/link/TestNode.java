@@ -36,7 +36,7 @@ final class TestNode {
             views.add(view(shard, VersionVector.EMPTY));
         }
         GossipSettings settings = GossipSettings.standard(cluster, new ShardPlacement(shards, 1), peers);
-        ClusterMember addresses = new ClusterMember(0, List.of(id.region() + ":7"), List.of(), false, cell, false);
+        ClusterMember addresses = new ClusterMember(0, List.of(id.region() + ":7"), List.of(), false, cell);
         // Half the jitter: pauses are three quarters of the full ones.
         gossip = new Gossip(
                 settings,

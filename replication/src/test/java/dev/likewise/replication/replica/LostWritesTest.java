@@ -41,7 +41,7 @@ class LostWritesTest {
     }
 
     private LostWrites lost() {
-        return new LostWrites(old.reader(), fresh.reader());
+        return new LostWrites(old.reader(), fresh.reader(), key -> false);
     }
 
     /** Returns the element and the finding of each lost write. */
@@ -118,13 +118,14 @@ class LostWritesTest {
     @Test
     void recognizesWritesThatAreAlreadyRecovered() {
         fresh.step(Steps.at(1), Steps.like("p", "u"));
-        LostWrite write = new LostWrites(fresh.reader(), old.reader())
+        LostWrite write = new LostWrites(fresh.reader(), old.reader(), key -> false)
                 .next()
                 .orElseThrow()
                 .get(0);
         step(new Input.LocalWrite(write));
 
-        assertThat(findings(new LostWrites(fresh.reader(), old.reader()))).containsExactly("u RECOVERED");
+        assertThat(findings(new LostWrites(fresh.reader(), old.reader(), key -> false)))
+                .containsExactly("u RECOVERED");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.Gossip;
@@ -46,8 +47,8 @@ enum BootstrapMutation implements Mutation {
     /** The taps in a quarantined store are not recovered. */
     NO_TAP_RECOVERY(Detector.disasters()) {
         @Override
-        public LostWrites lostWrites(ShardReader old, ShardReader fresh) {
-            return new LostWrites(old, old);
+        public LostWrites lostWrites(ShardReader old, ShardReader fresh, CellState cell) {
+            return new LostWrites(old, old, cell::hasMoved);
         }
     };
 

@@ -108,6 +108,7 @@ enum DriverMutation implements Mutation {
                             view.unapplied(),
                             view.forks(),
                             view.retired(),
+                            view.cell(),
                             view.peers()),
                     outcome.faults(),
                     outcome.tally(),

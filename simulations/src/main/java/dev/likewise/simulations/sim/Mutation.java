@@ -1,6 +1,7 @@
 package dev.likewise.simulations.sim;
 
 import com.google.errorprone.annotations.Immutable;
+import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
@@ -118,8 +119,8 @@ interface Mutation {
     }
 
     /** Returns the taps that exist only in a quarantined store. */
-    default LostWrites lostWrites(ShardReader old, ShardReader fresh) {
-        return new LostWrites(old, fresh);
+    default LostWrites lostWrites(ShardReader old, ShardReader fresh, CellState cell) {
+        return new LostWrites(old, fresh, cell::hasMoved);
     }
 
     default ReplicaSettings settings(ReplicaSettings correct) {

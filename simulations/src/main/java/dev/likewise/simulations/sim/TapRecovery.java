@@ -67,7 +67,7 @@ final class TapRecovery {
                 () -> "searches for taps that only " + quarantined.id() + " had: "
                         + EventTrace.vector(old.state().applied()) + ", here is "
                         + fresh.state().applied());
-        return world.mutation.lostWrites(old, fresh);
+        return world.mutation.lostWrites(old, fresh, process.members().cell());
     }
 
     private void withheld(LostWrites.LostWrite tap) {

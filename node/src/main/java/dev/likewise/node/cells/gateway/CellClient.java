@@ -99,7 +99,8 @@ public final class CellClient implements AutoCloseable {
         CellMap map = cells.map();
         return map.isComplete()
                 && cells.links().all().stream()
-                        .allMatch(link -> !link.isUp() || link.nodeState().map().equals(map));
+                        .allMatch(link ->
+                                !link.isUp() || link.nodeState().node().map().equals(map));
     }
 
     public void writeMetrics(MetricWriter out) {

@@ -2,12 +2,12 @@ package dev.likewise.node.cells.gateway;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.likewise.crdt.Canonical;
-import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.net.ConnectionFailure;
+import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.Calls;
@@ -81,7 +81,15 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
     }
 
     /** The state that a node has most recently reported. */
-    record NodeState(CellNodeStatus status, ReplicaId replica, CellMap map, MemberTable members) {}
+    record NodeState(CellNodeStatus status, CellNode node) {
+        ReplicaId replica() {
+            return node.replica();
+        }
+
+        MemberTable members() {
+            return node.members();
+        }
+    }
 
     private record PendingCall(Call.Builder call, CompletableFuture<CallReply> reply, long atNanos) {}
 
@@ -104,6 +112,7 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
     private long lastId;
     private volatile Channel channel;
     private volatile NodeState nodeState;
+    private volatile boolean trusted;
     private volatile long lastMessageNanos = System.nanoTime();
 
     /** {@code null} until the link is closed. */
@@ -161,8 +170,18 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
         return nodeState.status().getCell();
     }
 
-    /** Returns whether the node currently serves reads and, if {@code writes} is true, also writes. */
+    /** Records whether the node {@linkplain CellNode#hasDataOfCell has the data of its cell}. */
+    void setTrusted(boolean hasDataOfCell) {
+        trusted = hasDataOfCell;
+    }
+
+    /** Returns whether the node has the data of its cell, and {@linkplain #isReady is ready}. */
     boolean serves(boolean writes) {
+        return trusted && isReady(writes);
+    }
+
+    /** Returns whether the node currently accepts reads and, if {@code writes} is true, also writes. */
+    boolean isReady(boolean writes) {
         return isUp()
                 && nodeState.status().getNotReadable().isEmpty()
                 && (!writes || nodeState.status().getNotReady().isEmpty());
@@ -300,14 +319,15 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
     }
 
     private void updateState(CellNodeStatus status) {
-        NodeState before = nodeState;
-        nodeState = new NodeState(
-                status,
-                before == null ? ReplicaId.parse(status.getReplica()) : before.replica(),
-                status.hasMap() ? CellFrames.map(status.getMap()) : before.map(),
-                status.hasMembers()
-                        ? Canonical.MEMBER_TABLE.decode(status.getMembers().toByteArray())
-                        : before.members());
+        CellNode node = nodeState == null
+                ? new CellNode(status.getCell(), ReplicaId.parse(status.getReplica()), MemberTable.EMPTY)
+                : nodeState.node();
+        if (status.hasMembers()) {
+            MemberTable members =
+                    Canonical.MEMBER_TABLE.decode(status.getMembers().toByteArray());
+            node = new CellNode(node.cell(), node.replica(), members);
+        }
+        nodeState = new NodeState(status, node);
         listener.statusReceived(this);
     }
 

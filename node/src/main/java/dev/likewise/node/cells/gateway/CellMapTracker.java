@@ -1,8 +1,10 @@
 package dev.likewise.node.cells.gateway;
 
+import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.wire.CellFrames;
@@ -13,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class CellMapTracker {
     private static final Logger LOG = LoggerFactory.getLogger(CellMapTracker.class);
 
-    /** The interval between two attempts to send a map to the cells. */
+    /** The interval between two attempts to send the same map to the cells. */
     private static final long SEND_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final SortedMap<String, List<String>> configured;
@@ -32,8 +35,9 @@ final class CellMapTracker {
     private volatile CellMap map = CellMap.EMPTY;
     private volatile Optional<String> bootstrapIssue = Optional.empty();
 
-    // Confined to the thread that calls {@link #keep}.
+    // Confined to the thread that calls {@link #tick}.
     private CompletableFuture<?> sending = CompletableFuture.completedFuture(null);
+    private CellMap sent = CellMap.EMPTY;
     private long sentNanos = System.nanoTime() - SEND_INTERVAL_NANOS;
 
     /**
@@ -49,12 +53,14 @@ final class CellMapTracker {
         return map;
     }
 
-    /** Merges the map that a node has sent. */
-    synchronized void merge(String cell, CellMap received) {
-        // A misconfigured URL may lead to another installation, whose map must not be propagated.
-        boolean isOurs = configured.containsKey(cell) || map.entry(cell).isPresent() || map.equals(CellMap.EMPTY);
-        CellMap merged = isOurs ? CellMap.merge(map, received) : map;
-        if (merged.isComplete() && !merged.equals(map)) {
+    /** Merges the map that a node has sent, and decides again which nodes have the data of their cells. */
+    synchronized void merge(CellNode node) {
+        CellMap merged = node.mergeInto(map);
+        // Before the map is published, so that no request finds a cell without its nodes.
+        for (CellLink link : links.all()) {
+            link.setTrusted(link.isUp() && link.nodeState().node().hasDataOfCell(merged));
+        }
+        if (!merged.equals(map)) {
             map = merged;
             LOG.info("The cell map is now {}", merged);
             dial();
@@ -74,7 +80,9 @@ final class CellMapTracker {
      */
     void tick() {
         dial();
-        if (sending.isDone() && System.nanoTime() - sentNanos >= SEND_INTERVAL_NANOS) {
+        boolean isDue = !map.equals(sent) || System.nanoTime() - sentNanos >= SEND_INTERVAL_NANOS;
+        if (isDue && sending.isDone()) {
+            sent = map;
             List<CompletableFuture<CallReply>> calls = map.equals(CellMap.EMPTY) ? bootstrap() : propagate(map);
             if (!calls.isEmpty()) {
                 sentNanos = System.nanoTime();
@@ -83,34 +91,24 @@ final class CellMapTracker {
         }
     }
 
-    /**
-     * Sends a map to the nodes that lack it. A node rejects a split of its own cell, which it learns from its peers
-     * instead.
-     */
+    /** Sends a map to the nodes that lack it. */
     private List<CompletableFuture<CallReply>> propagate(CellMap newest) {
         return links.all().stream()
-                .filter(link -> link.serves(true) && newest.entry(link.cell()).isPresent())
-                .filter(link -> lacks(link.nodeState().map(), newest))
+                .filter(link -> link.isUp() && link.nodeState().node().lacks(newest))
                 .map(link -> send(newest, link))
                 .toList();
     }
 
-    private static boolean lacks(CellMap map, CellMap update) {
-        return !CellMap.merge(map, update).equals(map);
-    }
-
     private static CompletableFuture<CallReply> send(CellMap map, CellLink node) {
-        return node.call(Call.newBuilder().setMergeMap(CellFrames.entries(map)));
+        return node.call(Call.newBuilder().setMergeMap(CellFrames.bytes(Canonical.CELL_MAP, map)));
     }
 
     /**
-     * Creates the first map, if all cells are reachable and none has a map. Gateways with the same settings create the
-     * same map. If there are several cells, all must be empty, because existing likes would be in the wrong cell.
+     * Creates the first map, if all cells are reachable and none has a map. If there are several cells, all must be empty, because existing likes would be in the wrong cell.
      */
     private List<CompletableFuture<CallReply>> bootstrap() {
         List<CellLink> nodes = configured.keySet().stream()
                 .flatMap(cell -> nodeOf(cell).stream())
-                .filter(node -> node.nodeState().map().equals(CellMap.EMPTY))
                 .toList();
         if (nodes.size() < configured.size()) {
             return List.of();
@@ -122,13 +120,21 @@ final class CellMapTracker {
                                         .map(CellMapTracker::requireEmpty)
                                         .toList())
                 // One cell is enough, because its next status returns the map, which is then propagated.
-                .thenCompose(empty -> send(CellMap.even(configured), nodes.get(0)))
+                .thenCompose(empty -> send(firstMap(nodes), nodes.get(0)))
                 .whenComplete((done, failure) -> recordBootstrapResult(failure)));
+    }
+
+    private CellMap firstMap(List<CellLink> nodes) {
+        return CellNode.firstMap(
+                configured,
+                nodes.stream()
+                        .collect(Collectors.toMap(
+                                CellLink::cell, link -> link.nodeState().node())));
     }
 
     private Optional<CellLink> nodeOf(String cell) {
         return links.all().stream()
-                .filter(link -> link.serves(true) && link.cell().equals(cell))
+                .filter(link -> link.isReady(true) && link.cell().equals(cell))
                 .findFirst();
     }
 
@@ -161,7 +167,7 @@ final class CellMapTracker {
                 + bootstrapIssue.orElseGet(() -> configured.keySet().stream()
                         .filter(cell -> nodeOf(cell).isEmpty())
                         .findFirst()
-                        .map(cell -> links.describeOutage(cell, configured.get(cell)))
+                        .map(cell -> links.describeOutage(map, cell, configured.get(cell)))
                         .orElse("it is being created")));
     }
 }

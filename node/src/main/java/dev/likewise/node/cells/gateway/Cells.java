@@ -111,11 +111,11 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
 
     @Override
     public void statusReceived(CellLink link) {
+        if (link.nodeState().status().hasMembers()) {
+            mapTracker.merge(link.nodeState().node());
+        }
         if (link.serves(false)) {
             lastServingNanos.put(link.cell(), link.lastMessageNanos());
-        }
-        if (link.nodeState().status().hasMap()) {
-            mapTracker.merge(link.cell(), link.nodeState().map());
         }
     }
 

@@ -158,10 +158,14 @@ final class GatewayView implements ServerView {
                 all);
     }
 
-    /** A gateway admits likes and its nodes admit comments and views, so a rule that one side lacks has a loophole. */
+    /**
+     * Lists the nodes that do not have the data of their cell, and those with other admission rules. A gateway admits
+     * likes and its nodes admit comments and views, so a rule that one side lacks has a loophole.
+     */
     private List<String> settingMismatches() {
         List<String> mismatches = new ArrayList<>();
         for (CellLink link : cells.links().all()) {
+            identityIssue(link).ifPresent(issue -> mismatches.add(link.url() + ": " + issue));
             if (link.isUp()) {
                 admissionRules.forEach((setting, own) -> {
                     String other = link.nodeState().status().getAdmissionRulesOrDefault(setting, own);
@@ -174,8 +178,22 @@ final class GatewayView implements ServerView {
         return mismatches;
     }
 
+    private Optional<String> identityIssue(CellLink link) {
+        if (!link.serves(false)) {
+            return link.isReady(false) ? link.nodeState().node().mismatch(cells.map()) : Optional.empty();
+        }
+        return cells.links().all().stream()
+                .filter(other -> other.serves(false)
+                        && link.nodeState()
+                                .node()
+                                .competesWith(other.nodeState().node()))
+                .findFirst()
+                .map(other -> "the node and " + other.url() + " are separate clusters of cell " + link.cell()
+                        + "; stop the one with less data, and restore a backup of it with a --peer of the other");
+    }
+
     private GatewayStatus.Link status(String cell, CellLink link) {
-        String issue = cells.links().issue(cell, link);
+        String issue = cells.links().issue(cells.map(), cell, link);
         if (!link.isUp()) {
             return new GatewayStatus.Link(link.url(), "", "", false, issue);
         }
@@ -218,7 +236,7 @@ final class GatewayView implements ServerView {
     private List<String> unreachableCells() {
         return cells.map().cells().stream()
                 .filter(cell -> cells.nearest(cell) == null)
-                .map(cell -> cells.links().describeOutage(cell.name(), cell.urls()))
+                .map(cell -> cells.links().describeOutage(cells.map(), cell.name(), cell.urls()))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package dev.likewise.node.cells.gateway;
 
+import dev.likewise.crdt.CellMap;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.HttpUrl;
 import dev.likewise.node.http.auth.AdminTokens;
@@ -96,23 +97,27 @@ final class LinkPool implements AutoCloseable {
     }
 
     /** Tells operators why a node does not serve reads for a cell. Returns an empty string if it does. */
-    String issue(String cell, CellLink link) {
+    String issue(CellMap map, String cell, CellLink link) {
         if (!link.isUp()) {
             return issue(link.url()).orElse("not dialled yet");
         }
-        return link.cell().equals(cell)
-                ? link.nodeState().status().getNotReadable()
-                : "the node's cell setting is " + link.cell();
+        if (!link.cell().equals(cell)) {
+            return "the node's cell setting is " + link.cell();
+        }
+        return link.isReady(false)
+                ? link.nodeState().node().mismatch(map).orElse("")
+                : link.nodeState().status().getNotReadable();
     }
 
     /** Tells operators why no node of a cell is available. The message contains URLs, so clients must not see it. */
-    String describeOutage(String cell, Collection<String> urls) {
+    String describeOutage(CellMap map, String cell, Collection<String> urls) {
         return all().stream()
                 .filter(link -> urls.contains(link.url()))
-                .map(link -> link.url() + ": "
-                        + (link.isUp() && link.cell().equals(cell)
-                                ? link.nodeState().status().getNotReady()
-                                : issue(cell, link)))
+                .map(link -> {
+                    String issue = issue(map, cell, link);
+                    return link.url() + ": "
+                            + (issue.isEmpty() ? link.nodeState().status().getNotReady() : issue);
+                })
                 .collect(Collectors.joining("; ", "no node of cell " + cell + " is available (", ")"));
     }
 

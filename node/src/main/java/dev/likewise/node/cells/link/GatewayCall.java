@@ -1,11 +1,14 @@
 package dev.likewise.node.cells.link;
 
+import dev.likewise.crdt.Canonical;
+import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.ServiceException;
@@ -71,6 +74,10 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
      */
     void serve(boolean late) {
         try {
+            if (!range().isEmpty() && backend.cell().map().equals(CellMap.EMPTY)) {
+                // A write would make this node refuse the map that is on its way.
+                throw misdirected();
+            }
             switch (call.getCallCase()) {
                 case TAP -> writesUnlessLate(late).tap(call.getTap(), fence(), this);
                 case WRITE -> writesUnlessLate(late).write(call.getWrite(), fence(), this);
@@ -207,10 +214,12 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
 
     private CallReply.Builder mergeMap() {
         try {
-            backend.cell().mergeMap(CellFrames.map(call.getMergeMap()));
+            backend.cell().mergeMap(Canonical.CELL_MAP.decode(call.getMergeMap().toByteArray()));
             return CallReply.newBuilder();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | IllegalStateException e) {
             throw new ServiceException(ErrorCode.CONFLICT, e.getMessage());
+        } catch (NotWrittenException e) {
+            throw new ServiceException(ErrorCode.NOT_WRITABLE, e.getMessage()).retryAfter(1);
         }
     }
 

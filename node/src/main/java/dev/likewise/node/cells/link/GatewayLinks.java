@@ -2,7 +2,6 @@ package dev.likewise.node.cells.link;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.likewise.crdt.Canonical;
-import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnVector;
@@ -219,8 +218,7 @@ public final class GatewayLinks implements Feature, CountWatch {
         private final List<Future<?>> timers = new ArrayList<>();
         private volatile UserRange subscribedRange = UserRange.NONE;
         private volatile WebSocket socket;
-        private CellMap sentMap;
-        private MemberTable sentMembers;
+        private MemberTable sentMembers = MemberTable.EMPTY;
         private boolean statusDue = true;
         private boolean ended;
 
@@ -483,7 +481,7 @@ public final class GatewayLinks implements Feature, CountWatch {
                 if (!pushes.isEmpty()) {
                     message.addPushes(pushes.remove());
                 }
-                if ((statusDue && socket.isWritable()) || !backend.cell().map().equals(sentMap)) {
+                if ((statusDue && socket.isWritable()) || hasMapChanged()) {
                     message.setStatus(status());
                 }
                 if (message.hasStatus() || bytes > 0 || message.getPushesCount() > 0) {
@@ -494,6 +492,10 @@ public final class GatewayLinks implements Feature, CountWatch {
             if (ended || socket.isWritable()) {
                 releaseUnsent();
             }
+        }
+
+        private boolean hasMapChanged() {
+            return !sentMembers.cell().equals(backend.view().members().cell());
         }
 
         private CellNodeStatus.Builder status() {
@@ -511,11 +513,6 @@ public final class GatewayLinks implements Feature, CountWatch {
                     .addAllBehind(freshness.behind())
                     .putAllLagMillis(freshness.lagMillis())
                     .putAllAdmissionRules(backend.writes().admissionRules());
-            CellMap map = backend.cell().map();
-            if (!map.equals(sentMap)) {
-                sentMap = map;
-                status.setMap(CellFrames.entries(map));
-            }
             MemberTable members = view.members();
             if (!members.equals(sentMembers)) {
                 sentMembers = members;

@@ -46,7 +46,7 @@ public record CellRoutes(OwnCell cell, ReadPool pool) implements Feature {
             CellMap map = cell.map();
             requireOwn(name, map);
             try {
-                cell.mergeMap(map.with(name, map.rangeOf(name).from(), urls));
+                cell.mergeMap(map.withUrls(name, urls));
             } catch (IllegalArgumentException e) {
                 throw ServiceException.field(URLS, URLS + ": " + e.getMessage());
             } catch (NotWrittenException e) {

@@ -1,73 +1,91 @@
 package dev.likewise.node.cells.local;
 
 import dev.likewise.crdt.CellMap;
-import dev.likewise.crdt.CountingRule;
-import dev.likewise.crdt.LwwRegister;
-import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.CellState;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.UserRange;
-import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
 import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Reads.CountWatch;
+import dev.likewise.node.api.Splits;
+import dev.likewise.node.runtime.engine.Availability.Cause;
 import dev.likewise.node.runtime.engine.Engine;
+import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
+import dev.likewise.replication.cells.CellIdentity;
+import dev.likewise.replication.link.Gossip;
+import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.store.Commit;
-import dev.likewise.replication.store.Commit.RegisterWrite;
-import java.util.Map;
+import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's cell. It tracks the {@link StoredMap} in the registers, whichever node has written it. A commit that
- * contains a new map also moves the engine's fence, before any write of that commit is acknowledged. Thread-safe.
+ * This node's cell. It follows the {@link CellState} in the durable member table, and passes changes to the node's
+ * links. Thread-safe.
  */
 public final class LocalCell implements OwnCell, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalCell.class);
 
+    /** A gateway repeats a refused map twice a second, so after this long it has been corrected or stopped. */
+    private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /**
      * @param half counts this node's range during a split; otherwise {@code null}
      */
-    private record State(StoredMap stored, UserRange range, RegisterCounts half) {}
+    private record State(CellState cell, UserRange range, RegisterCounts half) {}
+
+    private record RefusedMap(CellMap map, String reason, long atNanos) {}
 
     private final String name;
     private final ShardPlacement placement;
     private final Engine engine;
+    private final PeerLinks links;
     private final Worker countWorker;
-    private volatile State state = new State(StoredMap.NONE, UserRange.ALL, null);
-    private volatile Runnable mapListener = () -> {};
+    private volatile State state = new State(CellState.NONE, UserRange.ALL, null);
+    private volatile Optional<RefusedMap> refused = Optional.empty();
+    private volatile Runnable changeListener = () -> {};
 
-    /** The caller must report every durable commit, and call {@link #load} before the first write. */
-    public LocalCell(String name, ShardPlacement placement, Engine engine, Supervisor supervisor) {
+    /** The caller must report every durable commit and member table, and call {@link #load} before the links start. */
+    public LocalCell(String name, ShardPlacement placement, Engine engine, PeerLinks links, Supervisor supervisor) {
         this.countWorker = supervisor.worker("split-counts");
         this.name = name;
         this.placement = placement;
         this.engine = engine;
+        this.links = links;
     }
 
-    /** Sets the listener that is called whenever a map has been merged. It must not block. */
-    void onMap(Runnable listener) {
-        mapListener = listener;
+    /** Sets the listener that is called whenever the cell state has changed. It must not block. */
+    void onChange(Runnable listener) {
+        changeListener = listener;
     }
 
-    /** Reads the map from the store. Blocks. */
-    public void load() {
-        StoredMap[] all = {StoredMap.NONE};
-        for (int shard : placement.shardsOf(StoredMap.SUBJECT)) {
-            engine.store()
-                    .shard(shard)
-                    .forEachRegisterOf(
-                            StoredMap.SUBJECT, (key, stored) -> all[0] = all[0].merge(mapIn(stored.register())));
+    /**
+     * Adopts the stored cell state.
+     *
+     * @throws IOException if the {@code cell} setting does not fit the data; the message includes the remedy
+     */
+    public void load() throws IOException {
+        try {
+            new CellIdentity(engine.self(), engine.members()).checkSetting(name);
+        } catch (IllegalStateException e) {
+            throw new IOException(e.getMessage(), e);
         }
-        applyMap(all[0]);
+        adopt(engine.members().cell());
     }
 
-    private static StoredMap mapIn(LwwRegister register) {
-        return register.present() ? StoredMap.of(register.body()) : StoredMap.NONE;
+    /** See {@link EngineListener#membersSaved}. */
+    public void membersSaved(MemberTable members, CountWatch counts) {
+        if (adopt(members.cell())) {
+            counts.changedAll();
+        }
     }
 
     /** See {@link EngineListener#commitDurable}. */
@@ -75,15 +93,6 @@ public final class LocalCell implements OwnCell, AutoCloseable {
         RegisterCounts half = state.half();
         if (half != null) {
             half.apply(number, commit, counts);
-        }
-        StoredMap found = StoredMap.NONE;
-        for (RegisterWrite write : commit.registers()) {
-            if (write.key().subject().equals(StoredMap.SUBJECT)) {
-                found = found.merge(mapIn(write.after().register()));
-            }
-        }
-        if (!found.isNone() && applyMap(found)) {
-            counts.changedAll();
         }
     }
 
@@ -93,37 +102,43 @@ public final class LocalCell implements OwnCell, AutoCloseable {
         if (half != null) {
             half.invalidateAll();
         }
-        load();
     }
 
-    /** Merges a durable map, and returns whether that has changed how this node counts. */
-    private synchronized boolean applyMap(StoredMap found) {
+    /** Returns whether the new state has changed how this node counts. */
+    private synchronized boolean adopt(CellState saved) {
         State before = state;
-        StoredMap stored = before.stored().merge(found);
-        UserRange range = stored.rangeOf(name);
-        boolean splitting = !range.equals(stored.held());
-        if (range.equals(before.range()) && splitting == (before.half() != null)) {
-            state = new State(stored, range, before.half());
-            mapListener.run();
+        CellState cell = CellState.merge(before.cell(), saved);
+        if (cell.equals(before.cell())) {
             return false;
         }
-        // Publish the map first, because a client that the fence rejects will ask for it.
-        state = new State(stored, range, splitting ? new RegisterCounts(range, placement, engine) : null);
+        UserRange range = cell.rangeOf(name);
+        boolean splitting = cell.isSplitting() && !cell.hasMissedCutover();
+        boolean recounts = !range.equals(before.range()) || splitting != (before.half() != null);
+        RegisterCounts half = splitting && recounts ? new RegisterCounts(range, placement, engine) : before.half();
+        if (cell.hasMissedCutover()) {
+            engine.availability().refuse(Cause.MISSED_CUTOVER, CellIdentity.describeMissedCutover(cell));
+        }
+        // Publish the map first, because a client whose write is rejected will ask for it.
+        state = new State(cell, range, splitting ? half : null);
         engine.writes().restrictTo(range, splitting);
-        if (before.half() != null) {
-            before.half().close();
+        if (!cell.hasMissedCutover()) {
+            engine.availability().allow(Cause.MISSED_CUTOVER);
         }
-        if (splitting) {
-            state.half().precountLarge(countWorker);
+        if (recounts) {
+            Optional.ofNullable(before.half()).ifPresent(RegisterCounts::close);
+            Optional.ofNullable(state.half()).ifPresent(counts -> counts.precountLarge(countWorker));
+            LOG.info(
+                    "Cell {} owns {}{}; the cell map is {}",
+                    name,
+                    range,
+                    splitting ? " and is splitting" : "",
+                    cell.map());
         }
-        LOG.info(
-                "Cell {} owns {}{}; the cell map is {}",
-                name,
-                range,
-                splitting ? " and is splitting" : "",
-                stored.map());
-        mapListener.run();
-        return true;
+        if (before.cell().isNone()) {
+            refused = Optional.empty();
+        }
+        changeListener.run();
+        return recounts;
     }
 
     @Override
@@ -133,17 +148,12 @@ public final class LocalCell implements OwnCell, AutoCloseable {
 
     @Override
     public CellMap map() {
-        return state.stored().map();
+        return state.cell().map();
     }
 
     @Override
     public UserRange range() {
         return state.range();
-    }
-
-    /** Returns the users whose registers this node holds, which during a split are those of both halves. */
-    public UserRange held() {
-        return state.stored().held();
     }
 
     @Override
@@ -153,93 +163,80 @@ public final class LocalCell implements OwnCell, AutoCloseable {
 
     @Override
     public void mergeMap(CellMap received) {
-        State now = state;
-        StoredMap next = now.stored().with(received);
-        if (next.equals(now.stored())) {
-            return;
-        }
-        if (!next.map().isComplete()) {
-            throw new IllegalArgumentException("map: " + next.map() + " (expected: a cell for each user)");
-        }
-        if (now.stored().isNone()) {
-            write(firstMap(received));
-        } else if (next.rangeOf(name).equals(now.range()) && hasSameCells(now.stored(), next)) {
-            write(next);
-        } else {
-            // A split involves more state than the map, and only the cell's own deltas carry all of it.
-            throw new IllegalArgumentException("map: " + received + " changes the users of cell " + name
-                    + ", which has " + now.range() + " (expected: a cell learns of its own split from its own nodes)");
-        }
-    }
-
-    private boolean hasSameCells(StoredMap before, StoredMap after) {
-        long own = before.rangeOf(name).from();
-        return own == UserRange.POSITIONS
-                || before.map()
-                        .cellOf(own)
-                        .name()
-                        .equals(after.map().cellOf(own).name());
-    }
-
-    private StoredMap firstMap(CellMap received) {
-        UserRange range = received.rangeOf(name);
-        if (range.isEmpty()) {
-            throw new IllegalArgumentException("map: " + received + " (expected: a map with this node's cell, " + name
-                    + "; see the setting cell)");
-        }
-        engine.writes().refusal().ifPresent(reason -> {
+        boolean isFirst = state.cell().isNone();
+        if (isFirst) {
             // A node that is still performing its initial sync may appear to be empty.
+            requireWritable();
+        }
+        boolean hasData = isFirst && hasData();
+        try {
+            change((gossip, now) -> gossip.merge(now, identity(gossip).accept(received, hasData)));
+        } catch (IllegalStateException e) {
+            if (mismatch().filter(e.getMessage()::equals).isEmpty()) {
+                LOG.warn("Refusing a gateway's cell map: {}", e.getMessage());
+            }
+            refused = Optional.of(new RefusedMap(received, e.getMessage(), System.nanoTime()));
+            throw e;
+        }
+    }
+
+    /** Returns why this node is refusing the map of a gateway, which therefore cannot use it. Never blocks. */
+    public Optional<String> mismatch() {
+        return recentlyRefused().map(RefusedMap::reason);
+    }
+
+    private Optional<RefusedMap> recentlyRefused() {
+        return refused.filter(last -> System.nanoTime() - last.atNanos() < REFUSAL_NANOS);
+    }
+
+    /** See {@link Splits#recover}. Blocks. */
+    void recover(boolean allowEmpty) {
+        if (!state.cell().hasMissedCutover()) {
+            requireWritable();
+        }
+        boolean isEmpty = !hasData();
+        change((gossip, now) -> {
+            MemberTable recovered = identity(gossip).recover(recentlyRefused().map(RefusedMap::map));
+            if (isEmpty && !allowEmpty) {
+                throw new IllegalStateException("this node has no data, so all likes of cell " + name
+                        + " would be gone." + " Restore a backup or import the archive first, or use --allow-empty");
+            }
+            LOG.warn("Continuing as {} at an operator's request; other users' data is deleted", recovered.cell());
+            gossip.merge(now, recovered);
+        });
+    }
+
+    private CellIdentity identity(Gossip gossip) {
+        return new CellIdentity(engine.self(), gossip.members());
+    }
+
+    void requireWritable() {
+        engine.writes().refusal().ifPresent(reason -> {
             throw new NotWrittenException(reason);
         });
-        if (!range.isAll() && hasData()) {
-            throw new IllegalArgumentException("map: " + received + ", but cell " + name
-                    + " has data already (expected: a first map that gives it all users; then split it)");
-        }
-        return new StoredMap(received, name, range);
     }
 
-    /** Likes have the lowest relation, so if a shard has any, its first register is a like. */
+    /**
+     * Runs a change of the cell state on the thread of the links, and blocks until it is durable.
+     *
+     * @throws NotWrittenException if it is not known to be durable
+     */
+    void change(BiConsumer<Gossip, Now> change) {
+        boolean isDurable = links.call((gossip, now) -> {
+                    change.accept(gossip, now);
+                    return gossip.members().cell().equals(engine.members().cell());
+                })
+                .orElse(false);
+        if (!isDurable) {
+            throw new NotWrittenException("the node is starting or shutting down, or its store has failed");
+        }
+    }
+
     @Override
     public boolean hasData() {
         return IntStream.range(0, placement.shards())
-                .mapToObj(shard -> engine.reads().registersOf(shard, Optional.empty(), 1))
-                .anyMatch(first ->
-                        !first.isEmpty() && first.get(0).key().subject().relation() != Relation.CELLS);
-    }
-
-    /**
-     * Merges a map into this node's map, even if that changes its own range, which starts or aborts a split. Blocks.
-     *
-     * @throws NotWrittenException if the node is not accepting writes
-     */
-    public void change(CellMap map) {
-        StoredMap now = state.stored();
-        write(now.isNone() ? new StoredMap(map, map.cellOf(0).name(), UserRange.ALL) : now.with(map));
-    }
-
-    /**
-     * Finishes a split, after which all nodes of this half serve counts from their counter entries again. Call it only
-     * after the cutover, and once the counter entries of every node count only this half. Blocks.
-     *
-     * @param half this cell's range in that split, because another node may already have finished it and started the
-     *     next
-     * @throws NotWrittenException if the node is not accepting writes
-     */
-    void finishSplit(UserRange half) {
-        write(new StoredMap(state.stored().map(), name, half));
-    }
-
-    StoredMap stored() {
-        return state.stored();
-    }
-
-    private void write(StoredMap stored) {
-        try {
-            BackdatedWrites.change(engine.writes(), Map.of(stored.key(), CountingRule.put(0, stored.body())));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new NotWrittenException("the node is shutting down");
-        }
+                .anyMatch(shard ->
+                        !engine.reads().registersOf(shard, Optional.empty(), 1).isEmpty());
     }
 
     @Override

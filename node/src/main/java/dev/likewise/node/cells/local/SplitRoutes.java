@@ -4,7 +4,6 @@ import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Splits;
-import dev.likewise.node.api.Splits.SplitProgress;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Problems;
@@ -12,6 +11,7 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.replication.cells.SplitProgress;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
@@ -20,12 +20,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The admin routes that start, abort and show a split. They respond once the request is durable, and the split then
+ * The admin routes that start, abort and show a split, and that recover a lost cell. They respond once the request is durable, and the split then
  * continues in the background.
  */
 public record SplitRoutes(Splits splits) implements Feature {
     private static final String INTO = "into";
     private static final String URLS = "urls";
+    private static final String ALLOW_EMPTY = "allow_empty";
     private static final int RETRY_SECONDS = 1;
 
     @Override
@@ -33,7 +34,8 @@ public record SplitRoutes(Splits splits) implements Feature {
         return List.of(
                 RouteSpec.get("/v1/admin/split", this::show),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:split", this::split),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:abort", this::abort));
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:abort", this::abort),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:recover", this::recover));
     }
 
     /** {@code GET /v1/admin/split}. */
@@ -53,6 +55,13 @@ public record SplitRoutes(Splits splits) implements Feature {
     void abort(Request request, Responder responder) {
         JsonFields.read(request.body()).requireOnly(Set.of());
         respond(responder, splits.abort());
+    }
+
+    /** {@code POST /v1/admin/cells:recover}. */
+    void recover(Request request, Responder responder) {
+        JsonFields fields = JsonFields.read(request.body());
+        fields.requireOnly(Set.of(ALLOW_EMPTY));
+        respond(responder, splits.recover(fields.flag(ALLOW_EMPTY, false)));
     }
 
     private static void respond(Responder responder, CompletionStage<SplitProgress> result) {

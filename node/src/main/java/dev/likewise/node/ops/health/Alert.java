@@ -355,6 +355,7 @@ public enum Alert {
                 "two running nodes have the name {}",
                 "Stop one, retire it, and start it with another name and an empty directory.",
                 "two-nodes-have-the-same-name"),
+        CELL_MISMATCH("{} is refusing the cell map of a gateway", "", "a-node-does-not-have-the-data-of-its-cell"),
         SCRUB_FAILED("{} still has erased ids in its files", "", "a-scrub-fails"),
         SHARED_RATE_LIMIT("{} is rate-limiting many users as one client", "", "many-users-get-429-behind-a-proxy");
 

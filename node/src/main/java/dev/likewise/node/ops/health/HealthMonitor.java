@@ -66,6 +66,7 @@ public final class HealthMonitor implements AutoCloseable {
      * @param backupFailure why the last backup failed
      * @param scrubFailure why the last scrub failed
      * @param damagedFiles one message for each missing or truncated store file
+     * @param cellMismatch why the node is refusing the cell map of a gateway
      * @param incompleteRecoveries the recoveries from quarantined stores that are failing or have skipped writes
      */
     public record NodeState(
@@ -81,6 +82,7 @@ public final class HealthMonitor implements AutoCloseable {
             Optional<String> rateLimitHint,
             Optional<String> backupFailure,
             Optional<String> scrubFailure,
+            Optional<String> cellMismatch,
             List<String> damagedFiles,
             List<String> incompleteRecoveries) {
         List<String> linked() {

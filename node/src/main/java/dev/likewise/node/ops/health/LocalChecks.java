@@ -88,6 +88,7 @@ final class LocalChecks {
         checkBackups(facts);
         facts.scrubFailure()
                 .ifPresent(why -> issues.add(Notice.SCRUB_FAILED.issue(node, why, List.of(diskSpaceStep()))));
+        facts.cellMismatch().ifPresent(why -> issues.add(Notice.CELL_MISMATCH.issue(node, why, List.of())));
         facts.rateLimitHint().ifPresent(hint -> {
             issues.add(Notice.SHARED_RATE_LIMIT.issue(node, hint, List.of()));
             warnings.add(hint);
@@ -117,6 +118,7 @@ final class LocalChecks {
                 machine.shell(
                         "check whether the disk is read-only or broken:", "findmnt -T " + data + "; sudo dmesg | tail");
             case CLOCK_WRONG -> clockStep();
+            case MISSED_CUTOVER -> machine.likewise("check which cells have its users:", "cells list");
             default -> machine.likewise("check which peers it is waiting for:", "cluster peers");
         };
         add(Alert.NOT_WRITABLE, reason, List.of(step), node);

@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * A read snapshot of a shard, unaffected by later commits. Must be closed.
  *
- * @param quiet whether no replication snapshot was being merged at the time
+ * @param quiet see {@link Measurement#quiet}
  */
 record PinnedShard(ReplicaId self, ShardReadSnapshot readSnapshot, ShardState state, boolean quiet)
         implements AutoCloseable {
@@ -28,7 +28,9 @@ record PinnedShard(ReplicaId self, ShardReadSnapshot readSnapshot, ShardState st
                     node.self(),
                     readSnapshot,
                     readSnapshot.state(),
-                    before && reader.staged().isEmpty());
+                    before
+                            && reader.staged().isEmpty()
+                            && !node.members().get().cell().isDropping());
         } catch (RuntimeException e) {
             readSnapshot.close();
             throw e;
@@ -76,7 +78,8 @@ record PinnedShard(ReplicaId self, ShardReadSnapshot readSnapshot, ShardState st
      * One subject as of a read snapshot.
      *
      * @param state the shard's state in that read snapshot
-     * @param quiet whether no replication snapshot was being merged; a merge puts registers ahead of the applied vector
+     * @param quiet whether no replication snapshot was being merged and no split was dropping registers. Either makes
+     *     the registers differ from what the applied vector implies.
      * @param differences empty if the subject is consistent
      */
     record Measurement(ShardState state, boolean quiet, List<Difference> differences) {

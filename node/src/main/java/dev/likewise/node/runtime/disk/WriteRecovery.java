@@ -1,6 +1,5 @@
 package dev.likewise.node.runtime.disk;
 
-import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Writes.SubmitResult;
 import dev.likewise.node.json.JsonException;
@@ -29,7 +28,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +46,6 @@ public final class WriteRecovery implements AutoCloseable {
 
     private final DataHome home;
     private final Engine engine;
-    private final Predicate<RegisterKey> canHandOver;
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final Worker worker;
     private final Function<NodeStore, Screen> screens;
@@ -64,20 +61,17 @@ public final class WriteRecovery implements AutoCloseable {
     private final Map<String, String> incomplete = new ConcurrentSkipListMap<>();
 
     /**
-     * @param handsOver whether a register of another cell can still reach that cell from here
      * @param importLines returns the line of an import file for a write in a quarantined store, if it has one
      */
     public WriteRecovery(
             DataHome home,
             Engine engine,
-            Predicate<RegisterKey> handsOver,
             Function<NodeStore, Screen> screens,
             BiFunction<NodeStore, LostWrites.LostWrite, Optional<String>> importLines,
             Supervisor supervisor) {
         this.importLines = importLines;
         this.screens = screens;
         this.worker = supervisor.worker("recovery");
-        this.canHandOver = handsOver;
         this.home = home;
         this.engine = engine;
     }
@@ -145,7 +139,8 @@ public final class WriteRecovery implements AutoCloseable {
             for (int shard = 0; shard < old.shards(); shard++) {
                 LostWrites unsent = new LostWrites(
                         old.shard(shard).skipping(report::unreadable),
-                        engine.store().shard(shard));
+                        engine.store().shard(shard),
+                        key -> engine.members().cell().hasMoved(key));
                 if (!resubmitAll(unsent, old, report)) {
                     throw new StoreException(
                             "the recovered writes or their report could not be stored: "
@@ -180,7 +175,6 @@ public final class WriteRecovery implements AutoCloseable {
                     report.unreadable(UnreadableRow.of(tap.key(), "cannot be checked against the erasures"));
                     continue;
                 }
-                // A cell map that no member has seen would start a split that the others do not know about.
                 if (left.isEmpty() || tap.key().subject().relation().isClusterLocal()) {
                     report.erased();
                 } else if (tap.finding() == LostWrites.Finding.RECOVERED) {
@@ -215,20 +209,9 @@ public final class WriteRecovery implements AutoCloseable {
             permits.acquire();
             PendingWrite again = PendingWrite.of(tap)
                     .onCompletion(Runnable::run, (result, durability) -> report(tap, result, importLine), this::fail);
-            if (canHandOver.test(tap.key())) {
-                again.allowForeign();
-            }
-            SubmitResult accepted;
-            while ((accepted = engine.writes().submitRecovered(again)) == SubmitResult.OVERLOADED) {
+            while (engine.writes().submitRecovered(again) == SubmitResult.OVERLOADED) {
                 if (failed || stopping.await(1, TimeUnit.MILLISECONDS)) {
                     return false;
-                }
-            }
-            if (accepted == SubmitResult.MISDIRECTED) {
-                permits.release();
-                // After a split, all old registers of the moved users are inconclusive, because this cell dropped them.
-                if (tap.finding() != LostWrites.Finding.INCONCLUSIVE) {
-                    report.misdirected(tap);
                 }
             }
             return !failed && stopping.getCount() > 0;
@@ -241,7 +224,12 @@ public final class WriteRecovery implements AutoCloseable {
 
         private void report(LostWrites.LostWrite tap, WriteResult result, Optional<String> importLine) {
             try {
-                report.recordWrite(tap, result, importLine);
+                if (result.kind() != WriteResult.WriteResultKind.MISDIRECTED) {
+                    report.recordWrite(tap, result, importLine);
+                } else if (tap.finding() == LostWrites.Finding.UNREPLICATED) {
+                    // The other cell has received all remaining writes of the moved users, which this cell has dropped.
+                    report.misdirected(tap);
+                }
             } catch (UncheckedIOException e) {
                 // The disk may be full. The write is recovered, but the report must start again.
                 LOG.error("cannot write the report of the tap recovery", e);

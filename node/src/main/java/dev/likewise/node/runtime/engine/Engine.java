@@ -223,16 +223,18 @@ public final class Engine {
                     .filter(replica -> !before.isRetired(replica))
                     .forEach(replica -> LOG.warn(
                             "{} is retired: its counter entries are derived from the local registers", replica));
-            quarantineIfRetired();
+            onMembersSaved();
             for (int shard = 0; shard < views.size(); shard++) {
                 deliver(shard, new Input.MembersUpdate(saved));
             }
         }
     }
 
-    /** A retired replica must not accept writes, because its peers would reject its deltas. */
-    private void quarantineIfRetired() {
-        if (recovery.members().isRetired(self)) {
+    private void onMembersSaved() {
+        MemberTable saved = recovery.members();
+        listener.membersSaved(saved, groupCommit.watch());
+        if (saved.isRetired(self)) {
+            // A retired replica must not accept writes, because its peers would reject its deltas.
             quarantine("this replica, " + self + ", is retired");
         }
     }
@@ -313,16 +315,13 @@ public final class Engine {
 
         @Override
         public void membersSaved() {
-            quarantineIfRetired();
+            onMembersSaved();
         }
 
         @Override
         public void resumed() {
             try {
                 listener.reopened();
-            } catch (StoreException e) {
-                // The listener may have missed a new cell map, so writes are unsafe. The next recovery calls it again.
-                recovery.current().fail(Generation.Cause.WRITE, e);
             } catch (RuntimeException | Error e) {
                 recovery.current().fail(Generation.Cause.BROKEN, e);
             }

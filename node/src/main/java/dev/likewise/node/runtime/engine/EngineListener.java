@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.engine;
 
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.replication.driver.Effects.ShardSend;
@@ -41,7 +42,14 @@ public interface EngineListener extends EngineCounters.StepObserver {
     /** This replica is retired or has lost data, and must not continue. Called at most once, on any thread. */
     default void quarantined(String reason) {}
 
-    /** The store was reopened after a failure, and may contain commits that were not reported. May read the store. */
+    /**
+     * A member table is durable, and the shards are about to receive it. Called on the thread that has saved it.
+     *
+     * @param counts must be notified if this call changes a count
+     */
+    default void membersSaved(MemberTable members, CountWatch counts) {}
+
+    /** The store was reopened after a failure, and may contain commits that were not reported. */
     default void reopened() {}
 
     @Override

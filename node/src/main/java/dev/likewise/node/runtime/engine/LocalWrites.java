@@ -1,32 +1,21 @@
 package dev.likewise.node.runtime.engine;
 
-import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ShardPlacement;
-import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
-import dev.likewise.node.api.BackdatedWrites;
-import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
 import dev.likewise.node.api.PauseWatch;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Writes;
-import dev.likewise.replication.replica.Input;
-import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * The entry point of the write path: puts each write into the mailbox of the writer that owns its shard. Thread-safe.
  */
 public final class LocalWrites implements Writes {
-    private static final RegisterKey BARRIER_KEY = new RegisterKey(new Subject(Relation.CELLS, "fence"), Relation.FLAG);
-
     private final ShardPlacement placement;
     private final List<Writer> writers;
     private final Availability availability;
@@ -90,40 +79,13 @@ public final class LocalWrites implements Writes {
     }
 
     /**
-     * Rejects further writes outside this range. Writes that were already accepted still commit. Never blocks.
+     * Rejects further writes outside this range. Never blocks.
      *
      * @param splitting whether the store also holds the registers of another range, in which case long-running work is
      *     throttled
      */
     public void restrictTo(UserRange range, boolean splitting) {
         ownedRange.moveTo(range, splitting);
-    }
-
-    /**
-     * Blocks until no write outside the {@link #range} can commit any more. On return, {@link Engine#views} includes
-     * all such writes that have committed.
-     *
-     * @throws NotWrittenException if the node is overloaded or its store has failed; the caller should retry
-     */
-    public void drainAndSealRange() throws InterruptedException {
-        UserRange range = ownedRange.current();
-        // Let the queued writes commit before sealing, so that their clients do not have to retry.
-        awaitWriters();
-        ownedRange.seal(range);
-        awaitWriters();
-    }
-
-    private void awaitWriters() throws InterruptedException {
-        for (int shard = 0; shard < writers.size(); shard++) {
-            if (!reserve(shard)) {
-                throw new NotWrittenException("too many writes are waiting");
-            }
-            PendingWrite barrier = PendingWrite.of(new Input.BackdatedWrite(BARRIER_KEY, 0, HybridTimestamp.ZERO))
-                    .asBarrier();
-            CompletableFuture<WriteResult> done = BackdatedWrites.futureOf(barrier);
-            writerOf(shard).putWrites(List.of(new Mailbox.ShardInput(shard, barrier)));
-            BackdatedWrites.await(done);
-        }
     }
 
     private SubmitResult offer(PendingWrite write, boolean single) {

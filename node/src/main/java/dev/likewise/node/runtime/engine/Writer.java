@@ -69,8 +69,8 @@ final class Writer implements Runnable {
     private final Throttle deltaThrottle;
 
     /**
-     * Throttles long-running work during a split. After the cutover, each node scans all its registers to derive
-     * counter entries. No count depends on that scan, so it must not delay writes.
+     * Throttles long-running work during a split. After the cutover, each node scans all its registers to drop
+     * those of the other half and to derive counter entries. No count depends on that, so it must not delay writes.
      */
     private final Throttle longWorkThrottle;
 
@@ -102,8 +102,7 @@ final class Writer implements Runnable {
         this.ticks = new TickSchedule(
                 context.settings().tickMillis(), context.clock().ticks());
         this.deltaThrottle = new Throttle(context.settings().catchUpPercent());
-        // Recomputing the counters after a split is read-only, so it needs only a third of the split's time budget.
-        this.longWorkThrottle = new Throttle(Math.max(1, context.settings().splitPercent() / 3));
+        this.longWorkThrottle = new Throttle(context.settings().splitPercent());
     }
 
     /** See {@link Mailbox#reserveWrite}. */
@@ -303,10 +302,6 @@ final class Writer implements Runnable {
     /** Passes a write to the driver, or adds it to {@code ofUnknownAge} if its age is unknown (ADR 0015). */
     private void enqueueWrite(ShardInput input, List<Input.LocalWrite> ofUnknownAge) {
         PendingWrite write = (PendingWrite) input.input();
-        if (!write.fits(context.ownedRange().sealed())) {
-            context.groupCommit().fail(List.of(write), "this user now belongs to another cell");
-            return;
-        }
         if (write.backdated().isEmpty()) {
             TapRequest.Age age = write.request().age();
             if (!context.pauses().isAgeKnown(age)) {

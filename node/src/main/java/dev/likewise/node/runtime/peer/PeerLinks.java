@@ -33,6 +33,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -309,9 +310,19 @@ public final class PeerLinks implements Retirements {
         onLoop(() -> gossip.retire(clock.get(), replica));
     }
 
-    /** Permanently drops the links to another cell, see {@link Gossip#separateFrom}. Does not wait for the result. */
-    public void separateFrom(String cell) {
-        onLoop(() -> gossip.separateFrom(clock.get(), cell));
+    /**
+     * Runs a function on the event loop, and waits for its result or exception. Must not be called on that loop.
+     *
+     * @return empty if the links have not started, or have stopped
+     */
+    public <T> Optional<T> call(BiFunction<Gossip, Now, T> function) {
+        try {
+            return loop.submit(() -> Optional.ofNullable(gossip).map(started -> function.apply(started, clock.get())))
+                    .syncUninterruptibly()
+                    .getNow();
+        } catch (RejectedExecutionException e) {
+            return Optional.empty();
+        }
     }
 
     /** All peers and configured addresses, as of at most four ticks ago. */

@@ -9,6 +9,7 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.IdempotencyRecord;
@@ -35,7 +36,7 @@ final class Values {
     private static final int BODY = 8;
     private static final int REGISTER_FLAGS = PRESENT | EXPLICIT_CREDITS | SINCE | BODY;
 
-    private static final int STATE_VERSION = 2;
+    private static final int STATE_VERSION = 3;
     private static final int IDEMPOTENCY_VERSION = 1;
     /** The index of a kind is its number on disk. */
     private static final List<TapOutcome.TapEffect> KINDS = List.of(
@@ -146,7 +147,8 @@ final class Values {
      * derived replicas (count and numbers), the tips of forked logs, and the unproven positions in the form of tips.
      *
      * <p>A vector is a count, then number, seq (varints) and chain (8 bytes) of each origin. Tips are a count of
-     * origins; each origin has its number, a count, and seq and chain of each tip.
+     * origins; each origin has its number, a count, and seq and chain of each tip. The held users come last, as the
+     * numbers of positions before and after their range (varints).
      */
     static ByteWriter writeShardState(ByteWriter out, ShardState state, ToIntFunction<ReplicaId> numbers) {
         out.u8(STATE_VERSION);
@@ -157,7 +159,8 @@ final class Values {
         state.derived().forEach(replica -> out.varint(numbers.applyAsInt(replica)));
         writeTips(out, state.forks(), numbers);
         writeTips(out, state.unproven(), numbers);
-        return out;
+        return out.varint(state.held().from())
+                .varint(UserRange.POSITIONS - state.held().to());
     }
 
     private static void writeVector(ByteWriter out, VersionVector vector, ToIntFunction<ReplicaId> numbers) {
@@ -203,8 +206,9 @@ final class Values {
         }
         ForkTips forks = readTips(in, replicas);
         ForkTips unproven = readTips(in, replicas);
+        UserRange held = new UserRange(in.varint(), UserRange.POSITIONS - in.varint());
         in.end();
-        return new ShardState(applied, purged, horizon, clock, derived, forks, unproven);
+        return new ShardState(applied, purged, horizon, clock, derived, forks, unproven, held);
     }
 
     private static VersionVector readVector(ByteReader in, IntFunction<ReplicaId> replicas) {

@@ -7,7 +7,6 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.Calls;
-import dev.likewise.replication.proto.CellMapEntries;
 import dev.likewise.replication.proto.CellNodeStatus;
 import dev.likewise.replication.proto.Push;
 import dev.likewise.replication.proto.ReadCall;
@@ -47,7 +46,6 @@ class CellLinkTest implements CellLink.Listener {
         receive(Replies.newBuilder()
                 .setStatus(CellNodeStatus.newBuilder()
                         .setReplica("us/a/1")
-                        .setMap(CellMapEntries.getDefaultInstance())
                         .setMembers(CellFrames.bytes(Canonical.MEMBER_TABLE, MemberTable.EMPTY))));
     }
 

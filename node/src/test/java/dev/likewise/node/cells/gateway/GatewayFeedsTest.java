@@ -246,7 +246,7 @@ class GatewayFeedsTest {
 
         // The export of a node that is splitting contains only one half.
         CellLink link = gateway.client().cells().nearest(whole);
-        us.cell().change(us.cell().map().with("b", UserRange.ALL.middle(), List.of()));
+        TestCells.proposeSplit(us, "b");
         Call.Builder export = Call.newBuilder()
                 .setTo(UserRange.POSITIONS)
                 .setRequest(ForwardFrame.newBuilder()

@@ -323,7 +323,9 @@ class GatewayTest {
         Gateway gateway = cells.gateway("us");
         Node added = a.start(a.config("us", "us-2").with("cell", "b"));
 
-        a.get("us").cell().change(gateway.map().with("b", UserRange.POSITIONS, List.of(TestCells.adminUrl(added))));
+        a.get("us")
+                .cell()
+                .mergeMap(gateway.map().propose("b", UserRange.POSITIONS, List.of(TestCells.adminUrl(added))));
 
         await().untilAsserted(
                         () -> assertThat(gateway.view().peers()).hasSize(2).allMatch(PeerStatus::isUp));
@@ -364,7 +366,7 @@ class GatewayTest {
         Gateway gateway = cells.gateway(config.with("cell-ca-file", ca));
         assertThat(like(gateway, "p", "ann").status()).isEqualTo(201);
 
-        node.cell().change(gateway.map().with("b", UserRange.POSITIONS, List.of("http://127.0.0.1:1")));
+        node.cell().mergeMap(gateway.map().propose("b", UserRange.POSITIONS, List.of("http://127.0.0.1:1")));
 
         await().untilAsserted(() -> {
             assertThat(distrustful.view().notReady().orElse("")).contains("cell-ca-file");

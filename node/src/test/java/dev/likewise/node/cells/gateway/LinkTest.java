@@ -86,6 +86,10 @@ class LinkTest implements WebSocket.Listener {
             Call.Builder look = Call.newBuilder()
                     .setRead(ReadCall.newBuilder().setSubjects(PartFrames.names(List.of(Subject.post("p")))));
 
+            assertThat(call(now + HOUR_NANOS, like).getProblem().getType())
+                    .as("before the first map")
+                    .isEqualTo("MISDIRECTED");
+            node.cell().mergeMap(TestCells.firstMap(node.view().self(), "a"));
             assertThat(call(now, like).getProblem().getType()).isEqualTo("NOT_WRITABLE");
             assertThat(TestCluster.count(node, "p")).isZero();
             assertThat(call(now + HOUR_NANOS, like).getResultKind()).isEqualTo("CHANGED");

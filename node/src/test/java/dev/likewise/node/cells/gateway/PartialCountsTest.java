@@ -9,18 +9,17 @@ import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.node.TestCells;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.work.Supervisor;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class PartialCountsTest {
     private static final Subject POST = Subject.post("p");
-    private static final CellMap MAP = CellMap.even(new TreeMap<>(Map.of("a", List.of("http://127.0.0.1:1"))));
+    private static final CellMap MAP = TestCells.firstMap(ReplicaId.parse("us/a/1"), "a");
 
     private static Part part(CellLink link, long number, long count, long atNanos) {
         PnVector entries = PnVector.of(ReplicaId.parse("us/a/1"), CounterEntry.ofNet(count));

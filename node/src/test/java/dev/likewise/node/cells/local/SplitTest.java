@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.likewise.crdt.Body;
 import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
@@ -13,6 +13,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Node;
+import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Audits;
@@ -20,9 +21,9 @@ import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.NodeView.PeerStatus;
-import dev.likewise.node.api.Splits.SplitProgress;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.store.Tampering;
+import dev.likewise.replication.cells.SplitProgress;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
 import dev.likewise.testkit.Slow;
@@ -97,7 +98,8 @@ class SplitTest {
 
     /** Starts cell a with its first map, and then the other nodes. */
     private void begin(String... names) {
-        start(names[0]).cell().mergeMap(CellMap.even(Map.of("a", URLS)));
+        Node first = start(names[0]);
+        first.cell().mergeMap(TestCells.firstMap(first.view().self(), "a"));
         Stream.of(names).skip(1).forEach(this::start);
     }
 
@@ -146,6 +148,16 @@ class SplitTest {
                                 .anyMatch(sentence -> sentence.contains(words)));
     }
 
+    private static CellState state(Node node) {
+        return node.view().members().cell();
+    }
+
+    /** Waits until all nodes know each other and the map. */
+    private void awaitJoined() {
+        cluster.awaitSame(node -> node.view().members());
+        cluster.awaitConverged();
+    }
+
     private static List<KeyedRegister> registers(Node node) {
         return IntStream.range(0, node.view().placement().shards())
                 .mapToObj(shard -> node.registersOf(shard, Optional.empty(), Integer.MAX_VALUE / 2))
@@ -159,7 +171,7 @@ class SplitTest {
      */
     private void awaitSplitFinished(String... posts) {
         await().untilAsserted(() -> nodes.forEach((name, node) -> {
-            assertThat(node.cell().held())
+            assertThat(state(node).counted())
                     .as("%s: %s", name, node.splits().progress())
                     .isNotEqualTo(UserRange.ALL)
                     .isEqualTo(node.cell().map().rangeOf(node.cell().name()));
@@ -176,10 +188,7 @@ class SplitTest {
                 assertThat(node.view().digests()).isEqualTo(half.get(0).view().digests());
                 assertThat(node.view().peers()).hasSize(half.size() - 1).allMatch(PeerStatus::isUp);
             });
-            assertThat(registers(node))
-                    .filteredOn(one -> !node.cell().range().contains(one.key()))
-                    .allMatch(one -> !one.stored().register().present()
-                            && one.stored().register().credits().isEmpty());
+            assertThat(registers(node)).allMatch(one -> node.cell().range().contains(one.key()));
             String audit = node.audits()
                     .start(new Audits.AuditRequest(List.of(), false))
                     .id();
@@ -217,7 +226,7 @@ class SplitTest {
             stop("us-b");
             start("us-a");
             start("us-b");
-            await().until(() -> nodes.get("us-b").view().members().hasLeft("a"));
+            await().until(() -> state(nodes.get("us-b")).isElsewhere("a"));
             // Its peer setting now lists nodes of the other half.
             stop("us-b");
             start("us-b");
@@ -233,10 +242,7 @@ class SplitTest {
         assertThat(expected("busy", nodes.get("eu-b").cell().range())).isPositive();
         assertThat(TestCluster.count(nodes.get("eu-a"), "old")).isEqualTo(70);
         assertThat(TestCluster.count(nodes.get("eu-b"), "old")).isZero();
-        assertThat(registers(nodes.get("eu-b")))
-                .filteredOn(one -> one.key().equals(WORDS))
-                .map(one -> one.stored().register().body())
-                .containsExactly(Body.ERASED);
+        assertThat(registers(nodes.get("eu-a"))).anyMatch(one -> one.key().equals(WORDS));
 
         stop("us-b");
         assertThatThrownBy(() -> cluster.start(config("us-b").with("cell", "a")))
@@ -280,10 +286,7 @@ class SplitTest {
     void partitionedRegionDelaysTheSplitAndLosesNoTap() throws Exception {
         begin("eu-a", "us-a", "eu-b", "us-b");
         assertThatThrownBy(() -> requestSplit("eu-a", "a")).hasMessageContaining("cell a has users already");
-        await().until(() -> registers(nodes.get("eu-a")).stream()
-                        .filter(one -> one.key().subject().id().equals("phases"))
-                        .count()
-                == 2);
+        awaitJoined();
         like("eu-a", "p", 400, 420);
         partitionRegions(true);
 
@@ -295,7 +298,7 @@ class SplitTest {
         like("us-a", "p", 0, 200);
         like("eu-a", "p", 200, 400);
         like("eu-b", "p", 200, 400);
-        assertThat(nodes.get("eu-a").view().members().hasLeft("b")).isFalse();
+        assertThat(state(nodes.get("eu-a")).isElsewhere("b")).isFalse();
         partitionRegions(false);
 
         awaitSplitFinished("p");
@@ -320,8 +323,8 @@ class SplitTest {
                 assertThatThrownBy(() -> requestSplit("eu-a", "b")).hasMessageContaining("is in cell c"));
         // Each operator's request went to a node that knew of only one of the new cells.
         CellMap map = nodes.get("eu-a").cell().map();
-        nodes.get("eu-b").cell().change(map.with("b", UserRange.ALL.middle(), URLS));
-        nodes.get("eu-c").cell().change(map.with("c", UserRange.ALL.middle(), URLS));
+        nodes.get("eu-b").cell().mergeMap(map.propose("b", UserRange.ALL.middle(), URLS));
+        nodes.get("eu-c").cell().mergeMap(map.propose("c", UserRange.ALL.middle(), URLS));
         awaitWaitsFor("eu-a", "is in cell b, which is neither half");
 
         ReplicaId loser = nodes.get("eu-b").view().self();
@@ -346,7 +349,7 @@ class SplitTest {
         split("eu-a", "b");
 
         await().until(() ->
-                nodes.values().stream().noneMatch(node -> node.cell().held().isAll()));
+                nodes.values().stream().noneMatch(node -> state(node).counted().isAll()));
         awaitCounts("p");
     }
 
@@ -354,10 +357,7 @@ class SplitTest {
     void cellCanSplitTwiceAfterAnAbort() throws Exception {
         begin("eu-a", "eu-b", "eu-b-2");
         like("eu-a", "p", 0, 200);
-        await().until(() -> registers(nodes.get("eu-a")).stream()
-                        .filter(one -> one.key().subject().id().equals("phases"))
-                        .count()
-                == 2);
+        awaitJoined();
         ReplicaId lost = nodes.get("eu-b-2").view().self();
         stop("eu-b-2");
         split("eu-a", "b");
@@ -374,7 +374,7 @@ class SplitTest {
         assertThat(nodes.get("eu-a").cell().range()).isEqualTo(UserRange.ALL);
         assertThat(nodes.get("eu-a").cell().map().entry("b"))
                 .as("announced, split and aborted; gateways no longer connect to it")
-                .contains(new CellMap.CellAssignment("b", 3, UserRange.POSITIONS, List.of()));
+                .hasValueSatisfying(entry -> assertThat(entry.urls()).isEmpty());
         awaitCounts("p");
 
         split("eu-a", "b");
@@ -388,7 +388,7 @@ class SplitTest {
         split("eu-b", "c");
         await().until(() -> !third.cell().map().rangeOf("c").isEmpty());
         awaitSplitFinished("p");
-        assertThat(third.cell().held()).isEqualTo(new UserRange(UserRange.POSITIONS / 4 * 3, UserRange.POSITIONS));
+        assertThat(state(third).counted()).isEqualTo(new UserRange(UserRange.POSITIONS / 4 * 3, UserRange.POSITIONS));
     }
 
     @Test
@@ -404,8 +404,7 @@ class SplitTest {
         b.faults().orElseThrow().putLinkFault("eu", PARTITION);
         like("eu-b", "p", 200, 400);
         stop("eu-b");
-        LocalCell a = nodes.get("eu-a").cell();
-        a.change(a.map().with("b", UserRange.ALL.middle(), URLS));
+        TestCells.proposeSplit(nodes.get("eu-a"), "b");
         nodes.get("eu-a").retirements().retire(first);
         awaitWaitsFor("eu-a", "cell b has no member");
 

@@ -75,6 +75,7 @@ class ChecksTest {
                                 none,
                                 none,
                                 none,
+                                none,
                                 List.of(),
                                 List.of()),
                         Instant.EPOCH)

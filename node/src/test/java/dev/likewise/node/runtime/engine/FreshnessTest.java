@@ -145,6 +145,7 @@ class FreshnessTest {
                     VersionVector.EMPTY,
                     ForkTips.NONE,
                     0,
+                    ShardView.CellProgress.NONE,
                     Map.of(peer, progress)));
         }
     }

@@ -61,6 +61,7 @@ class ShardViewsTest {
                 VersionVector.EMPTY,
                 ForkTips.NONE,
                 0,
+                ShardView.CellProgress.NONE,
                 Map.of()));
     }
 }

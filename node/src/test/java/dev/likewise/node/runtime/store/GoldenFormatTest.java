@@ -20,6 +20,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.replication.store.ElementRow;
@@ -45,7 +46,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every form of key and value against bytes that must stay readable: {@code store/format-2.txt}. */
+/** Every form of key and value against bytes that must stay readable: {@code store/format-3.txt}. */
 class GoldenFormatTest {
     private static final HybridTimestamp TIME = HybridTimestamp.ofMicros(1_767_225_600_000_000L);
     private static final RegisterKey KEY = new RegisterKey(new Subject(Relation.of(1), "post"), "usér");
@@ -63,7 +64,8 @@ class GoldenFormatTest {
             TIME.next(),
             Set.of(C, B),
             ForkTips.NONE.with(C, new LogPosition(7, Long.MIN_VALUE)).with(C, new LogPosition(7, 1)),
-            ForkTips.NONE.with(B, new LogPosition(300, 5)));
+            ForkTips.NONE.with(B, new LogPosition(300, 5)),
+            new UserRange(1, 300));
 
     private static final IdempotencyRecord IDEMPOTENCY_RECORD = new IdempotencyRecord(
             "ü",
@@ -206,7 +208,7 @@ class GoldenFormatTest {
 
     private static Map<String, byte[]> golden() {
         Map<String, byte[]> forms = new LinkedHashMap<>();
-        try (InputStream file = GoldenFormatTest.class.getResourceAsStream("/store/format-2.txt")) {
+        try (InputStream file = GoldenFormatTest.class.getResourceAsStream("/store/format-3.txt")) {
             new String(file.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.startsWith("#"))
@@ -284,7 +286,7 @@ class GoldenFormatTest {
 
         assertThatThrownBy(() -> Values.readShardState(state, GoldenFormatTest::replicaOf))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("version 3 (expected: 2)");
+                .hasMessage("version 4 (expected: 3)");
     }
 
     private interface Reading {

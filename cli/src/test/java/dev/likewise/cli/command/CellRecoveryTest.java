@@ -1,0 +1,210 @@
+package dev.likewise.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.Main;
+import dev.likewise.node.Gateway;
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCells;
+import dev.likewise.node.TestCluster;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.testkit.Jvm;
+import dev.likewise.testkit.Slow;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows docs/how-to/operate/recover-a-cell.md after cell a has split into b, and one of the two is lost. */
+@Slow
+class CellRecoveryTest {
+    private static final int LIKES = 200;
+
+    @TempDir
+    Path dir;
+
+    private TestCells cells;
+    private TestCluster nodes;
+    private TestCluster replacements;
+    private Gateway gateway;
+    private Node a;
+    private Node b;
+
+    @BeforeEach
+    void installAndBackUp() throws Exception {
+        cells = new TestCells(dir);
+        nodes = cells.cell("a", "eu");
+        replacements = new TestCluster(dir.resolve("replacements"));
+        a = nodes.get("eu");
+        gateway = cells.gateway("eu");
+        TestCluster.likes(a, 0, LIKES);
+        succeeds("backup", "before", "--yes", "--admin", admin(a));
+        b = nodes.start(nodes.config("eu", "eu-b").with("cell", "b"));
+        await().until(() -> b.view().notReady().isEmpty());
+    }
+
+    @AfterEach
+    void stop() {
+        cells.close();
+        replacements.close();
+    }
+
+    private static String admin(Node node) {
+        return TestCells.adminUrl(node);
+    }
+
+    private static CommandRun succeeds(String... arguments) {
+        CommandRun run = CommandRun.withNodes(arguments);
+        assertThat(run.exitCode()).as(run.toString()).isZero();
+        return run;
+    }
+
+    private void split() {
+        await().untilAsserted(() ->
+                succeeds("cells", "split", "--into", "b", "--cell-url", admin(b), "--yes", "--admin", admin(a)));
+        await().until(() -> !b.cell().isSplitting() && gateway.client().isMapConverged());
+    }
+
+    /** Stops a node for good, and returns the settings of a replacement at the same admin port. */
+    private NodeConfig lose(String key, Node node, String name) {
+        String address = "127.0.0.1:" + node.adminAddress().getPort();
+        nodes.stop(key);
+        return replacements.config("eu", name).with("cell", node.cell().name()).with("admin", address);
+    }
+
+    private void restore(String backup, NodeConfig config) {
+        succeeds(
+                "restore",
+                dir.resolve("a").resolve(backup).toString(),
+                "--data",
+                config.data().toString(),
+                "--only-member",
+                "--yes");
+    }
+
+    private static CommandRun recover(Node node) {
+        return CommandRun.withNodes("cells", "recover", "--yes", "--timeout", "1m", "--admin", admin(node));
+    }
+
+    private void awaitAllLikes(Node first, Node second) {
+        await().until(() -> gateway.status().isHealthy());
+        await().ignoreExceptions()
+                .untilAsserted(() -> assertThat(succeeds(
+                                        "count",
+                                        "p0",
+                                        "--json",
+                                        "--url",
+                                        "http://127.0.0.1:"
+                                                + gateway.httpAddress().getPort())
+                                .out())
+                        .contains("\"count\":" + LIKES / 5));
+        assertThat(List.of(TestCluster.total(first), TestCluster.total(second)))
+                .allMatch(part -> part > 0)
+                .satisfies(parts -> assertThat(parts.get(0) + parts.get(1)).isEqualTo(LIKES));
+    }
+
+    @Test
+    void newCellIsRecoveredFromABackupOfTheOldCell() {
+        split();
+        assertThat(recover(b).err()).contains("needs no recovery");
+        NodeConfig config = lose("eu-b", b, "eu-1");
+        restore("before", config);
+
+        Node restored = replacements.start(config);
+
+        await().untilAsserted(() -> assertThat(restored.view().notReady())
+                .hasValueSatisfying(why -> assertThat(why).contains("from before a split", "likewise cells recover")));
+        assertThat(gateway.status().cellsNotReached()).containsExactly("b");
+        assertThat(recover(restored).out()).contains("cell b serves 80000000-ffffffff");
+        awaitAllLikes(a, restored);
+    }
+
+    @Test
+    void oldCellIsRecoveredFromABackupTakenDuringTheSplit() {
+        Node absent = nodes.start(nodes.config("eu", "eu-c").with("cell", "a"));
+        await().until(() -> absent.view().notReady().isEmpty()
+                && b.view().members().isActive(absent.view().self()));
+        nodes.stop("eu-c");
+        await().ignoreExceptions()
+                .until(() -> a.splits()
+                        .split("b", List.of(admin(b)))
+                        .toCompletableFuture()
+                        .get()
+                        .isRunning());
+        succeeds("backup", "during", "--yes", "--admin", admin(a));
+        a.retirements().retire(absent.view().self());
+        split();
+        NodeConfig config = lose("eu", a, "eu-1");
+        restore("during", config);
+
+        Node restored = replacements.start(config);
+
+        await().until(() -> restored.view().members().cell().hasMissedCutover());
+        assertThat(CommandRun.withNodes("cells", "abort", "--admin", admin(restored))
+                        .err())
+                .contains("likewise cells recover");
+        assertThat(recover(restored).out()).contains("cell a serves 00000000-7fffffff");
+        awaitAllLikes(restored, b);
+    }
+
+    @Test
+    void backupOfAnotherCellIsRefused() {
+        split();
+        succeeds("backup", "after", "--yes", "--admin", admin(a));
+        NodeConfig config = lose("eu-b", b, "eu-1");
+        restore("after", config);
+
+        assertThatThrownBy(() -> replacements.start(config))
+                .hasMessageContaining("this directory holds the data of cell a");
+    }
+
+    @Test
+    void archiveOutlivesAnEmptyCellAndRecoversIt() throws IOException {
+        split();
+        Node scratch = cells.cell("scratch", "us").get("us");
+        String archive = dir.resolve("archive").toString();
+        String url = "http://127.0.0.1:" + gateway.httpAddress().getPort();
+        List<String> command = Jvm.command(Main.class.getName());
+        command.addAll(List.of("archive", "--to", archive, "--url", url, "--flush-every", "20ms"));
+        Process archiver = new ProcessBuilder(command)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try {
+            await().until(() -> holds(archive, LIKES, scratch));
+
+            Node empty = replacements.start(lose("eu-b", b, "eu-b").with("bootstrap", "true"));
+
+            await().untilAsserted(
+                            () -> assertThat(recover(empty).err()).contains("this node has no data", "--allow-empty"));
+            await().during(Duration.ofSeconds(3)).until(() -> holds(archive, LIKES, scratch));
+            succeeds("import", archive, "--admin", admin(empty));
+            assertThat(recover(empty).out()).contains("cell b serves 80000000-ffffffff");
+            awaitAllLikes(a, empty);
+
+            TestCluster.tap(
+                            empty,
+                            "later",
+                            TestCells.usersOf(gateway.map(), "b").findFirst().orElseThrow(),
+                            true)
+                    .join();
+            await().until(() -> holds(archive, LIKES + 1, scratch));
+        } finally {
+            archiver.destroyForcibly().onExit().join();
+        }
+    }
+
+    /** A dry run needs a node, which must not depend on the lost cell. */
+    private static boolean holds(String archive, int likes, Node scratch) {
+        return CommandRun.withNodes("import", archive, "--dry-run", "--admin", admin(scratch))
+                .err()
+                .contains("read " + likes + " lines");
+    }
+}

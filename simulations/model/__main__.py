@@ -1,24 +1,19 @@
-"""An executable model of regions with several nodes, of kinds and ranks, and of cells. See README.md."""
+"""An executable model of regions with several nodes, and of kinds and ranks. See README.md."""
 
 import argparse
 import sys
 from collections import Counter
 
-from cells import CELL_SCENARIOS, CellSchedule, CellScenario
 from kinds import KindSchedule
-from rules import CELL_RULES, CONDITIONS, KIND_RULES, RULES, InvariantViolation, switched_off
+from rules import CONDITIONS, KIND_RULES, RULES, InvariantViolation, switched_off
 from scenarios import SCENARIOS, Scenario
 from schedule import Schedule
 
-ALL_RULES = [*RULES, *CONDITIONS, *KIND_RULES, *CELL_RULES]
+ALL_RULES = [*RULES, *CONDITIONS, *KIND_RULES]
 
 
 def play(seed, trace=False):
-    """`seed` is a number, "kinds-" or "cells-" and a number, or the name of a scenario."""
-    if seed in CELL_SCENARIOS:
-        return CellScenario(seed, trace).run()
-    if str(seed).startswith("cells-"):
-        return CellSchedule(int(seed.removeprefix("cells-")), trace).run()
+    """`seed` is a number, "kinds-" and a number, or the name of a scenario."""
     if str(seed).startswith("kinds-"):
         return KindSchedule(int(seed.removeprefix("kinds-")), trace).run()
     return (Scenario(seed, trace) if seed in SCENARIOS else Schedule(int(seed), trace)).run()
@@ -28,21 +23,17 @@ def of_kinds(numbers):
     return [f"kinds-{number}" for number in numbers]
 
 
-def of_cells(numbers):
-    return [f"cells-{number}" for number in numbers]
-
-
 def run(options):
     seen, failed = Counter(), 0
     numbers = range(options.first, options.first + options.seeds)
-    for seed in [*numbers, *of_kinds(numbers), *of_cells(numbers)]:
+    for seed in [*numbers, *of_kinds(numbers)]:
         try:
             seen += play(seed)
         except InvariantViolation as violation:
             failed += 1
             print(f"seed {seed}:", *violation.args)
     print(", ".join(f"{number} {event}" for event, number in sorted(seen.items())))
-    print(f"{failed} of {3 * options.seeds} schedules violated an invariant")
+    print(f"{failed} of {2 * options.seeds} schedules violated an invariant")
     return not failed
 
 
@@ -69,8 +60,6 @@ def is_detected(name, seeds):
 
 
 def seeds_for(name, numbers):
-    if name in CELL_RULES:
-        return [name] if name in CELL_SCENARIOS else of_cells(numbers)
     return [name] if name in SCENARIOS else of_kinds(numbers) if name in KIND_RULES else numbers
 
 
@@ -98,7 +87,7 @@ def main():
     mutating = commands.add_parser("mutate", help="disables one rule or condition at a time; an invariant must fail")
     mutating.add_argument("--seeds", type=int, default=1000, help="how many schedules to try for each")
     tracing = commands.add_parser("trace", help="prints one schedule, step by step")
-    tracing.add_argument("seed", help="a number, kinds-NUMBER, cells-NUMBER, or the name of a scenario")
+    tracing.add_argument("seed", help="a number, kinds-NUMBER, or the name of a scenario")
     for command in (mutating, tracing):
         command.add_argument("--off", nargs="+", default=[], choices=ALL_RULES, metavar="RULE")
     options = parser.parse_args()

@@ -51,21 +51,6 @@ KIND_RULES = {
     "remove-after-id": "The tombstone of a comment is not older than the comment's id.",
 }
 
-CELL_RULES = {
-    "refuse-foreign": "A node refuses the taps of users that are not in its range.",
-    "read-names-range": "A node responds to a gateway only for exactly the range that the gateway expects.",
-    "count-registers": "While its counter entries count other users too, a node counts its registers.",
-    "fence-drained": "A member writes no phase marker while a tap that passed an older map is in progress.",
-    "markers-name-members": "A phase marker counts only for the active members that its writer knew.",
-    "markers-name-lost-logs": "A phase marker counts only at a node that has as much of the retired members' logs.",
-    "cutover-by-all": "A node cuts over only when all members have marked that they have everything.",
-    "abort-by-all": "The map is reverted only when all members have marked that they will not cut over.",
-    "table-of-own-half": "A node never merges the member table of the other half.",
-    "all-know-the-cutover": "Dropping begins when all members of the own half have marked the cutover.",
-    "drop-without-credits": "A dropped register becomes a tombstone without credits, which needs no settling.",
-    "end-by-all": "Nodes go back to their counter entries when all members have all that the dropping has written.",
-}
-
 # Without one of these, an invariant claims more than the design guarantees. The schedule that fails then shows why.
 CONDITIONS = {
     "if-delta-arrived": "A retry changes nothing only at a node that has the first attempt's delta.",

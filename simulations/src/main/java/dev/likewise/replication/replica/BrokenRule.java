@@ -405,6 +405,31 @@ public enum BrokenRule {
             return false;
         }
     }),
+    /** A shard applies writes for the other half of a split. */
+    FOREIGN_WRITES_ACCEPTED(new Rules() {
+        @Override
+        boolean acceptsWrite(boolean inRange) {
+            return true;
+        }
+    }),
+    CELL_BOOTSTRAPS_AGAIN(new Rules() {
+        @Override
+        boolean hasHadData(boolean isCell) {
+            return false;
+        }
+    }),
+    MOVED_REGISTERS_MERGED(new Rules() {
+        @Override
+        boolean ignores(boolean moved) {
+            return false;
+        }
+    }),
+    COMPARES_WHILE_DROPPING(new Rules() {
+        @Override
+        boolean pausesComparing(boolean dropping) {
+            return false;
+        }
+    }),
     RECOVERY_OVERWRITES_NEWER(new Rules() {
         @Override
         boolean mayReapply(Stamp taken, Stamp held) {

@@ -69,6 +69,13 @@ final class Counters {
         RETIRED("replicas_retired"),
         LOST_AFTER_RESPONSE("disks_lost_after_response"),
         LOST_WHILE_REBOOTSTRAPPING("disks_lost_while_rebootstrapping"),
+        /** Splits of a cell that have cut over. */
+        CUTOVERS("cutovers"),
+        /** Registers that a node has deleted because they moved to another cell. */
+        DROPPED("registers_dropped"),
+        /** Wrong peers, names, backups and commands of {@link CellOperator}. */
+        MISTAKES("operator_mistakes"),
+        CELLS_RECOVERED("cells_recovered"),
         /** Nodes that have re-bootstrapped under a new replica id. */
         REBOOTSTRAPS("rebootstraps"),
         /** Recovered taps of previous incarnations. */

@@ -1,6 +1,7 @@
 package dev.likewise.simulations.sim;
 
 import com.google.errorprone.annotations.Immutable;
+import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.MemberTable;
@@ -78,6 +79,10 @@ interface Mutation {
             return new Detector(Mode.DISASTERS, lastSeed, "");
         }
 
+        static Detector cells() {
+            return new Detector(Mode.CELLS, USUAL_SEEDS, "");
+        }
+
         /** For a mutation that random schedules expose too rarely. */
         static Detector scenario(String name) {
             return new Detector(Mode.RELIABLE_DISKS, 0, name);
@@ -93,7 +98,8 @@ interface Mutation {
                         BootstrapMutation.values(),
                         StabilityMutation.values(),
                         FeedMutation.values(),
-                        CommentMutation.values())
+                        CommentMutation.values(),
+                        CellMutation.values())
                 .flatMap(Stream::of)
                 .toList();
     }
@@ -233,6 +239,26 @@ interface Mutation {
     /** Returns a received frame, as the links of a node see it. */
     default Frame received(Frame frame, ReplicaId self) {
         return frame;
+    }
+
+    /** Returns the cell state in a peer's report, as a node with the given table sees it. */
+    default CellState cellOfPeer(CellState correct, MemberTable own) {
+        return correct;
+    }
+
+    /** Returns the member table by which a gateway, or the node itself, judges whether a node belongs to a map. */
+    default MemberTable membersForMap(MemberTable correct, CellMap map) {
+        return correct;
+    }
+
+    /** Returns a gateway's map as a node receives it. */
+    default CellMap mapFromGateway(CellMap correct, ReplicaId node) {
+        return correct;
+    }
+
+    /** Returns whether a node executes a gateway's request. */
+    default boolean servesGateway(boolean hasMap) {
+        return hasMap;
     }
 
     /** Observes an input before it reaches a shard. */

@@ -162,7 +162,8 @@ final class Scenarios {
                     ErasureScenarios.ALL,
                     DiscussionScenarios.ALL,
                     RegionScenarios.ALL,
-                    CommentScenarios.ALL)
+                    CommentScenarios.ALL,
+                    CellScenarios.ALL)
             .flatMap(List::stream)
             .toList();
 

@@ -5,6 +5,7 @@ import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Shell.StopSignal;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.simulations.sim.Simulation.Mode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Spec;
             "  likewise sim --seeds 500",
             "  likewise sim --seed 4711 --trace",
             "  likewise sim --duration 10m --json",
+            "  likewise sim --cells --seeds 50",
             "  likewise sim --scenario all",
             "  likewise sim --mutations",
             "  likewise sim --mutation no-correction --shrink"
@@ -65,6 +67,12 @@ public final class SimCommand implements Callable<Integer> {
             converter = DurationConverter.class,
             description = "Run as many seeds as fit into this time, for example 10m.")
     private Duration duration;
+
+    @Option(
+            names = "--cells",
+            description = "Run another schedule of each seed instead, in which cells split behind gateways while an"
+                    + " operator makes mistakes.")
+    private boolean cells;
 
     @Option(names = "--shrink", description = "Search for a smaller schedule when one fails, for up to a minute.")
     private boolean shrink;
@@ -115,7 +123,7 @@ public final class SimCommand implements Callable<Integer> {
             throw usageError("--seeds: " + seeds + " (expected: 1 or more)");
         }
         if (trace && (seed == null || seeds != null || duration != null || scenario != null || mutations || json)) {
-            throw usageError("--trace needs --seed, and can be combined only with --mutation and --shrink");
+            throw usageError("--trace needs --seed, and can be combined only with --cells, --mutation and --shrink");
         }
         rejectOthers("--scenarios", "--json");
         rejectOthers("--mutations", "--json");
@@ -151,6 +159,7 @@ public final class SimCommand implements Callable<Integer> {
 
     private int runSeeds(Output output, SimReport report) {
         Mutation broken = chosenMutation();
+        List<Mode> modes = cells ? List.of(Mode.CELLS) : Mode.USUAL;
         long count = seeds != null ? seeds : duration != null ? Long.MAX_VALUE : seed != null ? 1 : 1_000;
         long first = seed != null ? seed : ThreadLocalRandom.current().nextLong(FRESH_SEED_BOUND);
         if (seed == null) {
@@ -164,10 +173,11 @@ public final class SimCommand implements Callable<Integer> {
             await(reported);
         });
         try {
-            Swarm.Outcome outcome = Swarm.run(first, broken, passed -> !stopping.get() && progress.advance(passed));
+            Swarm.Outcome outcome =
+                    Swarm.run(first, modes, broken, passed -> !stopping.get() && progress.advance(passed));
             boolean interrupted = stopping.get();
             progress.erase();
-            report.seeds(outcome, broken, trace, shrink, interrupted);
+            report.seeds(outcome, modes, broken, trace, shrink, interrupted);
             if (outcome.failure().isPresent()) {
                 return 1;
             }

@@ -40,6 +40,11 @@ final class SimNetwork {
         partitions.healAll();
     }
 
+    /** Restores the faults of the plan, after a schedule has set itself up on a healed network. */
+    void degrade() {
+        plan = world.plan.network();
+    }
+
     private int delayMaxMicros(int from, int to) {
         Plan.Regions regions = world.plan.regions();
         boolean siblings = from != to && regions.together(from, to);

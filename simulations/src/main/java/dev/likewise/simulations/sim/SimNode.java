@@ -1,8 +1,10 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.cells.CellIdentity;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
 import dev.likewise.replication.replica.Replica.StartMode;
@@ -30,6 +32,8 @@ final class SimNode {
     final IdempotencyRecords idempotencyRecords = new IdempotencyRecords();
     ReplicaId id;
     List<String> peers;
+    /** The node's {@code cell} setting. */
+    String cell = ClusterMember.MAIN_CELL;
     /** Whether the node started with an empty disk and has not yet retired its previous incarnations. */
     boolean retiresPreviousIncarnations;
 
@@ -116,8 +120,11 @@ final class SimNode {
     /** Starts a process, unless one is running or the machine is absent. */
     void boot() {
         if (process == null && !absent) {
-            if (world.disasters != null && store.members().isRetired(id)) {
+            if (world.losesDisks() && store.members().isRetired(id)) {
                 rebootstrap();
+            }
+            if (!fitsCellSetting()) {
+                return;
             }
             poweredOff = false;
             booted = true;
@@ -125,6 +132,16 @@ final class SimNode {
             world.trace.log(index, () -> "boots");
             process = new SimProcess(world, this, random.split());
             process.start();
+        }
+    }
+
+    private boolean fitsCellSetting() {
+        try {
+            new CellIdentity(id, store.members()).checkSetting(cell);
+            return true;
+        } catch (IllegalStateException e) {
+            world.trace.log(index, () -> "refuses to start: " + e.getMessage());
+            return false;
         }
     }
 
@@ -286,7 +303,8 @@ final class SimNode {
 
     private void begin(MemoryNodeStore with, ReplicaId old, StartMode mode) {
         incarnation++;
-        id = ReplicaId.of(old.region(), old.node(), index + "x" + incarnation);
+        ReplicaId named = world.cells == null ? old : world.plan.regions().idOf(index);
+        id = ReplicaId.of(named.region(), named.node(), index + "x" + incarnation);
         store = with;
         startMode = mode;
     }

@@ -40,6 +40,7 @@ final class SimProcess implements LinkDriver {
     final SeededRandom random;
     final SimRegion simRegion;
     final SimEraser eraser;
+    final SimCell cell;
     private final World world;
     private final Gossip gossip;
     private final List<ShardView> views = new ArrayList<>();
@@ -70,12 +71,13 @@ final class SimProcess implements LinkDriver {
                 links.timeoutMillis(),
                 links.redialMinMillis(),
                 links.redialMaxMillis());
-        ClusterMember addresses = new ClusterMember(0, List.of(node.address()), List.of(), false);
+        ClusterMember addresses = new ClusterMember(0, List.of(node.address()), List.of(), false, node.cell);
         recovery = new TapRecovery(world, this);
         eraser = new SimEraser(world, this);
         simRegion = new SimRegion(world, this);
         gossip = new Gossip(
                 settings, node.id, addresses, members, this::views, random.generator(), this, simRegion.region);
+        cell = new SimCell(world, this, gossip);
     }
 
     void start() {
@@ -91,6 +93,7 @@ final class SimProcess implements LinkDriver {
 
     private void tickLinks() {
         gossip.tick(node.clock.now());
+        cell.poll();
         after(1_000 * world.plan.links().tickMillis(), this::tickLinks);
     }
 
@@ -180,7 +183,7 @@ final class SimProcess implements LinkDriver {
         run(() -> {
             world.counters.increment(Counter.FRAMES);
             world.trace.digest(Arrays.hashCode(bytes));
-            Frame frame = world.mutation.received(parse(bytes), node.id);
+            Frame frame = cell.received(world.mutation.received(parse(bytes), node.id));
             world.counters.add(Counter.DELTAS_RECEIVED, frame.getDeltas().getDeltasCount());
             gossip.received(node.clock.now(), link, frame);
         });
@@ -242,6 +245,9 @@ final class SimProcess implements LinkDriver {
     /** Saves the member table and then notifies the shards. Both are deferred while the store is failing. */
     private void saveMembers() {
         node.store().saveMembers(members);
+        if (world.cells != null) {
+            world.cells.invariants.stored(node, members);
+        }
         if (members.isRetired(node.id)) {
             quarantine("it is retired");
         }
@@ -346,7 +352,7 @@ final class SimProcess implements LinkDriver {
 
     void publish(ShardView view) {
         views.set(view.shard(), view);
-        if (world.disasters != null && !isJoining()) {
+        if (world.losesDisks() && !isJoining()) {
             node.joined();
         }
         recovery.proceed();
@@ -367,6 +373,8 @@ final class SimProcess implements LinkDriver {
     private void quarantine(String reason) {
         if (world.disasters != null) {
             world.disasters.quarantined(this, reason);
+        } else if (world.cells != null) {
+            world.cells.quarantined(this, reason);
         }
     }
 

@@ -40,7 +40,8 @@ final class SimReport {
      * @param shrink whether to search for a smaller schedule after a failure
      * @param interrupted whether a signal ended the run, which then does not count as passed
      */
-    void seeds(Outcome outcome, Mutation mutation, boolean trace, boolean shrink, boolean interrupted) {
+    void seeds(
+            Outcome outcome, List<Mode> modes, Mutation mutation, boolean trace, boolean shrink, boolean interrupted) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("interrupted", interrupted);
         json.put("first_seed", outcome.firstSeed());
@@ -49,7 +50,7 @@ final class SimReport {
         json.put("elapsed_ms", outcome.elapsed().toMillis());
         json.put("failure", outcome.failure().map(this::failure).orElse(null));
         if (trace) {
-            trace(outcome.firstSeed(), mutation);
+            trace(outcome.firstSeed(), modes, mutation);
         }
         if (shrink) {
             json.put("shrunk", outcome.failure().flatMap(this::shrink).orElse(null));
@@ -61,6 +62,9 @@ final class SimReport {
             return;
         }
         summary(outcome);
+        if (modes.contains(Mode.CELLS)) {
+            cellSummary(outcome.counters());
+        }
         String schedules = Text.count(outcome.schedules(), "schedule");
         if (interrupted) {
             finish(false, "INTERRUPTED", "no violation in the " + schedules + " that finished", json);
@@ -102,9 +106,19 @@ final class SimReport {
                 Text.count(all.of(Counter.REBOOTSTRAPS), "re-bootstrap"));
     }
 
+    private void cellSummary(Counters all) {
+        field(
+                "Cells",
+                "%s, %s, %s recovered",
+                Text.count(all.of(Counter.CUTOVERS), "split"),
+                Text.count(all.of(Counter.MISTAKES), "operator mistake"),
+                Text.count(all.of(Counter.CELLS_RECOVERED), "cell"));
+    }
+
     /** Prints a failure, and returns it as JSON. */
     private Map<String, Object> failure(Failure failure) {
-        String command = command("--seed " + failure.seed(), failure.mutation());
+        String command = command(
+                (failure.mode() == Mode.CELLS ? "--cells " : "") + "--seed " + failure.seed(), failure.mutation());
         line("Seed " + failure.seed() + " failed. Reproduce it with: " + command);
         line("");
         violation(failure.violation());
@@ -192,9 +206,9 @@ final class SimReport {
         line("");
     }
 
-    /** Prints all events of both schedules, or up to the first violation. */
-    private void trace(long seed, Mutation mutation) {
-        for (Mode mode : Mode.values()) {
+    /** Prints all events of the seed's schedules, or up to the first violation. */
+    private void trace(long seed, List<Mode> modes, Mutation mutation) {
+        for (Mode mode : modes) {
             Simulation simulation = mode.of(seed, mutation, true);
             plan(mode, simulation.world.plan);
             line("");
@@ -213,7 +227,7 @@ final class SimReport {
     /** Prints a smaller schedule with the same violation, and returns it as JSON. */
     private Optional<Map<String, Object>> shrink(Failure failure) {
         if (failure.mode() != Mode.RELIABLE_DISKS) {
-            output.note("A schedule with disasters cannot be shrunk.");
+            output.note("A schedule with disasters or cells cannot be shrunk.");
             return Optional.empty();
         }
         output.note("Searching for a smaller schedule, for up to a minute");

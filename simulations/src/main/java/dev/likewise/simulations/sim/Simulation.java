@@ -226,7 +226,7 @@ class Simulation {
         return state.toString();
     }
 
-    /** The two kinds of schedules. Each seed is run in both modes. */
+    /** The kinds of schedules. Each seed is run in the first two modes, unless the last is selected. */
     enum Mode {
         /** Disks retain synced data, and {@link Invariants} checks their contents. */
         RELIABLE_DISKS,
@@ -234,16 +234,24 @@ class Simulation {
          * Disks are lost, rolled back, restored and copied, and replicas are retired. Checked by
          * {@link DisasterInvariants}.
          */
-        DISASTERS;
+        DISASTERS,
+        /** Cells split behind gateways, while an operator makes mistakes. Checked by {@link CellInvariants}. */
+        CELLS;
+
+        /** The modes with a single cluster, whose schedules take a fraction of the time. */
+        static final List<Mode> USUAL = List.of(RELIABLE_DISKS, DISASTERS);
 
         String label() {
-            return this == RELIABLE_DISKS ? "reliable disks" : "disasters";
+            return EventTrace.words(this);
         }
 
         /** The schedule of a seed. */
         Simulation of(long seed, Mutation mutation, boolean traced) {
             SeededRandom random = new SeededRandom(seed);
             Plan plan = Plan.draw(random.split());
+            if (this == CELLS) {
+                return new CellSimulation(CellSimulation.planFrom(plan, random), mutation, random, traced);
+            }
             return this == RELIABLE_DISKS
                     ? new Simulation(plan, mutation, random, traced)
                     : new WithDisasters(
@@ -257,6 +265,9 @@ class Simulation {
 
         /** Returns a schedule without spontaneous events, for a scenario. */
         Simulation of(Plan plan, Mutation mutation, SeededRandom random, boolean traced) {
+            if (this == CELLS) {
+                return new CellSimulation(plan, mutation, random, traced);
+            }
             return this == RELIABLE_DISKS
                     ? new Simulation(plan, mutation, random, traced)
                     : new WithDisasters(plan, Disasters.Plan.NOTHING, mutation, random, traced);

@@ -99,7 +99,7 @@ enum StabilityMutation implements Mutation {
     }
 
     /** Replaces each reported applied vector with a function of it and the node's own. */
-    private static Stability withApplied(Stability correct, BinaryOperator<VersionVector> change) {
+    static Stability withApplied(Stability correct, BinaryOperator<VersionVector> change) {
         return withReports(
                 correct,
                 (own, peer) -> new PeerView(

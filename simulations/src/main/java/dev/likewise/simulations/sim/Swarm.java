@@ -43,14 +43,14 @@ final class Swarm {
      *
      * @param proceed receives the number of seeds that have passed, and decides whether to run another
      */
-    static Outcome run(long firstSeed, Mutation mutation, LongPredicate proceed) {
+    static Outcome run(long firstSeed, List<Mode> modes, Mutation mutation, LongPredicate proceed) {
         long began = System.nanoTime();
         Counters counters = new Counters();
         Optional<Failure> failure = Optional.empty();
         long seeds = 0;
         long schedules = 0;
         do {
-            for (Mode mode : Mode.values()) {
+            for (Mode mode : modes) {
                 if (failure.isEmpty()) {
                     failure = run(firstSeed + seeds, mode, mutation, counters);
                     schedules++;

@@ -78,7 +78,9 @@ final class TapRecovery {
     }
 
     void responded(LostWrites.LostWrite tap, WriteResult result) {
-        if (tap.isWithheld(result)) {
+        if (world.cells != null) {
+            world.cells.invariants.recovered(tap, result);
+        } else if (tap.isWithheld(result)) {
             withheld(tap);
         } else {
             world.counters.increment(Counter.RECOVERED);

@@ -76,6 +76,9 @@ final class World {
     /** Null in schedules without disasters, whose invariants expect no writes other than the users' taps. */
     ErasureInvariants erasures;
 
+    /** Runs and mishandles the cells; null in schedules with a single cluster. */
+    CellOperator cells;
+
     final DiscussionInvariants discussions = new DiscussionInvariants(this);
 
     World(Plan plan, Mutation mutation, SeededRandom random, boolean traced) {
@@ -125,6 +128,11 @@ final class World {
                     .toList();
         }
         return List.of(SimNode.addressOf(random.below(plan.bootstrapNodes())));
+    }
+
+    /** Whether disks may be lost, so that nodes may have to re-bootstrap. */
+    boolean losesDisks() {
+        return disasters != null || cells != null;
     }
 
     SimNode node(int index) {

@@ -1,0 +1,114 @@
+package dev.likewise.simulations.sim;
+
+import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.CellMap.CellAssignment;
+import dev.likewise.crdt.CellState;
+import dev.likewise.crdt.ClusterMember;
+import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.link.Gossip;
+import dev.likewise.replication.proto.Frame;
+import dev.likewise.replication.stability.Stability;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Mutations of the rules for cells outside the replica: their identity, and the steps of a split. */
+enum CellMutation implements Mutation {
+    /** The handshake does not compare the ranges of two nodes. */
+    SAME_CELL_ASSUMED(Detector.scenario("peer-corrected-after-joining-another-cell")) {
+        @Override
+        public CellState cellOfPeer(CellState correct, MemberTable own) {
+            return own.cell().isNone() ? correct : own.cell();
+        }
+    },
+    /** A node that has bootstrapped by itself becomes part of any cell that it meets. */
+    HISTORY_IGNORED(Detector.scenario("peerless-node-meets-a-joining-member")) {
+        @Override
+        public CellState cellOfPeer(CellState correct, MemberTable own) {
+            CellAssignment first = correct.map().entries().get(0);
+            return own.cell().isNone()
+                    ? correct.with(CellMap.even(Map.of(first.name(), first.urls()), cell -> own.active()))
+                    : correct;
+        }
+    },
+    /** A new node does not notice that the cell which it joins is splitting. */
+    GUEST_JOINS_DURING_A_SPLIT(Detector.scenario("third-cell-joins-during-a-split")) {
+        @Override
+        public CellState cellOfPeer(CellState correct, MemberTable own) {
+            return own.cell().isNone() && correct.receiver().isPresent()
+                    ? new CellState(
+                            correct.map().committed(),
+                            correct.name(),
+                            correct.initial(),
+                            correct.counted(),
+                            correct.held())
+                    : correct;
+        }
+    },
+    /** Gateways and nodes go by the name of a cell, and do not ask whether a node has its data. */
+    CELL_TRUSTED_BY_NAME(Detector.scenario("cell-restarts-empty")) {
+        @Override
+        public MemberTable membersForMap(MemberTable correct, CellMap map) {
+            MemberTable broken = correct;
+            for (CellAssignment entry : map.entries()) {
+                for (String anchor : entry.anchors()) {
+                    broken = broken.with(ReplicaId.parse(anchor), ClusterMember.UNKNOWN);
+                }
+            }
+            return broken;
+        }
+    },
+    /** A node accepts writes from gateways before it has the map. */
+    WRITES_BEFORE_THE_MAP(Detector.scenario("first-like-before-the-map")) {
+        @Override
+        public boolean servesGateway(boolean hasMap) {
+            return true;
+        }
+    },
+    /** A node drops the other half on hearing of the cutover, even if the others did not wait for its writes. */
+    CUTOVER_WITHOUT_VOTE(Detector.scenario("live-node-retired-during-a-split")) {
+        @Override
+        public CellMap mapFromGateway(CellMap correct, ReplicaId node) {
+            CellMap broken = correct;
+            for (CellAssignment entry : correct.entries()) {
+                if (!entry.voters().isEmpty() && !entry.voters().contains(node.toString())) {
+                    broken = broken.commit(
+                            entry.name(),
+                            Stream.concat(entry.voters().stream().map(ReplicaId::parse), Stream.of(node))
+                                    .collect(Collectors.toSet()));
+                }
+            }
+            return broken;
+        }
+    },
+    /** A node confirms each step of a split at once, for example before it has dropped the other half. */
+    STEP_CONFIRMED_EARLY(Detector.scenario("member-drops-late")) {
+        @Override
+        public Frame sent(Frame frame, Gossip gossip) {
+            return frame.hasReport()
+                    ? frame.toBuilder()
+                            .setReport(frame.getReport().toBuilder().setCellConfirmed(true))
+                            .build()
+                    : frame;
+        }
+    },
+    /** The cutover does not wait until the last writes have reached all members. */
+    CUTOVER_WITHOUT_LAST_WRITES(Detector.scenario("shard-stalled-during-a-split")) {
+        @Override
+        public Stability stability(Stability correct) {
+            return StabilityMutation.withApplied(correct, (own, peer) -> own);
+        }
+    };
+
+    private final Detector detector;
+
+    CellMutation(Detector detector) {
+        this.detector = detector;
+    }
+
+    @Override
+    public Detector detector() {
+        return detector;
+    }
+}

@@ -1,0 +1,469 @@
+package dev.likewise.simulations.sim;
+
+import dev.likewise.crdt.CellState;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.crdt.UserRange;
+import dev.likewise.replication.replica.Replica.StartMode;
+import dev.likewise.replication.replica.ReplicaSettings;
+import dev.likewise.simulations.sim.SimNode.DiskImage;
+import dev.likewise.simulations.sim.Simulation.Mode;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Scenarios in which an operator splits, mishandles and recovers cells. Each cell has a node in two regions. */
+final class CellScenarios {
+    private static final long WAIT_MILLIS = 30_000;
+    private static final int SLOW_DROP_LIKES = 4_000;
+    private static final ReplicaSettings USUAL = Plan.faultFree(1).replicas();
+    private static final ReplicaSettings ONE_ROW_AT_A_TIME = new ReplicaSettings(
+            USUAL.maxClockDriftMicros(),
+            USUAL.windowBytes(),
+            USUAL.pullBytes(),
+            USUAL.relayGraceMillis(),
+            USUAL.resendMillis(),
+            USUAL.deltaBytes(),
+            USUAL.retention(),
+            USUAL.purge(),
+            new ReplicaSettings.SnapshotSettings(1, 8, 300, 5_000, 4),
+            USUAL.lane(),
+            300);
+    private static final Plan PLAN = Plan.faultFree(2 * CellSimulation.MACHINES_PER_REGION)
+            .with(Plan.Regions.of(2))
+            .with(new ShardPlacement(2, 2))
+            .with(ONE_ROW_AT_A_TIME);
+
+    static final List<Scenario> ALL = List.of(
+            scenario(
+                    "peer-corrected-after-joining-another-cell",
+                    "A node of cell c joins cell b, and is then restarted on that data with the right peer.",
+                    CellScenarios::peerCorrected),
+            scenario(
+                    "receiver-restarts-empty-in-another-cell",
+                    "The nodes that are receiving users lose their disks, and restart with peers in a third cell.",
+                    CellScenarios::receiverRestartsElsewhere),
+            scenario(
+                    "first-like-before-the-map",
+                    "A like reaches the second cell of a new installation before the cell map does.",
+                    CellScenarios::firstLike),
+            scenario(
+                    "cell-restarts-empty",
+                    "A cell loses all disks and bootstraps again. Gateways refuse it until it is restored.",
+                    CellScenarios::restartsEmpty),
+            scenario(
+                    "last-data-of-a-cell-is-quarantined",
+                    "One node of a cell restarts empty while the other one is re-bootstrapping, so neither has data.",
+                    CellScenarios::allJoining),
+            scenario(
+                    "peerless-node-meets-a-joining-member",
+                    "A node restarts empty without peers, and the first member to dial it has no data either.",
+                    CellScenarios::peerlessMeetsJoiner),
+            scenario(
+                    "cell-restored-from-before-its-split",
+                    "The new cell of a split is lost, and is recovered from an earlier backup of the old cell.",
+                    CellScenarios::restoredFromBeforeSplit),
+            scenario(
+                    "cell-restored-from-during-its-split",
+                    "The old cell is restored from a backup taken during its split, and the operator aborts that split.",
+                    CellScenarios::restoredFromDuringSplit),
+            scenario(
+                    "new-node-with-peers-in-both-halves",
+                    "A new cell's first node has peers in both halves of an earlier split, and its name stays usable.",
+                    CellScenarios::peersInBothHalves),
+            scenario(
+                    "peer-in-a-separately-bootstrapped-cell",
+                    "Two cells have the same cluster name, and a node of one gets a peer in the other.",
+                    CellScenarios::peerInSeparateCell),
+            scenario(
+                    "write-in-flight-at-cutover",
+                    "A gateway's write for the new cell's user reaches the old cell after the cutover.",
+                    CellScenarios::writeInFlight),
+            scenario(
+                    "shard-stalled-during-a-split",
+                    "One shard of the old cell cannot deliver its last writes, while the links stay up.",
+                    CellScenarios::shardStalled),
+            scenario(
+                    "member-drops-late",
+                    "One member is down while the others drop, and then needs a long time for its own registers.",
+                    CellScenarios::memberDropsLate),
+            scenario(
+                    "third-cell-joins-during-a-split",
+                    "The nodes for the next split start too early, and wait without holding up the current one.",
+                    CellScenarios::guestDuringSplit),
+            scenario(
+                    "live-node-retired-during-a-split",
+                    "A partitioned node with the only copy of a like is retired to hurry a split.",
+                    CellScenarios::liveNodeRetired));
+
+    private final Cluster cluster;
+    private final CellSimulation simulation;
+    private final CellOperator cells;
+    private final SimGateway gateway;
+
+    private CellScenarios(Cluster cluster) {
+        this.cluster = cluster;
+        simulation = (CellSimulation) cluster.simulation;
+        cells = simulation.cells;
+        gateway = cells.gateways.get(0);
+    }
+
+    private static Scenario scenario(String name, String description, Consumer<CellScenarios> play) {
+        return new Scenario(name, description, PLAN, Mode.CELLS, 0, cluster -> {
+            play.accept(new CellScenarios(cluster));
+            cluster.converge();
+        });
+    }
+
+    // ---- wrong peers ----
+
+    private void peerCorrected() {
+        simulation.install(List.of("a"));
+        split("a", "b");
+        // Cell b would refuse the node at once if it knew of cell c.
+        hideFromGateways(cells.machinesOf("b"));
+        split("a", "c");
+        SimNode stray = cells.spare(0).orElseThrow();
+        cells.startEmpty(stray, "c", cells.machinesOf("b"), StartMode.JOINING);
+        cluster.await(
+                "the node joins cell b", WAIT_MILLIS, () -> stray.process().cell.isReady());
+
+        cells.restart(stray, "c", cells.machinesOf("c"));
+        showToGateways();
+        cluster.run(3_000);
+
+        cluster.require("cell c refuses the node", !first("c").store().members().isActive(stray.id));
+    }
+
+    private void receiverRestartsElsewhere() {
+        simulation.install(List.of("a"));
+        split("a", "b");
+        Set<RegisterKey> likes = CellInvariants.likesIn(first("a").store());
+        beginStalledSplit("a", "c");
+
+        cells.machinesOf("c").forEach(node -> cells.startEmpty(node, "c", cells.machinesOf("b"), StartMode.JOINING));
+        cluster.healLinks();
+        cluster.run(5_000);
+
+        cluster.require("cell a does not cut over", state("a").receiver().isPresent());
+        cluster.require(
+                "cell a drops nothing",
+                CellInvariants.likesIn(first("a").store()).equals(likes));
+    }
+
+    private void peersInBothHalves() {
+        simulation.install(List.of("a"));
+        split("a", "b");
+        SimNode stray = cells.spare(0).orElseThrow();
+        stall(first("a"), stray);
+        stall(cells.machinesOf("a").get(1), stray);
+        cells.startEmpty(stray, "c", List.of(first("a")), StartMode.JOINING);
+        DiskImage empty = stray.backUp();
+        cluster.await(
+                "cell a admits the node",
+                WAIT_MILLIS,
+                () -> first("a").store().members().isActive(stray.id));
+
+        // The node forgets cell a, as if the Hello of cell b had arrived first.
+        stray.crash();
+        stray.replaceStore(empty.store());
+        cluster.partition(first("a").index, stray.index);
+        cluster.partition(cells.machinesOf("a").get(1).index, stray.index);
+        cells.restart(stray, "c", List.of(first("a"), first("b")));
+        cluster.await(
+                "the node joins cell b", WAIT_MILLIS, () -> stray.process().cell.isReady());
+        cluster.healLinks();
+
+        cluster.await(
+                "cell a retires the node",
+                WAIT_MILLIS,
+                () -> first("a").store().members().isRetired(stray.id));
+        cells.lose(stray);
+        cells.retireLost();
+        split("a", "c");
+    }
+
+    private void peerInSeparateCell() {
+        simulation.install(List.of("a", "b"));
+
+        cells.restart(first("b"), "b", cells.machinesOf("a"));
+        cluster.run(3_000);
+
+        cluster.require(
+                "the cells stay apart",
+                !first("a").store().members().isRelatedTo(first("b").store().members()));
+    }
+
+    // ---- new and lost cells ----
+
+    private void firstLike() {
+        cells.gateways.forEach(each -> each.propagationMillis = 500);
+        cells.install(List.of("a", "b"));
+        cluster.await("a gateway has the map", WAIT_MILLIS, () -> gateway.map().isComplete());
+        cells.installed();
+        cluster.require("cell b has no map yet", state("b").isNone());
+
+        gateway.tap(likeOf(gateway.map().rangeOf("b")), true);
+
+        cluster.await("the gateway serves all cells", WAIT_MILLIS, gateway::isHealthy);
+    }
+
+    private void restartsEmpty() {
+        simulation.install(List.of("a", "b"));
+
+        cells.machinesOf("b").forEach(node -> cells.startEmpty(node, "b", cells.machinesOf("b"), StartMode.BOOTSTRAP));
+        cluster.await(
+                "the empty cell is ready",
+                WAIT_MILLIS,
+                () -> first("b").process().cell.isReady());
+        cluster.run(2_000);
+
+        cluster.require(
+                "the gateway refuses the empty cell",
+                !gateway.isHealthy() && gateway.count(CellInvariants.QUIET).isEmpty());
+        restore(
+                "b",
+                cells.backups(backup -> backup.store().members().cell().name().equals("b"))
+                        .get(0));
+        awaitQuietCount();
+    }
+
+    private void allJoining() {
+        simulation.install(List.of("a"));
+        List<SimNode> nodes = cells.machinesOf("a");
+        ReplicaId lost = first("a").id;
+        stall(nodes.get(1), first("a"));
+        cells.startEmpty(first("a"), "a", nodes, StartMode.BOOTSTRAP);
+        cells.retire(nodes.get(1), lost);
+        cluster.run(1_000);
+
+        cells.restore(nodes.get(1), cells.backUp(nodes.get(1)), "a", false);
+        cluster.healLinks();
+        cluster.run(5_000);
+
+        cluster.require(
+                "the cell does not start empty",
+                nodes.stream().noneMatch(node -> node.process().cell.isReady()));
+    }
+
+    private void peerlessMeetsJoiner() {
+        simulation.install(List.of("a"));
+        SimNode peerless = cells.machinesOf("a").get(1);
+        SimNode guest = cells.spare(0).orElseThrow();
+        cluster.partition(first("a").index, peerless.index);
+        stall(first("a"), guest);
+        cells.startEmpty(peerless, "a", List.of(), StartMode.INITIALIZED);
+
+        cells.startEmpty(guest, "a", List.of(first("a")), StartMode.JOINING);
+        cluster.run(3_000);
+
+        cluster.require(
+                "the empty node does not become the cell",
+                CellOperator.stateOf(peerless).isNone());
+    }
+
+    private void restoredFromBeforeSplit() {
+        simulation.install(List.of("a"));
+        DiskImage backup = cells.backUp(first("a"));
+        split("a", "b");
+
+        restore("b", backup);
+        cluster.await(
+                "the node learns of the split", WAIT_MILLIS, () -> state("b").hasMissedCutover());
+        cluster.require("the gateway reports the outage", !gateway.isHealthy());
+
+        cluster.require("the node accepts the recovery", cells.recover(first("b")));
+        awaitQuietCount();
+    }
+
+    private void restoredFromDuringSplit() {
+        simulation.install(List.of("a"));
+        beginStalledSplit("a", "b");
+        DiskImage backup = cells.backUp(first("a"));
+        cluster.healLinks();
+        awaitSplit("a", "b");
+
+        hideFromGateways(cells.machinesOf("a"));
+        restore("a", backup);
+        cluster.await("the node accepts the abort", WAIT_MILLIS, () -> cells.abort(first("a")));
+        cluster.await("the node has aborted", WAIT_MILLIS, () -> !state("a").isSplitting());
+        showToGateways();
+        cluster.await(
+                "the node learns of the cutover", WAIT_MILLIS, () -> state("a").hasMissedCutover());
+
+        cluster.require("cell b keeps its users", !gateway.map().rangeOf("b").isEmpty());
+        cluster.require("the node accepts the recovery", cells.recover(first("a")));
+        awaitQuietCount();
+    }
+
+    // ---- the last writes before a cutover ----
+
+    private void writeInFlight() {
+        simulation.install(List.of("a"));
+        RegisterKey like = likeOf(UserRange.ALL.halfWith(UserRange.ALL.middle()));
+        split("a", "b");
+
+        cells.invariants.write(first("a").process(), like, true);
+        cluster.run(1_000);
+    }
+
+    private void shardStalled() {
+        simulation.install(List.of("a"));
+        RegisterKey like = likeOf(UserRange.ALL.halfWith(UserRange.ALL.middle()));
+        join("a", "b");
+        for (SimNode to : cluster.world.nodes) {
+            cluster.world.network.partitions.stall(first("a").index, to.index, cluster.world.shardOf(like));
+        }
+        writeAt(first("a"), like);
+
+        begin("a", "b");
+        cluster.run(5_000);
+
+        cluster.require("the split waits", state("a").receiver().isPresent());
+    }
+
+    private void liveNodeRetired() {
+        simulation.install(List.of("a"));
+        RegisterKey like = likeOf(UserRange.ALL.halfWith(UserRange.ALL.middle()));
+        join("a", "b");
+        SimNode retired = cells.machinesOf("a").get(1);
+        cluster.isolate(retired.index);
+        writeAt(retired, like);
+
+        begin("a", "b");
+        cluster.await(
+                "a gateway tells the node of the split",
+                WAIT_MILLIS,
+                () -> CellOperator.stateOf(retired).isSplitting());
+        cells.retire(first("a"), retired.id);
+        cluster.await(
+                "the node learns of the cutover",
+                WAIT_MILLIS,
+                () -> CellOperator.stateOf(retired).receiver().isEmpty());
+        cluster.run(1_000);
+
+        cluster.require(
+                "the node keeps the like",
+                CellInvariants.likesIn(retired.store()).contains(like));
+    }
+
+    private void memberDropsLate() {
+        simulation.install(List.of("a"));
+        join("a", "b");
+        IntStream.range(0, SLOW_DROP_LIKES)
+                .forEach(
+                        user -> cells.invariants.write(first("b").process(), RegisterKey.like("p0", "u" + user), true));
+        SimNode late = cells.machinesOf("a").get(1);
+        begin("a", "b");
+        cluster.await(
+                "the node cuts over",
+                WAIT_MILLIS,
+                () -> CellOperator.stateOf(late).isDropping());
+
+        late.crash();
+        cluster.run(10_000);
+        late.boot();
+
+        awaitSplit("a", "b");
+    }
+
+    private void guestDuringSplit() {
+        simulation.install(List.of("a"));
+        beginStalledSplit("a", "b");
+
+        cells.join("c", "b");
+        cluster.run(2_000);
+        cluster.require("the guest waits", state("c").isNone());
+        cluster.healLinks();
+
+        awaitSplit("a", "b");
+    }
+
+    // ---- steps ----
+
+    private SimNode first(String cell) {
+        return cells.machinesOf(cell).get(0);
+    }
+
+    private CellState state(String cell) {
+        return CellOperator.stateOf(first(cell));
+    }
+
+    private static RegisterKey likeOf(UserRange users) {
+        return IntStream.iterate(0, user -> user + 1)
+                .mapToObj(user -> RegisterKey.like("p0", "u" + user))
+                .filter(users::contains)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void writeAt(SimNode node, RegisterKey like) {
+        cells.invariants.write(node.process(), like, true);
+        cluster.await("the like is acknowledged", WAIT_MILLIS, () -> cells.invariants.isPromised(like));
+    }
+
+    private void join(String host, String cell) {
+        cells.join(cell, host);
+        cluster.run(2_000);
+    }
+
+    private void begin(String from, String into) {
+        cluster.await("the split begins", WAIT_MILLIS, () -> cells.begin(first(from), into));
+    }
+
+    /** Begins a split that cannot cut over until the links are healed. */
+    private void beginStalledSplit(String from, String into) {
+        join(from, into);
+        cluster.isolate(cells.machinesOf(from).get(1).index);
+        begin(from, into);
+        cluster.await("the new cell has users", WAIT_MILLIS, () -> state(into).isSplitting());
+    }
+
+    private void split(String from, String into) {
+        join(from, into);
+        begin(from, into);
+        awaitSplit(from, into);
+    }
+
+    private void awaitSplit(String from, String into) {
+        cluster.await(
+                "the split ends",
+                WAIT_MILLIS,
+                () -> Stream.of(from, into)
+                        .flatMap(cell -> cells.machinesOf(cell).stream())
+                        .allMatch(node -> CellOperator.stateOf(node).name().equals(node.cell)
+                                && !CellOperator.stateOf(node).isSplitting()));
+    }
+
+    /** Loses all nodes of a cell, and restores a backup on the first. */
+    private void restore(String cell, DiskImage backup) {
+        cells.machinesOf(cell).forEach(cells::lose);
+        cells.restore(first(cell), backup, cell, true);
+    }
+
+    /** Stops the messages of all shards in one direction, while the link stays up. */
+    private void stall(SimNode from, SimNode to) {
+        for (int shard = 0; shard < cluster.world.shards(); shard++) {
+            cluster.world.network.partitions.stall(from.index, to.index, shard);
+        }
+    }
+
+    private void hideFromGateways(List<SimNode> nodes) {
+        cells.gateways.forEach(each -> nodes.forEach(node -> each.unreachable.add(node.index)));
+    }
+
+    private void showToGateways() {
+        cells.gateways.forEach(each -> each.unreachable.clear());
+    }
+
+    private void awaitQuietCount() {
+        cluster.await(
+                "the gateway counts every like again",
+                WAIT_MILLIS,
+                () -> gateway.count(CellInvariants.QUIET).equals(OptionalLong.of(CellSimulation.QUIET_LIKES)));
+    }
+}

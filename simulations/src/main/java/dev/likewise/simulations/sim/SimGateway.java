@@ -1,0 +1,169 @@
+package dev.likewise.simulations.sim;
+
+import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.UserRange;
+import dev.likewise.replication.cells.CellNode;
+import dev.likewise.simulations.sim.Counters.Counter;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * A gateway on virtual time. The production classes decide which map it has, which nodes it trusts and where a user
+ * belongs. Its links are simplified to calls with a random delay.
+ */
+final class SimGateway {
+    private static final long TICK_MILLIS = 100;
+
+    /** The last status of a node, and the process that has sent it. */
+    private record Link(SimProcess process, CellNode node, boolean ready) {}
+
+    /** The {@code cell-url} setting. */
+    final SortedMap<String, List<String>> configured = new TreeMap<>();
+
+    /** The indexes of the machines that this gateway cannot reach. */
+    final Set<Integer> unreachable = new TreeSet<>();
+
+    /** The longest delay of a call. */
+    long delayMaxMillis = 20;
+
+    /** How long a new map waits before it is sent to the other cells. */
+    long propagationMillis;
+
+    private final World world;
+    private final SeededRandom random;
+    private final SortedMap<Integer, Link> links = new TreeMap<>();
+    private CellMap map = CellMap.EMPTY;
+    private long mapChangedMillis;
+
+    SimGateway(World world, SeededRandom random) {
+        this.world = world;
+        this.random = random;
+    }
+
+    static String urlOf(SimNode node) {
+        return "http://m" + node.index + ":7080";
+    }
+
+    CellMap map() {
+        return map;
+    }
+
+    /** Forgets the map, which a gateway holds only in memory. */
+    void restart() {
+        map = CellMap.EMPTY;
+        links.clear();
+    }
+
+    void tick() {
+        Set<String> urls = new TreeSet<>();
+        configured.values().forEach(urls::addAll);
+        map.entries().forEach(entry -> urls.addAll(entry.urls()));
+        links.clear();
+        // The order in which nodes respond decides whose map a new gateway adopts.
+        int first = random.below(world.nodes.size());
+        for (int i = 0; i < world.nodes.size(); i++) {
+            SimNode node = world.node((first + i) % world.nodes.size());
+            if (node.process() != null && urls.contains(urlOf(node)) && !unreachable.contains(node.index)) {
+                readStatus(node.process());
+            }
+        }
+        if (map.equals(CellMap.EMPTY)) {
+            createMap();
+        } else if (world.time.millis() >= mapChangedMillis + propagationMillis) {
+            links.values().stream().filter(link -> link.node().lacks(map)).forEach(link -> send(map, link));
+        }
+        world.cells.invariants.checkGateway(this);
+        world.time.afterMillis(random.between(TICK_MILLIS / 2, TICK_MILLIS * 3 / 2), this::tick);
+    }
+
+    private void readStatus(SimProcess process) {
+        CellNode status = process.cell.status();
+        CellNode node =
+                new CellNode(status.cell(), status.replica(), world.mutation.membersForMap(status.members(), map));
+        links.put(process.node.index, new Link(process, node, process.cell.isReady()));
+        CellMap merged = node.mergeInto(map);
+        if (!merged.equals(map)) {
+            map = merged;
+            mapChangedMillis = world.time.millis();
+            world.trace.log(InvariantViolation.ANY, () -> "a gateway has the map " + merged);
+        }
+    }
+
+    private void createMap() {
+        SortedMap<String, Link> cells = new TreeMap<>();
+        links.values().stream()
+                .filter(link ->
+                        link.ready() && configured.containsKey(link.node().cell()))
+                .forEach(link -> cells.put(link.node().cell(), link));
+        boolean mayPartition = cells.size() == 1
+                || cells.values().stream().noneMatch(link -> link.process().cell.hasData());
+        if (cells.size() == configured.size() && mayPartition) {
+            Map<String, CellNode> nodes = new TreeMap<>();
+            cells.forEach((cell, link) -> nodes.put(cell, link.node()));
+            try {
+                send(CellNode.firstMap(configured, nodes), cells.get(cells.firstKey()));
+            } catch (IllegalStateException e) {
+                world.trace.log(InvariantViolation.ANY, () -> "a gateway creates no map: " + e.getMessage());
+            }
+        }
+    }
+
+    private void send(CellMap sent, Link link) {
+        call(link, () -> link.process().cell.mergeMap(sent));
+    }
+
+    private void call(Link link, Runnable call) {
+        link.process().after(1_000 * random.between(0, delayMaxMillis), call);
+    }
+
+    private List<Link> nodesOf(CellMap.Cell cell) {
+        return links.values().stream()
+                .filter(link -> link.ready()
+                        && link.node().cell().equals(cell.name())
+                        && link.node().hasDataOfCell(map))
+                .toList();
+    }
+
+    /** Sends a tap to any node of its user's cell. It is not retried, so it may fail. */
+    void tap(RegisterKey key, boolean like) {
+        world.counters.increment(Counter.TAPS);
+        List<Link> nodes = map.isComplete() ? nodesOf(map.cellOf(UserRange.positionOf(key))) : List.of();
+        if (!nodes.isEmpty()) {
+            Link link = random.pick(nodes);
+            call(link, () -> world.cells.invariants.write(link.process(), key, like));
+        }
+    }
+
+    /** Returns a count as this gateway would add it up now, or empty if it would respond with 503. */
+    OptionalLong count(Subject post) {
+        long sum = 0;
+        for (CellMap.Cell cell : map.cells()) {
+            List<Link> serving = nodesOf(cell).stream()
+                    .filter(link ->
+                            link.process().isAlive() && link.process().cell.serves(cell.range()))
+                    .toList();
+            if (serving.isEmpty()) {
+                return OptionalLong.empty();
+            }
+            sum += random.pick(serving).process().cell.count(post);
+        }
+        return map.isComplete() ? OptionalLong.of(sum) : OptionalLong.empty();
+    }
+
+    /** Returns whether the gateway's status shows a working link to every cell. */
+    boolean isHealthy() {
+        return map.isComplete()
+                && map.cells().stream()
+                        .allMatch(cell -> links.values().stream()
+                                .anyMatch(link -> link.ready()
+                                        && link.node().cell().equals(cell.name())
+                                        && link.node().mismatch(map).isEmpty()));
+    }
+}

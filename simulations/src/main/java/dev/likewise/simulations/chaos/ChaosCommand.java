@@ -33,6 +33,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,6 +57,7 @@ import picocli.CommandLine.Spec;
             "  likewise chaos --duration 60s",
             "  likewise chaos --workload toggles,sessions --faults partition,kill --duration 120s",
             "  likewise chaos --regions us,eu --nodes 2 --faults kill,pause,lost-disk,isolate-node,partition",
+            "  likewise chaos --cells --faults kill,pause,partition",
             "  likewise chaos --faults none --rate 500",
             "  likewise chaos --list",
             "  likewise chaos --check target/chaos/20261130-221500/history.jsonl"
@@ -99,11 +101,22 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--rate", paramLabel = "N", description = "Total taps and comments per second (default: 100).")
     private int rate = 100;
 
-    @Option(names = "--regions", split = ",", paramLabel = "NAME", description = "Regions (default: us,eu,ap).")
-    private List<String> regions = List.of("us", "eu", "ap");
+    @Option(
+            names = "--regions",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Regions (default: us,eu,ap, or us,eu with --cells).")
+    private List<String> regions;
 
     @Option(names = "--nodes", paramLabel = "N", description = "Nodes in each region, 1 to 3 (default: 1).")
     private int nodesPerRegion = 1;
+
+    @Option(
+            names = "--cells",
+            description = "Send all clients through one gateway per region, and split the cell behind them during the"
+                    + " faults, twice if time permits. Excludes --nodes and the faults isolate-node, skew, jump and"
+                    + " lost-disk.")
+    private boolean cells;
 
     @Option(
             names = "--seed",
@@ -174,6 +187,12 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         requireWithin("--rate", rate, RATE_MAX);
         requireWithin("--nodes", nodesPerRegion, NODES_MAX);
+        if (cells && nodesPerRegion > 1) {
+            throw usageError("--nodes cannot be combined with --cells, because a cell has one node per region");
+        }
+        if (regions == null) {
+            regions = cells ? List.of("us", "eu") : List.of("us", "eu", "ap");
+        }
         requireWithin("--regions", regions.size(), REGIONS_MAX);
         if (Set.copyOf(regions).size() < regions.size() || regions.size() < 2) {
             throw usageError("--regions: " + String.join(",", regions) + " (expected: two or more, all different)");
@@ -212,7 +231,8 @@ public final class ChaosCommand implements Callable<Integer> {
                 + (kinds.isEmpty() ? NONE : names(kinds, FaultKind::label)) + " --duration " + duration.toSeconds()
                 + "s --rate "
                 + rate
-                + " --regions " + String.join(",", regions) + " --nodes " + nodesPerRegion + " --seed " + first;
+                + " --regions " + String.join(",", regions) + (cells ? " --cells" : " --nodes " + nodesPerRegion)
+                + " --seed " + first;
         PrintWriter stdout = spec.commandLine().getOut();
         stdout.println(command);
         Plan plan = new Plan(command, selected, (int) duration.toSeconds(), rate, first);
@@ -220,10 +240,14 @@ public final class ChaosCommand implements Callable<Integer> {
         Http http = new Http();
         ReentrantLock linkFaultLock = new ReentrantLock();
         Path nodes = Files.createDirectory(outputDirectory.resolve("nodes"));
-        try (ProcessCluster cluster = ProcessCluster.start(nodes, regions, nodesPerRegion, tools(kinds));
+        try (ProcessCluster cluster = ProcessCluster.start(nodes, regions, nodesPerRegion, cells, tools(kinds));
                 Recorder recorder = new Recorder(history, clock.instant())) {
             ProcessFaults processFaults = new ProcessFaults(cluster, recorder, http, linkFaultLock);
-            new Run(plan, cluster, recorder, http, message -> progress(recorder, message))
+            Consumer<String> progress = message -> progress(recorder, message);
+            Optional<CellOperator> operator = cells
+                    ? Optional.of(new CellOperator(cluster, recorder, http, linkFaultLock, progress))
+                    : Optional.empty();
+            new Run(plan, cluster, operator, recorder, http, progress)
                     .execute(kinds.stream().map(processFaults::of).toList(), linkFaultLock);
         }
         boolean passed = checkHistory(history, outputDirectory.resolve(REPORT));
@@ -255,7 +279,7 @@ public final class ChaosCommand implements Callable<Integer> {
         PrintWriter stdout = spec.commandLine().getOut();
         IndexedHistory observed = new IndexedHistory(HistoryFile.read(history));
         List<Verdict> verdicts =
-                Check.ALL.stream().map(one -> one.evaluate(observed)).toList();
+                Check.of(observed).stream().map(one -> one.evaluate(observed)).toList();
         for (Verdict verdict : verdicts) {
             stdout.println(verdict);
             verdict.violations().stream().limit(5).forEach(line -> stdout.println("         " + line));
@@ -284,11 +308,20 @@ public final class ChaosCommand implements Callable<Integer> {
         if (faults.equals(List.of(NONE))) {
             return List.of();
         }
+        for (FaultKind kind : FaultKind.values()) {
+            if (cells && faults.contains(kind.label())) {
+                kind.conflictWithCells().ifPresent(reason -> {
+                    throw usageError(
+                            "--faults: " + kind.label() + " cannot be combined with --cells, because " + reason);
+                });
+            }
+        }
         if (nodesPerRegion == 1 && faults.contains(FaultKind.ISOLATE_NODE.label())) {
             throw usageError("--faults: isolate-node needs --nodes 2 or more");
         }
         FaultKind[] applicable = Arrays.stream(FaultKind.values())
                 .filter(kind -> kind != FaultKind.ISOLATE_NODE || nodesPerRegion > 1)
+                .filter(kind -> !cells || kind.conflictWithCells().isEmpty())
                 .toArray(FaultKind[]::new);
         if (faults.isEmpty()) {
             return Arrays.stream(applicable)

@@ -6,7 +6,18 @@ import java.util.SplittableRandom;
 
 /** The nodes of all regions, as processes or containers. Closing stops the nodes and frees their resources. */
 public interface Cluster extends AutoCloseable {
+    /** Returns the nodes and gateways that have been started, all of which are subject to faults. */
     List<? extends Site> sites();
+
+    /** Returns the sites to which clients send their requests. */
+    default List<? extends Site> endpoints() {
+        return sites();
+    }
+
+    /** Returns the nodes of each cell, which must converge to the same state. A cluster without cells is one group. */
+    default List<? extends List<? extends Site>> replicaGroups() {
+        return List.of(sites());
+    }
 
     /** Partitions a site's region from all other regions, but not from its clients, until {@link #heal}. */
     void isolate(Site site) throws Exception;
@@ -17,7 +28,7 @@ public interface Cluster extends AutoCloseable {
     @Override
     void close() throws IOException;
 
-    /** One node. Node faults do not overlap, so only one thread at a time stops or starts it. */
+    /** One node or gateway. Node faults do not overlap, so only one thread at a time stops or starts it. */
     interface Site {
         static <S extends Site> S any(List<S> sites, SplittableRandom random) {
             return sites.get(random.nextInt(sites.size()));

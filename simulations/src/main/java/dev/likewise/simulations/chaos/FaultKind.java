@@ -91,6 +91,16 @@ enum FaultKind {
         };
     }
 
+    /** Returns why a run with cells cannot have this fault, or empty if it can. */
+    Optional<String> conflictWithCells() {
+        return switch (this) {
+            case ISOLATE_NODE -> Optional.of("a cell has one node per region");
+            case SKEW, JUMP -> Optional.of("the lower bound of a gateway's count depends on accurate clocks");
+            case LOST_DISK -> Optional.of("the checker cannot tell which taps a lost disk of a splitting cell had");
+            default -> Optional.empty();
+        };
+    }
+
     /** Returns the prerequisite that this machine lacks and how to install it, or empty if the fault is supported. */
     Optional<String> missing() {
         for (String command : commands) {

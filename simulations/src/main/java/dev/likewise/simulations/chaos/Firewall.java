@@ -62,6 +62,22 @@ final class Firewall implements AutoCloseable {
                 .isPresent();
     }
 
+    /**
+     * Gives a process's connections this source address. A gateway does not bind its outgoing sockets, so they would
+     * come from 127.0.0.1, like those of the clients, and escape every partition.
+     *
+     * @param group a group id that no other process has
+     * @return the command prefix with which to start the process
+     */
+    String[] dialFrom(String host, int group) throws IOException {
+        Command.run(
+                "nft",
+                "add chain inet " + table + " out { type nat hook postrouting priority 100; };"
+                        + "add rule inet " + table + " out meta skgid " + group + " ip daddr 127.0.0.0/8 snat ip to "
+                        + host);
+        return new String[] {"setpriv", "--regid=" + group, "--clear-groups"};
+    }
+
     /** Drops all packets on these hops, in addition to the hops that are already blocked. */
     void block(Collection<Hop> hops) throws IOException {
         Command.run(

@@ -1,15 +1,22 @@
 package dev.likewise.simulations.chaos;
 
 import dev.likewise.simulations.chaos.Firewall.Hop;
-import dev.likewise.simulations.process.NodeProcess;
+import dev.likewise.simulations.chaos.ProcessSite.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
-/** A cluster of processes. Node n of region k runs on 127.0.k.n, so a packet's addresses identify both nodes. */
+/**
+ * A cluster of processes, or cells behind gateways. Node n of region k runs on 127.0.k.n, so a packet's addresses
+ * identify both nodes.
+ */
 final class ProcessCluster implements Cluster {
     /** Facilities for certain faults, which must be set up when the cluster starts. */
     enum Tool {
@@ -21,13 +28,30 @@ final class ProcessCluster implements Cluster {
         CLOCKS
     }
 
-    private final List<ProcessSite> sites = new ArrayList<>();
+    /** The cell that exists from the start, followed by those that splits may create. */
+    static final List<String> CELLS = List.of("a", "b", "c");
+
+    private static final int GATEWAY_HOST = 100;
+
+    /** The group id of the first gateway, from a range that Debian does not assign to users. */
+    private static final int GATEWAY_GROUP = 65_100;
+
+    private final Path home;
+    private final List<String> regions;
+    private final Set<Tool> tools;
+    private final List<ProcessSite> all = new ArrayList<>();
+    private final List<ProcessSite> started = new CopyOnWriteArrayList<>();
+    private final List<ProcessSite> gateways = new ArrayList<>();
+    private final Map<String, List<ProcessSite>> cells = new TreeMap<>();
     private final Optional<Firewall> firewall;
     private final Thread atExit = new Thread(this::closeAtExit, "likewise-chaos-exit");
     private boolean closed;
 
-    private ProcessCluster(Optional<Firewall> firewall) {
-        this.firewall = firewall;
+    private ProcessCluster(Path home, List<String> regions, Set<Tool> tools) throws IOException {
+        this.home = home;
+        this.regions = List.copyOf(regions);
+        this.tools = tools;
+        this.firewall = tools.contains(Tool.FIREWALL) ? Optional.of(Firewall.open()) : Optional.empty();
     }
 
     /**
@@ -35,14 +59,19 @@ final class ProcessCluster implements Cluster {
      *
      * @param home the directory for their disks and logs
      * @param nodes the number of nodes in each region
+     * @param cells whether to start the first cell and a gateway per region instead; a cell has one node per region
      */
-    static ProcessCluster start(Path home, List<String> regions, int nodes, Set<Tool> tools) throws IOException {
-        ProcessCluster cluster =
-                new ProcessCluster(tools.contains(Tool.FIREWALL) ? Optional.of(Firewall.open()) : Optional.empty());
+    static ProcessCluster start(Path home, List<String> regions, int nodes, boolean cells, Set<Tool> tools)
+            throws IOException {
+        ProcessCluster cluster = new ProcessCluster(home, regions, tools);
         Runtime.getRuntime().addShutdownHook(cluster.atExit);
         boolean started = false;
         try {
-            cluster.startAll(home, regions, nodes, tools);
+            if (cells) {
+                cluster.startCells();
+            } else {
+                cluster.startNodes(nodes);
+            }
             started = true;
             return cluster;
         } finally {
@@ -52,36 +81,109 @@ final class ProcessCluster implements Cluster {
         }
     }
 
-    private void startAll(Path home, List<String> regions, int nodes, Set<Tool> tools) throws IOException {
+    private void startNodes(int nodes) throws IOException {
         for (String region : regions) {
             for (int node = 1; node <= nodes; node++) {
-                String host = "127.0." + (regions.indexOf(region) + 1) + "." + node;
-                sites.add(new ProcessSite(home, region, region + "-" + node, nodes == 1, host, tools));
+                all.add(new ProcessSite(
+                        home, Role.BOOTSTRAP_NODE, region, region + "-" + node, nodes == 1, host(region, node), tools));
             }
         }
-        List<NodeProcess> processes = sites.stream().map(ProcessSite::process).toList();
+        startAll(all, all);
+    }
+
+    /** Creates the nodes of later cells too, so that a partition also applies to those that start while it lasts. */
+    private void startCells() throws IOException {
+        for (String cell : CELLS) {
+            Role role = cell.equals(CELLS.get(0)) ? Role.BOOTSTRAP_NODE : Role.JOINING_NODE;
+            for (String region : regions) {
+                String host = host(region, CELLS.indexOf(cell) + 1);
+                ProcessSite node = new ProcessSite(home, role, region, cell + "-" + region, false, host, tools);
+                all.add(node);
+                node.process().with("--cell=" + cell);
+                cells.computeIfAbsent(cell, name -> new ArrayList<>()).add(node);
+            }
+        }
+        for (String region : regions) {
+            String host = host(region, GATEWAY_HOST);
+            ProcessSite gateway =
+                    new ProcessSite(home, Role.GATEWAY, region, "gateway-" + region, false, host, Set.of());
+            all.add(gateway);
+            gateways.add(gateway);
+            if (firewall.isPresent()) {
+                gateway.process().wrappedIn(firewall.get().dialFrom(host, GATEWAY_GROUP + regions.indexOf(region)));
+            }
+        }
+        startCell(CELLS.get(0), List.of());
+        addToGateways(CELLS.get(0));
+        startAll(gateways, List.of());
+    }
+
+    private String host(String region, int number) {
+        return "127.0." + (regions.indexOf(region) + 1) + "." + number;
+    }
+
+    /**
+     * Starts the nodes of a cell and waits until they are ready. From then on they are subject to node faults.
+     *
+     * @param parent the nodes that they join
+     */
+    void startCell(String cell, List<ProcessSite> parent) {
+        startAll(cell(cell), Stream.concat(parent.stream(), cell(cell).stream()).toList());
+    }
+
+    /** Lists a cell in the settings of the gateways, which read them when they next start. */
+    void addToGateways(String cell) {
+        for (ProcessSite gateway : gateways) {
+            cell(cell).forEach(node -> gateway.process().with("--cell-url=" + cell + "=" + node.adminUrl()));
+        }
+    }
+
+    private void startAll(List<ProcessSite> sites, List<ProcessSite> peers) {
         for (ProcessSite site : sites) {
-            site.setPeers(processes);
-            site.process().start(processes);
+            site.setPeers(peers.stream().map(ProcessSite::process).toList());
+            site.launch();
         }
         sites.forEach(site -> site.process().awaitReady());
+        started.addAll(sites);
     }
 
     @Override
     public List<ProcessSite> sites() {
-        return List.copyOf(sites);
+        return List.copyOf(started);
+    }
+
+    @Override
+    public List<ProcessSite> endpoints() {
+        return gateways.isEmpty() ? sites() : List.copyOf(gateways);
+    }
+
+    @Override
+    public List<List<ProcessSite>> replicaGroups() {
+        return cells.isEmpty()
+                ? List.of(sites())
+                : cells.values().stream().filter(started::containsAll).toList();
+    }
+
+    /** Returns the started sites that are not gateways. */
+    List<ProcessSite> nodes() {
+        return started.stream().filter(site -> !gateways.contains(site)).toList();
+    }
+
+    /** Returns the nodes of one of the {@link #CELLS}. */
+    List<ProcessSite> cell(String name) {
+        return List.copyOf(cells.get(name));
     }
 
     List<String> regions() {
-        return sites.stream().map(Site::region).distinct().toList();
+        return regions;
     }
 
     List<ProcessSite> in(String region) {
-        return sites.stream().filter(site -> site.region().equals(region)).toList();
+        return all.stream().filter(site -> site.region().equals(region)).toList();
     }
 
     List<ProcessSite> outside(String region) {
-        return sites.stream().filter(site -> !site.region().equals(region)).toList();
+        return all.stream().filter(site -> !site.region().equals(region)).toList();
     }
 
     List<ProcessSite> siblings(Site site) {
@@ -106,7 +208,7 @@ final class ProcessCluster implements Cluster {
 
     /** Drops a random share of the packets between all nodes. */
     void dropRandomly(int percent) throws IOException {
-        firewall().dropRandomly(percent, hops(sites, sites));
+        firewall().dropRandomly(percent, hops(all, all));
     }
 
     private static List<Hop> hops(List<ProcessSite> senders, List<ProcessSite> receivers) {
@@ -153,7 +255,7 @@ final class ProcessCluster implements Cluster {
         }
         closed = true;
         IOException failed = null;
-        for (ProcessSite site : sites) {
+        for (ProcessSite site : all) {
             try {
                 site.close();
             } catch (IOException e) {

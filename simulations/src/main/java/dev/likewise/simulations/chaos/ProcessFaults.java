@@ -136,8 +136,8 @@ final class ProcessFaults {
     }
 
     private void onEachLink(String method, String body) throws InterruptedException {
-        for (ProcessSite site : cluster.sites()) {
-            for (ProcessSite peer : cluster.sites()) {
+        for (ProcessSite site : cluster.nodes()) {
+            for (ProcessSite peer : cluster.nodes()) {
                 if (peer != site) {
                     try {
                         http.call(method, link(site, peer), body);
@@ -156,7 +156,7 @@ final class ProcessFaults {
     // ---- clocks and disks ----
 
     private ProcessSite any(SplittableRandom random) {
-        return Site.any(cluster.sites(), random);
+        return Site.any(cluster.nodes(), random);
     }
 
     private Injected skew(SplittableRandom random) throws IOException {

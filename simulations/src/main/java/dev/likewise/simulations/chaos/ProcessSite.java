@@ -13,12 +13,20 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** A node that runs as a local process, with a disk and a clock that are subject to faults. */
+/** A node or gateway that runs as a local process. A node has a disk and a clock that are subject to faults. */
 final class ProcessSite implements Site, AutoCloseable {
     private static final int DISK_MIB = 256;
     private static final String FAKETIME = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
+    /** How the process is started. */
+    enum Role {
+        BOOTSTRAP_NODE,
+        JOINING_NODE,
+        GATEWAY
+    }
+
+    private final Role role;
     private final String region;
     private final String name;
     private final Path clock;
@@ -27,7 +35,9 @@ final class ProcessSite implements Site, AutoCloseable {
     private List<NodeProcess> peers = List.of();
 
     /** @param alone whether the region has no other node */
-    ProcessSite(Path home, String region, String node, boolean alone, String host, Set<Tool> tools) throws IOException {
+    ProcessSite(Path home, Role role, String region, String node, boolean alone, String host, Set<Tool> tools)
+            throws IOException {
+        this.role = role;
         this.region = region;
         this.name = alone ? region : region + "/" + node;
         this.clock = home.resolve(node + ".clock");
@@ -35,8 +45,10 @@ final class ProcessSite implements Site, AutoCloseable {
                 ? Optional.of(LoopDisk.create(home.resolve(node + ".img"), home.resolve(node + ".disk"), DISK_MIB))
                 : Optional.empty();
         Path data = disk.map(LoopDisk::mountPoint).orElse(home).resolve("data-" + node);
-        this.process = new NodeProcess(home, data, region, node, host)
-                .with("--chaos=true", "--write-buffer-bytes=1MiB", "--wal-bytes=4MiB", "--store-retry=200ms");
+        this.process = new NodeProcess(home, data, region, node, host);
+        if (role != Role.GATEWAY) {
+            process.with("--chaos=true", "--write-buffer-bytes=1MiB", "--wal-bytes=4MiB", "--store-retry=200ms");
+        }
         if (tools.contains(Tool.CLOCKS)) {
             setClock(0);
             // The monotonic clock is not affected. The library reads the file every second.
@@ -84,8 +96,17 @@ final class ProcessSite implements Site, AutoCloseable {
 
     @Override
     public void start() {
-        process.start(peers);
+        launch();
         process.awaitReady();
+    }
+
+    /** Starts the process without waiting for it. */
+    void launch() {
+        switch (role) {
+            case BOOTSTRAP_NODE -> process.start(peers);
+            case JOINING_NODE -> process.join(peers);
+            case GATEWAY -> process.startGateway();
+        }
     }
 
     /** Starts the node on an empty disk, and waits until it has joined the others. */

@@ -55,6 +55,8 @@ public final class Run {
     }
 
     private final Plan plan;
+    private final Cluster cluster;
+    private final Optional<CellOperator> operator;
     private final Recorder recorder;
     private final Consumer<String> progress;
     private final RunContext context;
@@ -67,10 +69,24 @@ public final class Run {
      * @param progress receives a line for each fault and for the final phase; called on several threads
      */
     public Run(Plan plan, Cluster cluster, Recorder recorder, Http http, Consumer<String> progress) {
+        this(plan, cluster, Optional.empty(), recorder, http, progress);
+    }
+
+    /** @param operator present if the cluster consists of cells */
+    Run(
+            Plan plan,
+            Cluster cluster,
+            Optional<CellOperator> operator,
+            Recorder recorder,
+            Http http,
+            Consumer<String> progress) {
         this.plan = plan;
+        this.cluster = cluster;
+        this.operator = operator;
         this.recorder = recorder;
         this.progress = progress;
-        this.context = new RunContext(recorder, cluster.sites(), http, new StopSignal(), ConcurrentHashMap.newKeySet());
+        this.context =
+                new RunContext(recorder, cluster.endpoints(), http, new StopSignal(), ConcurrentHashMap.newKeySet());
         this.commenters = new Commenters(context);
     }
 
@@ -89,19 +105,28 @@ public final class Run {
                 plan.seconds(),
                 context.sites().stream().map(Site::name).toList(),
                 faults.stream().map(Fault::name).toList()));
+        if (operator.isPresent()) {
+            recorder.add(new HistoryEvent.CellsStarted());
+        }
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
             List<Future<Void>> watchers =
                     watchers().stream().map(threads::submit).toList();
             SplittableRandom random = new SplittableRandom(plan.seed());
-            List<Future<Void>> nemeses = nemeses(faults, linkFaultLock, random).stream()
+            Lock nodeFaultLock = operator.map(CellOperator::nodeFaultLock).orElseGet(ReentrantLock::new);
+            List<Future<Void>> nemeses = nemeses(faults, nodeFaultLock, linkFaultLock, random).stream()
                     .map(threads::submit)
                     .toList();
             List<Future<Void>> clients =
                     clients(random).stream().map(threads::submit).toList();
+            Optional<Future<Void>> splits = operator.map(one -> threads.submit(() -> one.run(stopFaults, random)));
             context.stop().pause(plan.seconds() * 1_000);
             stopFaults.request();
             join(nemeses);
+            if (splits.isPresent()) {
+                // The clients continue, so that a split which the faults have delayed still runs under load.
+                operator.orElseThrow().finish(splits.get(), TIMEOUT);
+            }
             context.stop().request();
             join(clients);
             progress.accept("no more faults and taps; waiting until all regions have the same state");
@@ -109,18 +134,22 @@ public final class Run {
             stopWatchers.request();
             join(watchers);
             recordFinalState();
+            if (operator.isPresent()) {
+                operator.get().audit();
+            }
             recorder.add(new HistoryEvent.End(recorder.now()));
         } finally {
             threads.shutdownNow();
         }
     }
 
-    private List<Callable<Void>> nemeses(List<Fault> faults, Lock linkFaultLock, SplittableRandom random) {
+    private List<Callable<Void>> nemeses(
+            List<Fault> faults, Lock nodeFaultLock, Lock linkFaultLock, SplittableRandom random) {
         List<Callable<Void>> nemeses = new ArrayList<>();
         for (Fault.Target target : Fault.Target.values()) {
             List<Fault> own =
                     faults.stream().filter(fault -> fault.target() == target).toList();
-            Lock faultLock = target == Fault.Target.LINKS ? linkFaultLock : new ReentrantLock();
+            Lock faultLock = target == Fault.Target.LINKS ? linkFaultLock : nodeFaultLock;
             nemeses.add(new Nemesis(own, recorder, stopFaults, faultLock, random.split(), progress));
         }
         return nemeses;
@@ -179,7 +208,7 @@ public final class Run {
             await().during(STABLE_PERIOD)
                     .atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(500))
-                    .failFast(() -> context.sites().forEach(Site::requireAlive))
+                    .failFast(() -> cluster.sites().forEach(Site::requireAlive))
                     .until(this::agree);
         } catch (ConditionTimeoutException e) {
             recorder.add(new HistoryEvent.Anomaly(
@@ -191,8 +220,17 @@ public final class Run {
     }
 
     private boolean agree() throws InterruptedException {
+        for (List<? extends Site> nodes : cluster.replicaGroups()) {
+            if (!haveSameState(nodes)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean haveSameState(List<? extends Site> nodes) throws InterruptedException {
         Set<JsonNode> states = new HashSet<>();
-        for (Site site : context.sites()) {
+        for (Site site : nodes) {
             Optional<JsonNode> state = context.http().get(site.adminUrl() + "/v1/admin/state");
             if (state.isEmpty()) {
                 return false;

@@ -11,10 +11,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
-/** A node in a separate process, which keeps its ports and its disk across restarts. Not thread-safe. */
+/**
+ * A node or a gateway in a separate process, which keeps its ports and its disk across restarts. Only {@link #with} is
+ * thread-safe.
+ */
 public final class NodeProcess implements AutoCloseable {
     private static final int PORT_MIN = 20_000;
     private static final int PORT_LIMIT = 30_000;
@@ -33,7 +37,7 @@ public final class NodeProcess implements AutoCloseable {
     private final int http;
     private final int admin;
     private final int gossip;
-    private final List<String> settings = new ArrayList<>();
+    private final List<String> settings = new CopyOnWriteArrayList<>();
     private List<String> wrapper = List.of();
     private Path launcher;
     private ChildProcess child;
@@ -107,24 +111,31 @@ public final class NodeProcess implements AutoCloseable {
         start(peers, List.of());
     }
 
+    /** Starts a gateway instead of a node. Its settings must include {@code cell-url}. */
+    public void startGateway() {
+        launch(new ArrayList<>(List.of("gateway")));
+    }
+
     private void start(List<NodeProcess> peers, List<String> more) {
-        if (closed) {
-            throw new IllegalStateException(name + " is closed");
-        }
         List<String> arguments = new ArrayList<>(List.of(
                 "node",
                 "--cluster=process-test",
-                "--region=" + region,
                 "--name=" + name,
                 "--data=" + data,
-                "--http=" + host + ":" + http,
-                "--admin=" + host + ":" + admin,
                 "--gossip=" + host + ":" + gossip));
         arguments.addAll(more);
-        arguments.addAll(settings);
         peers.stream()
                 .filter(peer -> peer != this)
                 .forEach(peer -> arguments.add("--peer=" + peer.host + ":" + peer.gossip));
+        launch(arguments);
+    }
+
+    private void launch(List<String> arguments) {
+        if (closed) {
+            throw new IllegalStateException(name + " is closed");
+        }
+        arguments.addAll(List.of("--region=" + region, "--http=" + host + ":" + http, "--admin=" + host + ":" + admin));
+        arguments.addAll(settings);
         Path log = home.resolve(name + ".log");
         if (launcher == null) {
             child = ChildProcess.run(log, wrapper, arguments);

@@ -102,6 +102,16 @@ class ChaosCommandTest {
                 .containsExactly(total, total, total);
     }
 
+    @Test
+    void cellIsSplitBehindGateways() {
+        String arguments =
+                "--cells --duration 5s --workload hot --rate 20 --faults pause --out " + directory.resolve("run");
+
+        assertThat(run(arguments.split(" "))).as(printed.toString()).isZero();
+        assertThat(printed.toString())
+                .contains("cell b has cut over", "ok     a cell was split", "ok     acknowledged taps survive");
+    }
+
     /** With {@code kill}, the restart at the end of the fault must not hide that the node had already died. */
     @ParameterizedTest
     @ValueSource(strings = {"none", "kill"})
@@ -179,6 +189,8 @@ class ChaosCommandTest {
                 "--duration 0s | --duration: 0s (expected: 1s to 1d)",
                 "--nodes 4 | --nodes: 4 (expected: 1 to 3)",
                 "--faults isolate-node | --faults: isolate-node needs --nodes 2 or more",
+                "--cells --nodes 2 | --nodes cannot be combined with --cells",
+                "--cells --faults kill,lost-disk | --faults: lost-disk cannot be combined with --cells",
                 "--rate 10001 | --rate: 10001 (expected: 1 to 10000)",
                 "--workload hot,cold | --workload: cold (expected: all, or one of hot,toggles,sessions,live,feed,reactions,comments)",
                 "--faults quake | --faults: quake (expected: all, or one of partition,",

@@ -208,6 +208,9 @@ public enum Check {
             if (!correctClocks) {
                 verdict.skip("as_of is not checked, because clock faults were injected");
             }
+            if (history.hasCells()) {
+                verdict.skip("only as_of gives a lower bound, because " + FAILOVER);
+            }
             for (HistoryEvent.Read read : history.all(HistoryEvent.Read.class)) {
                 checkResponse(
                         history,
@@ -338,6 +341,10 @@ public enum Check {
                 verdict.skip("not guaranteed when clocks are off by more than max-clock-drift");
                 return;
             }
+            if (history.hasCells()) {
+                verdict.skip("not applicable, because " + FAILOVER);
+                return;
+            }
             if (history.nodes().stream().anyMatch(node -> history.regionOf(node).size() > 2)) {
                 verdict.skip("a response does not identify which of three or more nodes have the tap");
             }
@@ -392,6 +399,9 @@ public enum Check {
 
         @Override
         void check(IndexedHistory history, Verdict.Builder verdict) {
+            if (history.hasCells()) {
+                verdict.skip("a pushed count has no lower bound, because " + FAILOVER);
+            }
             Map<Watched, List<HistoryEvent.CountPushed>> pushes =
                     history.by(HistoryEvent.CountPushed.class, push -> new Watched(push.stream(), push.post()));
             for (HistoryEvent.Watch watch : history.all(HistoryEvent.Watch.class)) {
@@ -555,7 +565,40 @@ public enum Check {
         void check(IndexedHistory history, Verdict.Builder verdict) {
             new CommentChecks(history, verdict).deletions();
         }
+    },
+
+    /** At least one split cut over, each of them ended, and no node's audit found anything. */
+    SPLITS("a cell was split, every split ended, and all cells audit clean") {
+        @Override
+        void check(IndexedHistory history, Verdict.Builder verdict) {
+            if (!history.hasCells()) {
+                return;
+            }
+            List<HistoryEvent.CutOver> cutovers = history.all(HistoryEvent.CutOver.class);
+            verdict.require(!cutovers.isEmpty(), "no split cut over, so the run proves nothing");
+            Set<String> ended = history.by(HistoryEvent.SplitEnded.class, HistoryEvent.SplitEnded::into)
+                    .keySet();
+            cutovers.forEach(cutover -> verdict.require(
+                    ended.contains(cutover.into()),
+                    "the split of %s into %s did not end",
+                    cutover.from(),
+                    cutover.into()));
+            List<HistoryEvent.Audited> audits = history.all(HistoryEvent.Audited.class);
+            verdict.require(!audits.isEmpty(), "no node was audited");
+            audits.forEach(audit -> verdict.require(
+                    audit.state().equals("done") && audit.findings() == 0,
+                    "the audit of %s: %s, with %d findings",
+                    audit.node(),
+                    audit.state(),
+                    audit.findings()));
+            List<HistoryEvent.FaultInjected> faults = history.all(HistoryEvent.FaultInjected.class);
+            if (cutovers.stream().noneMatch(cutover -> faults.stream().anyMatch(fault -> fault.end() > cutover.at()))) {
+                verdict.skip("no fault followed a cutover");
+            }
+        }
     };
+
+    private static final String FAILOVER = "a gateway may fail over to another region";
 
     /** All checks, in the order of the report. */
     public static final List<Check> ALL = List.of(values());
@@ -564,6 +607,13 @@ public enum Check {
 
     Check(String guarantee) {
         this.guarantee = guarantee;
+    }
+
+    /** Returns the checks to report for a history, which include {@link #SPLITS} only if the run had cells. */
+    public static List<Check> of(IndexedHistory history) {
+        return ALL.stream()
+                .filter(check -> check != SPLITS || history.hasCells())
+                .toList();
     }
 
     public Verdict evaluate(IndexedHistory history) {

@@ -10,7 +10,7 @@ import java.util.Map;
  * two times can be compared.
  *
  * <p>A {@code node} is the node that the client contacted. Its name is {@code us/us-1}, as in a version, or only
- * {@code us} if the region has one node.
+ * {@code us} if the region has one node. In a run with cells, clients contact gateways.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "entry")
 @JsonSubTypes({
@@ -24,6 +24,10 @@ import java.util.Map;
     @JsonSubTypes.Type(value = HistoryEvent.ChangeObserved.class, name = "change"),
     @JsonSubTypes.Type(value = HistoryEvent.FaultInjected.class, name = "fault"),
     @JsonSubTypes.Type(value = HistoryEvent.DiskLost.class, name = "loss"),
+    @JsonSubTypes.Type(value = HistoryEvent.CellsStarted.class, name = "cells"),
+    @JsonSubTypes.Type(value = HistoryEvent.CutOver.class, name = "cutover"),
+    @JsonSubTypes.Type(value = HistoryEvent.SplitEnded.class, name = "split"),
+    @JsonSubTypes.Type(value = HistoryEvent.Audited.class, name = "audit"),
     @JsonSubTypes.Type(value = HistoryEvent.Converged.class, name = "converged"),
     @JsonSubTypes.Type(value = HistoryEvent.FinalRegister.class, name = "register"),
     @JsonSubTypes.Type(value = HistoryEvent.ReactionsRead.class, name = "reactions"),
@@ -161,6 +165,27 @@ public sealed interface HistoryEvent {
      * @param safeBefore all peers reported that they had the taps acknowledged before this time
      */
     record DiskLost(String node, long safeBefore, long at) implements HistoryEvent {}
+
+    /** The run has cells, so the nodes of {@link RunStarted} are gateways. */
+    record CellsStarted() implements HistoryEvent {}
+
+    /**
+     * A split has committed its new cell.
+     *
+     * @param at when a node was first seen to report it
+     */
+    record CutOver(String from, String into, long at) implements HistoryEvent {}
+
+    /** All nodes of both halves have reported the end of the split that created a cell. */
+    record SplitEnded(String into, long at) implements HistoryEvent {}
+
+    /**
+     * The audit of a cell's node after convergence.
+     *
+     * @param state as in the API, or why there is no report
+     * @param findings the number of errors and of unexplained differences
+     */
+    record Audited(String node, String state, long findings) implements HistoryEvent {}
 
     /** A node's count and likers of a post after convergence. */
     record Converged(String node, String post, long count, List<String> likers) implements HistoryEvent {}

@@ -20,6 +20,7 @@ public final class IndexedHistory {
     private final List<HistoryEvent> entries;
     private final Map<Pair, List<HistoryEvent.Tap>> taps;
     private final List<HistoryEvent.DiskLost> losses;
+    private final boolean cells;
     private final List<String> nodes;
     private final Map<String, List<String>> regions;
     private final Map<NodeAndPost, HistoryEvent.Converged> converged;
@@ -35,6 +36,7 @@ public final class IndexedHistory {
                 .collect(Collectors.groupingBy(
                         tap -> new Pair(tap.post(), tap.user()), LinkedHashMap::new, Collectors.toList()));
         this.losses = all(HistoryEvent.DiskLost.class);
+        this.cells = !all(HistoryEvent.CellsStarted.class).isEmpty();
         this.nodes = all(HistoryEvent.RunStarted.class).stream()
                 .flatMap(run -> run.nodes().stream())
                 .toList();
@@ -51,6 +53,11 @@ public final class IndexedHistory {
     /** Returns the names of all nodes of the run. */
     public List<String> nodes() {
         return nodes;
+    }
+
+    /** Returns whether the clients contacted gateways in front of cells. */
+    boolean hasCells() {
+        return cells;
     }
 
     /** Returns a node and its siblings, any of which may serve a user's request to that node. */
@@ -127,11 +134,13 @@ public final class IndexedHistory {
 
     /**
      * Returns whether the user's home may have executed a tap without responding in time, so that a sibling executed it
-     * too.
+     * too. The old and new nodes of a split are siblings until the cutover, and a gateway also repeats a tap in another
+     * region as soon as its link breaks.
      */
     boolean mayBeExecutedTwice(HistoryEvent.Tap tap) {
-        return hasSiblings(tap.node())
-                && (tap.outcome() == OperationResult.UNKNOWN || tap.end() - tap.begin() >= FORWARD_TIMEOUT_MICROS_MIN);
+        boolean late =
+                tap.outcome() == OperationResult.UNKNOWN || tap.end() - tap.begin() >= FORWARD_TIMEOUT_MICROS_MIN;
+        return cells ? late || !tap.stampedBy(regionName(tap.node())) : late && hasSiblings(tap.node());
     }
 
     /** Returns whether a tap is guaranteed to survive. */

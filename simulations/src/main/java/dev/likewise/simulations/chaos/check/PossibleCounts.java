@@ -14,10 +14,11 @@ import java.util.stream.LongStream;
  * <p>The upper bound counts each like that has started, unless its response shows that it changed nothing. It counts
  * likes rather than users, because two regions temporarily both count the same user until they have exchanged deltas.
  * No counter entry exceeds the likes of its own region. A tap that may have failed over counts once for each node of
- * its region.
+ * its region, or behind a gateway once for each region.
  *
  * <p>The lower bound counts the pairs that no client unlikes and whose like the node is known to have. It subtracts
- * each started unlike of another pair, because an unlike may arrive before the like that it reverses.
+ * each started unlike of another pair, because an unlike may arrive before the like that it reverses. A gateway
+ * may read from any node of a cell, so it is known to have only the likes that its {@code as_of} covers.
  */
 final class PossibleCounts {
     private final SortedTimes likes;
@@ -30,7 +31,7 @@ final class PossibleCounts {
         unlikes = new SortedTimes(changing(history, post, false));
         List<List<HistoryEvent.Tap>> neverUnliked = history.onlyLiked(post);
         everywhere = new SortedTimes(firstEnds(history, neverUnliked, tap -> true));
-        for (String node : history.nodes()) {
+        for (String node : history.hasCells() ? List.<String>of() : history.nodes()) {
             acknowledged.put(
                     node, new SortedTimes(firstEnds(history, neverUnliked, tap -> isCountedAt(history, tap, node))));
         }
@@ -61,7 +62,7 @@ final class PossibleCounts {
     /** Returns the maximum number of counter entries that a tap has changed. */
     private static int entriesChanged(IndexedHistory history, HistoryEvent.Tap tap) {
         if (history.mayBeExecutedTwice(tap)) {
-            return history.regionOf(tap.node()).size();
+            return (history.hasCells() ? history.nodes() : history.regionOf(tap.node())).size();
         }
         return tap.outcome() == OperationResult.UNKNOWN || tap.changed() || tap.session() ? 1 : 0;
     }

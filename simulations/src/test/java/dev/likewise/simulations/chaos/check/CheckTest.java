@@ -149,6 +149,37 @@ class CheckTest {
                 .allMatch(check -> check.evaluate(observed).observations() > 0);
     }
 
+    private static List<HistoryEvent> withCells(HistoryEvent... more) {
+        List<HistoryEvent> history = valid();
+        history.add(new HistoryEvent.CellsStarted());
+        history.addAll(List.of(more));
+        return history;
+    }
+
+    @Test
+    void runWithCellsNeedsAnEndedSplitAndCleanAudits() {
+        HistoryEvent cutover = new HistoryEvent.CutOver("a", "b", SECOND);
+        HistoryEvent ended = new HistoryEvent.SplitEnded("b", 2 * SECOND);
+        HistoryEvent clean = new HistoryEvent.Audited("us/a-us", "done", 0);
+
+        assertThat(broken(withCells(cutover, ended, clean))).isEmpty();
+        assertThat(broken(withCells(clean))).anyMatch(line -> line.contains("no split cut over"));
+        assertThat(broken(withCells(cutover, clean))).anyMatch(line -> line.contains("did not end"));
+        assertThat(broken(withCells(cutover, ended))).anyMatch(line -> line.contains("no node was audited"));
+        assertThat(broken(withCells(cutover, ended, new HistoryEvent.Audited("us/a-us", "done", 1))))
+                .anyMatch(line -> line.contains("the audit of us/a-us"));
+    }
+
+    @Test
+    void gatewayCountIsBoundedByItsAsOfAndByTheLikes() {
+        assertThat(broken(withCells(read("us", "", "p", false, 4, 0, false, 0))))
+                .noneMatch(line -> line.contains("counted"));
+        assertThat(broken(withCells(read("us", "", "p", false, 4, 1, false, 3))))
+                .anyMatch(line -> line.contains("counted 1, expected 2 to 2"));
+        assertThat(broken(withCells(read("us", "", "p", false, 4, 3, false, 0))))
+                .anyMatch(line -> line.contains("counted 3, expected 0 to 2"));
+    }
+
     @Test
     void detectsALostTap() {
         List<HistoryEvent> history = altered(

@@ -1,5 +1,6 @@
 package dev.likewise.replication.replica;
 
+import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.HybridClock;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
@@ -67,6 +68,9 @@ public final class Replica implements Stepper {
     private MemberTable members;
     private boolean allPeersContacted;
 
+    /** The most recent scan, or {@code null}. */
+    private RegisterScan scan;
+
     /** Whether the shard has no data and waits for its first snapshot. */
     private boolean joining;
 
@@ -114,12 +118,12 @@ public final class Replica implements Stepper {
         rollbacks = new RollbackDetector(self, rules, store, log.end());
         rollbacks.members(members);
         forks = new ForkDetector(self, rules, store, state);
-        retired = new RetiredCounterEntries(self, rules, store, state.derived());
+        retired = new RetiredCounterEntries(self, rules, state.derived());
         retired.members(members);
         entryPurging = new CounterEntryPurging(self, rules, store, log);
         counting = new Counting(self, rules, retired, entryPurging, log);
         lane = new CountLaneValues(settings.lane(), rules);
-        range = new CellRange(self, rules, store, counting);
+        range = new CellRange(self, rules);
         range.members(members);
         writes = new WriteApplier(self, clock, rules, counting, log, lane, range);
         deltas = new RemoteDeltas(self, clock, rules, counting, forks);
@@ -168,7 +172,6 @@ public final class Replica implements Stepper {
     /** Releases the open read snapshots. The replica must not be used afterwards. */
     @Override
     public void close() {
-        retired.close();
         source.closeAll();
         digests.close();
     }
@@ -184,9 +187,8 @@ public final class Replica implements Stepper {
     @Override
     public StepOutcome step(Now now, List<Input> inputs) {
         StepState step = new StepState(now, state, members, store);
-        if (!range.mustDrop(state.held())) {
-            // Otherwise the pass would read registers that are about to be dropped, and buffer all their changes.
-            retired.begin();
+        if (isScanDue(step) && inputs.stream().anyMatch(Input.Proceed.class::isInstance)) {
+            advanceScan(step);
         }
         step.load(tappedKeys(inputs));
         Router router = new Router(step);
@@ -197,11 +199,7 @@ public final class Replica implements Stepper {
         if (step.proceeds) {
             proceed(step);
         }
-        step.unfinished |= range.mustDrop(state.held())
-                || purging.hasWork()
-                || retired.hasWork()
-                || source.hasWork()
-                || sink.hasWork(step);
+        step.unfinished |= isScanDue(step) || purging.hasWork() || source.hasWork() || sink.hasWork(step);
         log.seal(step);
         step.advance(self, log.end());
         digests.stepped(step);
@@ -250,14 +248,21 @@ public final class Replica implements Stepper {
         digests.tick(step, isIncomparable());
     }
 
-    /** Performs one increment of each background task. */
+    private boolean isScanDue(StepState step) {
+        return retired.isPending() || range.mustDrop(step.held);
+    }
+
+    private void advanceScan(StepState step) {
+        if (scan == null || scan.hasEnded()) {
+            Optional<CellState> dropping = range.mustDrop(step.held) ? Optional.of(members.cell()) : Optional.empty();
+            scan = new RegisterScan(store, counting, retired, dropping, batchRows);
+        }
+        range.countScanned(scan.advance(step));
+    }
+
+    /** Performs one increment of each other background task. */
     private void proceed(StepState step) {
         purging.work(step, mayPurge());
-        if (retired.hasWork()) {
-            range.countScanned(retired.work(step, batchRows));
-        } else if (range.mustDrop(step.held)) {
-            range.drop(step, batchRows);
-        }
         source.serve(step);
         sink.merge(step).ifPresent(head -> merged(step, head));
         digests.work(step, isIncomparable());

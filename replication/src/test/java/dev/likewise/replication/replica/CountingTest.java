@@ -29,7 +29,7 @@ class CountingTest {
     private final Counting counting = new Counting(
             A,
             new Rules(),
-            new RetiredCounterEntries(A, new Rules(), TestReplica.of("a").reader(), Set.of(GONE)),
+            new RetiredCounterEntries(A, new Rules(), Set.of(GONE)),
             new CounterEntryPurging(A, new Rules(), TestReplica.of("a").reader(), log),
             log);
     private long micros;

@@ -435,6 +435,7 @@ final class NodeInstance implements AutoCloseable {
         home.files().markJoined();
         joining = false;
         LOG.info("Initial sync complete");
+        cell.precount();
         writeRecovery.start();
     }
 

@@ -38,9 +38,14 @@ public final class LocalCell implements OwnCell, AutoCloseable {
     private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
-     * @param half counts this node's range during a split; otherwise {@code null}
+     * @param counts counts this node's half of the users before and during a split; otherwise {@code null}
      */
-    private record State(CellState cell, UserRange range, RegisterCounts half) {}
+    private record State(CellState cell, UserRange range, boolean splitting, RegisterCounts counts) {
+        /** Returns the counts that reads must use instead of the counter entries, or {@code null}. */
+        RegisterCounts half() {
+            return splitting ? counts : null;
+        }
+    }
 
     private record RefusedMap(CellMap map, String reason, long atNanos) {}
 
@@ -49,7 +54,7 @@ public final class LocalCell implements OwnCell, AutoCloseable {
     private final Engine engine;
     private final PeerLinks links;
     private final Worker countWorker;
-    private volatile State state = new State(CellState.NONE, UserRange.ALL, null);
+    private volatile State state = new State(CellState.NONE, UserRange.ALL, false, null);
     private volatile Optional<RefusedMap> refused = Optional.empty();
     private volatile Runnable changeListener = () -> {};
 
@@ -78,19 +83,19 @@ public final class LocalCell implements OwnCell, AutoCloseable {
         } catch (IllegalStateException e) {
             throw new IOException(e.getMessage(), e);
         }
-        adopt(engine.members().cell());
+        adopt(engine.members());
     }
 
     /** See {@link EngineListener#membersSaved}. */
     public void membersSaved(MemberTable members, CountWatch counts) {
-        if (adopt(members.cell())) {
+        if (adopt(members)) {
             counts.changedAll();
         }
     }
 
     /** See {@link EngineListener#commitDurable}. */
     public void commitDurable(long number, Commit commit, CountWatch counts) {
-        RegisterCounts half = state.half();
+        RegisterCounts half = state.counts();
         if (half != null) {
             half.apply(number, commit, counts);
         }
@@ -98,35 +103,65 @@ public final class LocalCell implements OwnCell, AutoCloseable {
 
     /** See {@link EngineListener#reopened}. */
     public void reopened() {
-        RegisterCounts half = state.half();
-        if (half != null) {
-            half.invalidateAll();
-        }
+        registerCounts().ifPresent(RegisterCounts::invalidateAll);
+        precount();
+    }
+
+    /** Counts this node's half of the large subjects in the background, if a split is running or expected. */
+    public void precount() {
+        registerCounts().ifPresent(counts -> counts.precountLarge(countWorker));
+    }
+
+    Optional<RegisterCounts> registerCounts() {
+        return Optional.ofNullable(state.counts());
+    }
+
+    /**
+     * Returns the half of the users that this node would get, if nodes have joined in order to become a new cell.
+     * Counting that half in advance keeps the taps of large posts from waiting for a scan when the split begins.
+     */
+    private Optional<UserRange> expectedHalf(CellState cell, MemberTable members) {
+        boolean hasGuests = !cell.isNone()
+                && members.active().stream()
+                        .anyMatch(member -> !members.get(member).cell().equals(cell.name()));
+        UserRange held = cell.held();
+        return hasGuests
+                ? Optional.of(held.halfWith(name.equals(cell.name()) ? held.from() : held.middle()))
+                : Optional.empty();
     }
 
     /** Returns whether the new state has changed how this node counts. */
-    private synchronized boolean adopt(CellState saved) {
+    private synchronized boolean adopt(MemberTable saved) {
         State before = state;
-        CellState cell = CellState.merge(before.cell(), saved);
-        if (cell.equals(before.cell())) {
-            return false;
-        }
+        CellState cell = CellState.merge(before.cell(), saved.cell());
         UserRange range = cell.rangeOf(name);
         boolean splitting = cell.isSplitting() && !cell.hasMissedCutover();
-        boolean recounts = !range.equals(before.range()) || splitting != (before.half() != null);
-        RegisterCounts half = splitting && recounts ? new RegisterCounts(range, placement, engine) : before.half();
+        Optional<UserRange> half = splitting ? Optional.of(range) : expectedHalf(cell, saved);
+        boolean keepsCounts = half.equals(registerCounts().map(RegisterCounts::range));
+        if (cell.equals(before.cell()) && keepsCounts) {
+            return false;
+        }
+        boolean recounts = !range.equals(before.range()) || splitting != before.splitting();
+        RegisterCounts counts = keepsCounts
+                ? before.counts()
+                : half.map(users -> new RegisterCounts(users, placement, engine))
+                        .orElse(null);
         if (cell.hasMissedCutover()) {
             engine.availability().refuse(Cause.MISSED_CUTOVER, CellIdentity.describeMissedCutover(cell));
         }
         // Publish the map first, because a client whose write is rejected will ask for it.
-        state = new State(cell, range, splitting ? half : null);
+        state = new State(cell, range, splitting, counts);
         engine.writes().restrictTo(range, splitting);
         if (!cell.hasMissedCutover()) {
             engine.availability().allow(Cause.MISSED_CUTOVER);
         }
+        if (!keepsCounts && before.counts() != null) {
+            before.counts().close();
+        }
+        if (recounts || !keepsCounts) {
+            precount();
+        }
         if (recounts) {
-            Optional.ofNullable(before.half()).ifPresent(RegisterCounts::close);
-            Optional.ofNullable(state.half()).ifPresent(counts -> counts.precountLarge(countWorker));
             LOG.info(
                     "Cell {} owns {}{}; the cell map is {}",
                     name,
@@ -158,7 +193,7 @@ public final class LocalCell implements OwnCell, AutoCloseable {
 
     @Override
     public boolean isSplitting() {
-        return state.half() != null;
+        return state.splitting();
     }
 
     @Override
@@ -256,8 +291,6 @@ public final class LocalCell implements OwnCell, AutoCloseable {
     @Override
     public synchronized void close() {
         countWorker.cancel();
-        if (state.half() != null) {
-            state.half().close();
-        }
+        registerCounts().ifPresent(RegisterCounts::close);
     }
 }

@@ -249,6 +249,32 @@ class SplitTest {
                 .hasMessageContaining("cell: a (expected: b)");
     }
 
+    @Test
+    void largePostsAreCountedBeforeTheSplitBegins() throws Exception {
+        begin("eu-a");
+        like("eu-a", "large", 0, USERS / 2);
+        assertThat(nodes.get("eu-a").cell().registerCounts()).isEmpty();
+        Stream.of("eu-b", "eu-b-2").forEach(this::start);
+        awaitJoined();
+        // The absent member keeps the split from ending.
+        stop("eu-b-2");
+        List<LocalCell> cells = nodes.values().stream().map(Node::cell).toList();
+        List<RegisterCounts> prepared =
+                cells.stream().map(cell -> cell.registerCounts().orElseThrow()).toList();
+        await().until(() -> prepared.stream().allMatch(half -> half.entriesInMemory(Subject.post("large")) != null));
+        like("eu-b", "large", USERS / 2, USERS);
+        awaitCounts("large");
+
+        split("eu-a", "b");
+        awaitStep("eu-b", "handing-over");
+
+        assertThat(cells).map(cell -> cell.registerCounts().orElseThrow()).isEqualTo(prepared);
+        awaitCounts("large");
+        start("eu-b-2");
+        awaitSplitFinished("large");
+        assertThat(cells).allMatch(cell -> cell.registerCounts().isEmpty());
+    }
+
     /** Uses the nodes in eu, which do not restart. */
     private void tapAndRead(AtomicBoolean over) {
         for (int user = 0; !over.get(); user++) {

@@ -238,8 +238,10 @@ public final class RocksNodeStore implements EngineStore {
             Objects.checkIndex(commit.shard(), shards());
             encoder.add(commit);
             commit.registers().forEach(write -> {
-                sparse.add(write.key().subject());
-                filter.add(write.key());
+                if (!write.after().isNone()) {
+                    sparse.add(write.key().subject());
+                    filter.add(write.key());
+                }
             });
         }
         if (!records.isEmpty()) {

@@ -190,9 +190,9 @@ public record Settings(
                     name = "split-percent",
                     value = "15",
                     range = "1 to 90",
-                    help = "The percentage of time that a node spends deleting the other half's likes during a"
-                            + " cell split, while writes are arriving. A higher value finishes the split sooner, but slows down writes in the"
-                            + " meantime.")
+                    help = "The percentage of time that a busy node spends deleting the other half's likes during a"
+                            + " cell split. A node with spare capacity also uses part of its idle time. A"
+                            + " higher value finishes the split sooner, but slows down writes in the meantime.")
             int splitPercent,
 
             @Setting(name = "sync-backlog", value = "16", range = "1 to 1024", fixed = true)

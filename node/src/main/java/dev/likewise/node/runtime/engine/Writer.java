@@ -42,6 +42,12 @@ final class Writer implements Runnable {
     private static final long NEGLIGIBLE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
+     * A pause leaves time for writes, so a writer that has none may shorten it. With the default {@code split-percent},
+     * a split then gets about three quarters of the time that writes leave unused.
+     */
+    private static final int SPLIT_IDLE_WEIGHT = 20;
+
+    /**
      * The thread-safe objects that all writers of a node share.
      *
      * @param recovery holds the current generation and the durable member table
@@ -101,8 +107,8 @@ final class Writer implements Runnable {
         this.mailbox = new Mailbox(context.self(), context.settings().mailboxWrites(), context.clock()::nanos, wakeup);
         this.ticks = new TickSchedule(
                 context.settings().tickMillis(), context.clock().ticks());
-        this.deltaThrottle = new Throttle(context.settings().catchUpPercent());
-        this.longWorkThrottle = new Throttle(context.settings().splitPercent());
+        this.deltaThrottle = new Throttle(context.settings().catchUpPercent(), 1);
+        this.longWorkThrottle = new Throttle(context.settings().splitPercent(), SPLIT_IDLE_WEIGHT);
     }
 
     /** See {@link Mailbox#reserveWrite}. */
@@ -236,7 +242,9 @@ final class Writer implements Runnable {
         sync();
         if (!stopping && (longWorkPause > 0 || !driver.hasBackgroundWork())) {
             long untilTick = TimeUnit.MILLISECONDS.toNanos(ticks.millisUntilDue(now.ticks()));
+            long idleSinceNanos = System.nanoTime();
             sleep(longWorkPause > 0 ? Math.min(longWorkPause, untilTick) : untilTick, deltaPause);
+            longWorkThrottle.recordIdle(System.nanoTime() - idleSinceNanos);
         }
     }
 
@@ -430,6 +438,7 @@ final class Writer implements Runnable {
         private static final int FULL_PERCENT = 100;
 
         private final int percent;
+        private final int idleWeight;
         private long now;
         private long pausedUntil;
         private long lastWriteNanos;
@@ -438,8 +447,10 @@ final class Writer implements Runnable {
 
         /**
          * @param percent the work's share of the time, from 1 to 100
+         * @param idleWeight how many times faster a pause elapses while the writer is idle; at least 1
          */
-        Throttle(int percent) {
+        Throttle(int percent, int idleWeight) {
+            this.idleWeight = idleWeight;
             this.percent = percent;
         }
 
@@ -463,18 +474,25 @@ final class Writer implements Runnable {
             pausedUntil = 0;
         }
 
+        /** Records that the writer has slept because it had nothing else to do. */
+        void recordIdle(long nanos) {
+            if (pausedUntil != 0) {
+                pausedUntil -= (idleWeight - 1) * nanos;
+            }
+        }
+
         void recordWrites() {
             hasSeenWrite = true;
             lastWriteNanos = now;
         }
 
-        /** Ends the step, and returns for how many nanoseconds the work is paused, or 0 if it is not. */
+        /** Ends the step, and returns how many idle nanoseconds would end the pause, or 0 if there is none. */
         long endStep(long nanos) {
             boolean hasRecentWrites = hasSeenWrite && nanos - lastWriteNanos < RECENT_WRITE_NANOS;
             if (moreWork && hasRecentWrites) {
                 pausedUntil = nanos + (nanos - now) * (FULL_PERCENT - percent) / percent;
             }
-            return isPaused(nanos) ? pausedUntil - nanos : 0;
+            return isPaused(nanos) ? Math.max(1, (pausedUntil - nanos) / idleWeight) : 0;
         }
     }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class ThrottleTest {
     private static final long MILLI = 1_000_000;
 
-    private final Throttle pace = new Throttle(25);
+    private Throttle pace = new Throttle(25, 1);
 
     /** Runs a step between two times and returns the pause that follows, all in milliseconds. */
     private long step(long from, long to, boolean tap, boolean moreDeltas) {
@@ -50,8 +50,32 @@ class ThrottleTest {
     }
 
     @Test
+    void pauseElapsesFasterWhileTheWriterIsIdle() {
+        pace = new Throttle(25, 3);
+        assertThat(step(1_000, 1_008, true, true)).isEqualTo(8);
+        pace.recordIdle(5 * MILLI);
+        assertThat(step(1_013, 1_016, true, true)).isEqualTo(2);
+        pace.recordIdle(2 * MILLI);
+
+        pace.beginStep(1_018 * MILLI);
+        assertThat(pace.mayWork()).isTrue();
+    }
+
+    @Test
+    void writerWithoutIdleTimeLimitsTheWorkToItsShare() {
+        pace = new Throttle(25, 3);
+        step(1_000, 1_008, true, true);
+        step(1_008, 1_031, true, true);
+
+        pace.beginStep(1_031 * MILLI);
+        assertThat(pace.mayWork()).isFalse();
+        pace.beginStep(1_032 * MILLI);
+        assertThat(pace.mayWork()).isTrue();
+    }
+
+    @Test
     void fullShareNeverPauses() {
-        Throttle whole = new Throttle(100);
+        Throttle whole = new Throttle(100, 1);
         whole.beginStep(MILLI);
         whole.recordWrites();
         whole.recordWork(true);

@@ -75,8 +75,8 @@ final class BenchOptions {
     @Option(
             names = "--likes",
             paramLabel = "N",
-            description = "Likes in a preloaded store (default: 10 million in feed, 50 million in soak and restart, and"
-                    + " 100 million in large-store).")
+            description = "Likes in a preloaded store (default: 4 million in split, 10 million in feed, 50 million in"
+                    + " soak and restart, and 100 million in large-store).")
     Integer likes;
 
     @Option(

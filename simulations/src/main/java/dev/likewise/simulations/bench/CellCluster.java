@@ -7,7 +7,6 @@ import dev.likewise.simulations.process.NodeProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +15,8 @@ import java.util.TreeMap;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** Cells of one node each, behind one gateway. */
-public final class CellCluster implements Server {
+/** Cells behind one gateway. */
+final class CellCluster implements Server {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     /** The gateway caches counts briefly, so a count is considered wrong only after this time. */
     private static final Duration CACHE_TIMEOUT = Duration.ofSeconds(10);
@@ -25,38 +24,35 @@ public final class CellCluster implements Server {
     private final String name;
     private final List<String> settings;
     private final Map<String, Long> pids = new TreeMap<>();
-    private final List<Nodes> cells = new ArrayList<>();
+    private final List<Nodes> cells;
     private final InetSocketAddress address = Server.address(NodeProcess.freePort(HOST));
     private final NodeClient client;
 
     /**
-     * Starts the nodes and the gateway, and waits until the gateway reads from all cells.
+     * Starts a gateway of the same checkout as the cells, and waits until it reads from all of them.
      *
+     * @param cells by their {@code cell} setting
      * @param settings those of the gateway, each as {@code name=value}
      */
-    CellCluster(Testbed testbed, String name, int number, BenchOptions options, List<String> settings)
-            throws IOException {
+    CellCluster(Testbed testbed, String name, Map<String, Nodes> cells, List<String> settings) throws IOException {
         this.name = name;
         this.settings = settings;
-        Path checkout = options.checkouts().get(BenchOptions.LIKEWISE);
+        this.cells = List.copyOf(cells.values());
         String http = HOST + ":" + address.getPort();
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "LIKEWISE_NO_BUILD=1",
-                checkout.resolve("likewise").toString(),
+                this.cells.get(0).launcher().toString(),
                 "gateway",
                 "--region=r1",
                 "--http=" + http,
                 "--admin=" + HOST + ":" + NodeProcess.freePort(HOST),
                 "--drain-notice=0ms"));
         settings.forEach(setting -> command.add("--" + setting));
-        for (char cell = 'a'; cell < 'a' + number; cell++) {
-            Nodes.Topology topology = Nodes.Topology.region(1, options.settingsAnd("cell=" + cell));
-            Nodes nodes = new Nodes(testbed, name + "-" + cell, checkout, topology, testbed.data(name + "-" + cell));
-            cells.add(nodes);
+        cells.forEach((cell, nodes) -> {
             pids.put("node_" + cell, nodes.pids().values().iterator().next());
             command.add("--cell-url=" + cell + "=" + nodes.adminUrl());
-        }
+        });
         ChildProcess gateway =
                 testbed.own(() -> ChildProcess.start(testbed.directory(name).resolve("gateway.log"), command));
         pids.put("gateway", gateway.pid());

@@ -38,6 +38,9 @@ final class Nodes implements Server {
      */
     private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final Duration SPLIT_TIMEOUT = Duration.ofHours(12);
+    private static final Duration SPLIT_POLL = Duration.ofMillis(250);
+
     private static final int LOOKUP_POSTS = 200;
 
     private record Node(NodeProcess process, NodeClient client, AdminClient admin) {}
@@ -46,6 +49,8 @@ final class Nodes implements Server {
     private final String name;
     private final String description;
     private final int regions;
+    private final Path launcher;
+    private final Path data;
     private final List<Node> all = new ArrayList<>();
     private final List<Node> measured;
     private final List<InetSocketAddress> redis = new ArrayList<>();
@@ -72,30 +77,59 @@ final class Nodes implements Server {
         this.testbed = testbed;
         this.name = name;
         this.regions = 1 + topology.otherRegions();
-        Path launcher = checkout.resolve("likewise").toAbsolutePath();
-        Path logs = testbed.directory(name);
-        for (int i = 0; i < topology.siblings() + topology.otherRegions(); i++) {
-            boolean first = i < topology.siblings();
-            String region = "r" + (first ? 1 : i - topology.siblings() + 2);
-            String node = region + "-" + (first ? i + 1 : 1);
-            NodeProcess process = new NodeProcess(logs, data.resolve(node), region, node, HOST);
-            process.launchedBy(launcher).with("--drain-notice=0ms");
-            topology.settings().forEach(setting -> process.with("--" + setting));
-            if (first) {
-                redis.add(Server.address(NodeProcess.freePort(HOST)));
-                process.with("--redis=" + HOST + ":" + redis.get(i).getPort());
-            }
-            all.add(new Node(
-                    process,
-                    testbed.own(() -> new NodeClient(URI.create(process.url()), TIMEOUT, trace -> {})),
-                    testbed.own(() -> new AdminClient(
-                            URI.create(process.adminUrl()), CallerIdentity.ANONYMOUS, TIMEOUT, trace -> {}))));
+        this.launcher = checkout.resolve("likewise").toAbsolutePath();
+        this.data = data;
+        for (int i = 1; i <= topology.siblings(); i++) {
+            int port = NodeProcess.freePort(HOST);
+            redis.add(Server.address(port));
+            add("r1", i, topology.settings()).with("--redis=" + HOST + ":" + port);
         }
-        measured = topology.measuresAll() ? all : all.subList(0, topology.siblings());
+        for (int region = 2; region <= regions; region++) {
+            add("r" + region, 1, topology.settings());
+        }
+        measured = List.copyOf(topology.measuresAll() ? all : all.subList(0, topology.siblings()));
         start();
         awaitReplication();
         description = all.get(0).admin().status().value().version() + commit(checkout) + ", " + all.size()
                 + " node(s), " + String.join(" ", flags(all.get(0).process(), topology));
+    }
+
+    private NodeProcess add(String region, int number, List<String> settings) throws IOException {
+        String node = region + "-" + number;
+        NodeProcess process = new NodeProcess(testbed.directory(name), data.resolve(node), region, node, HOST);
+        process.launchedBy(launcher).with("--drain-notice=0ms");
+        settings.forEach(setting -> process.with("--" + setting));
+        all.add(new Node(
+                process,
+                testbed.own(() -> new NodeClient(URI.create(process.url()), TIMEOUT, trace -> {})),
+                testbed.own(() -> new AdminClient(
+                        URI.create(process.adminUrl()), CallerIdentity.ANONYMOUS, TIMEOUT, trace -> {}))));
+        return process;
+    }
+
+    /** Adds an empty node to the first region, and waits until it has copied the data. */
+    void join(List<String> settings) throws IOException {
+        NodeProcess process = add("r1", all.size() + 1, settings);
+        testbed.own(() -> {
+            process.join(all.stream().map(Node::process).toList());
+            return process;
+        });
+        polling().failFast(process::requireAlive).ignoreExceptions().untilAsserted(process::awaitReady);
+        awaitReplication();
+    }
+
+    /** Moves half of the users to the cell of the last node, and waits until the split has ended on all nodes. */
+    void splitInto(String cell) {
+        all.get(0).admin().startSplit(cell, List.of(last().process().adminUrl()));
+        // The other nodes have begun by the time that the first has ended.
+        all.forEach(node -> polling()
+                .atMost(SPLIT_TIMEOUT)
+                .pollInterval(SPLIT_POLL)
+                .until(() -> !node.admin().splitProgress().isRunning()));
+    }
+
+    Path launcher() {
+        return launcher;
     }
 
     /** Starts the processes, again after {@link #kill}, and waits until they accept requests. */

@@ -9,7 +9,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -38,19 +37,23 @@ final class PreloadedStore {
         return Traffic.feedLikes(options.posts).skip(likes);
     }
 
-    /** Starts a region of each checkout on a copy of its store, which is filled first if necessary. */
+    /** Starts a region of each checkout on a copy of its store. */
     List<Nodes> start(String suffix) throws IOException {
-        for (Map.Entry<String, Path> checkout : options.checkouts().entrySet()) {
-            Path sizes =
-                    options.stores(checkout.getKey()).resolve(options.posts + "-posts-" + options.nodes + "-nodes");
-            Path store = Files.createDirectories(sizes).resolve(Integer.toString(likes));
-            if (!Files.exists(store)) {
-                fill(store, checkout.getKey(), checkout.getValue());
-            }
-            testbed.log("copying " + store);
-            copy(store, testbed.data(checkout.getKey() + suffix));
+        for (String checkout : options.checkouts().keySet()) {
+            copyTo(testbed.data(checkout + suffix), checkout);
         }
         return testbed.nodes(suffix, options.region());
+    }
+
+    /** Copies the store of a checkout, which is filled first if necessary, to a directory that does not exist yet. */
+    void copyTo(Path data, String checkout) throws IOException {
+        Path sizes = options.stores(checkout).resolve(options.posts + "-posts-" + options.nodes + "-nodes");
+        Path store = Files.createDirectories(sizes).resolve(Integer.toString(likes));
+        if (!Files.exists(store)) {
+            fill(store, checkout, options.checkouts().get(checkout));
+        }
+        testbed.log("copying " + store);
+        copy(store, data);
     }
 
     private void fill(Path store, String name, Path checkout) throws IOException {

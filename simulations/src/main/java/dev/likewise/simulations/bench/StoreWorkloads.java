@@ -2,6 +2,8 @@ package dev.likewise.simulations.bench;
 
 import dev.likewise.simulations.bench.Generator.Load;
 import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The workloads that begin with a {@link PreloadedStore}. New likes come from new users, and go to the stored posts. */
@@ -13,6 +15,13 @@ final class StoreWorkloads {
     private static final int FEED_LIKES = 10_000_000;
     private static final int SOAK_LIKES = 50_000_000;
     private static final int LARGE_LIKES = 100_000_000;
+    private static final int SPLIT_LIKES = 4_000_000;
+    private static final int SPLIT_LIKES_PER_SECOND = 200;
+    private static final int SPLIT_WARM_UP_LIKES_PER_SECOND = 1_000;
+    /** With more, requests would share their commits and messages, and the code for those would stay cold. */
+    private static final int SPLIT_WARM_UP_CONNECTIONS = 2;
+
+    private static final String NEW_CELL = "new";
 
     private final Testbed testbed;
     private final BenchOptions options;
@@ -85,6 +94,48 @@ final class StoreWorkloads {
                 return Map.of(Result.FIRST_LIKE, (System.nanoTime() - start) / 1e9);
             });
         }
+    }
+
+    /** A split is permanent, so each turn has its own servers. */
+    void split() {
+        int likes = options.likesOr(SPLIT_LIKES);
+        PreloadedStore store = store("", likes);
+        options.checkouts()
+                .forEach((name, checkout) -> comparison.addTurn(name, () -> {
+                    try (Testbed turn = new Testbed(options, testbed::log)) {
+                        store.copyTo(turn.data(name), name);
+                        Nodes nodes = new Nodes(turn, name, checkout, options.region(), turn.data(name));
+                        return split(turn, nodes, store, likes);
+                    }
+                }));
+    }
+
+    private Map<String, Double> split(Testbed turn, Nodes nodes, PreloadedStore store, int likes) throws IOException {
+        Server gateway = new CellCluster(turn, nodes.name(), Map.of("main", nodes), List.of());
+        result.describe(gateway.name(), gateway.description());
+        nodes.join(options.settingsAnd("cell=" + NEW_CELL));
+        Traffic traffic = store.contents();
+        // The warm-up has a fixed size rather than a fixed duration, so that all contenders split the same data.
+        int warmUpLikes = (int) (options.warmUpSeconds() * SPLIT_WARM_UP_LIKES_PER_SECOND);
+        turn.fill(gateway.load(Protocol.HTTP, traffic, SPLIT_WARM_UP_CONNECTIONS), warmUpLikes);
+        store.awaitBackgroundWork(nodes);
+        Load steady = gateway.load(Protocol.HTTP, traffic, options.connections).withRate(SPLIT_LIKES_PER_SECOND);
+        Generator.Sample quiet = turn.generator().run(steady, options.turnSeconds());
+
+        turn.log("splitting " + nodes.name());
+        Generator.Run running = turn.generator().start(steady, Long.MAX_VALUE);
+        long start = System.nanoTime();
+        nodes.splitInto(NEW_CELL);
+        double seconds = (System.nanoTime() - start) / 1e9;
+        Map<String, Double> metrics = new LinkedHashMap<>();
+        metrics.put(Result.RATE, (likes + warmUpLikes) / seconds);
+        metrics.put("split_s", seconds);
+        metrics.putAll(Comparison.latencies(running.stop()));
+        metrics.put("quiet_p99_ms", quiet.millisAt(99));
+        if (!gateway.hasCorrectCounts(traffic)) {
+            result.miscounted(gateway.name());
+        }
+        return metrics;
     }
 
     private PreloadedStore store(String suffix, int likes) {

@@ -82,6 +82,10 @@ record Target(String figure, Function<Result, List<Double>> rounds, Bound bound,
                         cpu(Workloads.CELLS.get(0), LIKEWISE, 3, 2),
                         new Target(
                                 "cpu_us, each further cell / likewise", Target::furtherCell, Bound.AT_MOST, 0.7, 0.4));
+            case SPLIT ->
+                List.of(
+                        own(Result.RATE, Bound.AT_LEAST, 35_000, 100_000.0),
+                        own(Result.ERRORS, Bound.AT_MOST, 0, null));
             case APPLY_REMOTE -> List.of(cpu(LIKEWISE, LIKEWISE + " local", 1, 0.6));
             default -> List.of();
         };

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -113,9 +114,18 @@ final class Testbed implements AutoCloseable {
         };
     }
 
-    /** Returns the given number of cells of this checkout, behind a gateway with these settings. */
+    /** Returns the given number of single-node cells of this checkout, behind a gateway with these settings. */
     Server cells(String name, int number, String... settings) throws IOException {
-        return server(name, () -> new CellCluster(this, name, number, options, List.of(settings)));
+        return server(name, () -> {
+            Path checkout = options.checkouts().get(BenchOptions.LIKEWISE);
+            Map<String, Nodes> cells = new TreeMap<>();
+            for (char cell = 'a'; cell < 'a' + number; cell++) {
+                Nodes.Topology topology = Nodes.Topology.region(1, options.settingsAnd("cell=" + cell));
+                String cluster = name + "-" + cell;
+                cells.put(String.valueOf(cell), new Nodes(this, cluster, checkout, topology, data(cluster)));
+            }
+            return new CellCluster(this, name, cells, List.of(settings));
+        });
     }
 
     private Server server(String name, Task<Server> start) throws IOException {

@@ -32,6 +32,7 @@ enum Workload {
     CELLS(Stage.ALONE, "hot-post through a gateway over one cell and over two, compared with a node alone"),
     COLD_PAGE(
             Stage.ALONE, "uncached pages through a gateway over one, two and three cells, compared with a node alone"),
+    SPLIT(Stage.ALONE, "a cell with a preloaded store splits while a gateway accepts 200 likes a second"),
     DEPLOYED(Stage.ALONE, "likes in all regions with signed tokens and idempotency keys, compared with a plain node"),
     APPLY_REMOTE(Stage.WORLD, "a region applies the likes of other regions, compared with its own pipelined likes"),
     HEAL(Stage.WORLD, "a region is partitioned, both sides accept likes, and the partition heals");

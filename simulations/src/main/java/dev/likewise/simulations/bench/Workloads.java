@@ -101,6 +101,7 @@ final class Workloads {
             case FAILOVER -> failover();
             case CELLS -> cells();
             case COLD_PAGE -> coldPage();
+            case SPLIT -> stores.split();
             case DEPLOYED -> deployed();
             case APPLY_REMOTE -> applyRemote();
             case HEAL -> heal();

@@ -122,6 +122,17 @@ class BenchCommandTest {
                 .contains("max_ms, likewise hang", "max_ms, likewise crash");
     }
 
+    @Test
+    void splitEndsWithCorrectCountsAndRemovesItsServers() throws IOException {
+        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
+
+        Result result = runBriefly(Workload.SPLIT, 2_000, new ArrayList<>());
+
+        assertThat(result.countsAreCorrect()).isTrue();
+        assertThat(result.rounds(Result.RATE, "likewise")).singleElement().matches(rate -> rate > 0);
+        assertThat(data).isEmptyDirectory();
+    }
+
     private Result runBriefly(Workload workload, int likes, List<String> notes) throws IOException {
         String arguments = "--dir=" + data + " --stores=" + home + " --likes=" + likes
                 + " --posts=1000 --turn=100ms --soak=100ms --rounds=1 --warm-up=0s --connections=2";

@@ -331,6 +331,16 @@ final class CellInvariants implements World.Checker {
     @Override
     public void written(SimNetwork.Endpoint end, Frame frame) {}
 
+    /** Checks a change of a gateway's map. */
+    static void checkMapChange(CellMap before, CellMap after) {
+        for (CellAssignment entry : before.committed().entries()) {
+            if (after.committed().entry(entry.name()).isEmpty()) {
+                throw new InvariantViolation(
+                        "a split that has cut over is never aborted", "a gateway's map " + before + " became " + after);
+            }
+        }
+    }
+
     /** Checks a gateway that has just read the status of all nodes. */
     void checkGateway(SimGateway gateway) {
         OptionalLong count = gateway.count(QUIET);

@@ -6,6 +6,8 @@ import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.UserRange;
+import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.stability.Stability;
@@ -44,6 +46,28 @@ enum CellMutation implements Mutation {
                             correct.counted(),
                             correct.held())
                     : correct;
+        }
+    },
+    /** A cell refuses a member that has settled in another cell, but does not notice that it can never return. */
+    SETTLED_MEMBER_NOT_RETIRED(Detector.scenario("new-node-with-peers-in-both-halves")) {
+        @Override
+        public CellState cellOfPeer(CellState correct, MemberTable own) {
+            UserRange initial = correct.initial();
+            return own.cell().isElsewhere(correct.name())
+                    ? new CellState(correct.map(), correct.name(), initial, initial, initial)
+                    : correct;
+        }
+    },
+    /** A gateway merges maps by version alone, so a later abort overrides a commit. */
+    ABORT_OVERRIDES_COMMIT(Detector.scenario("cell-restored-from-during-its-split")) {
+        @Override
+        public CellMap mapAtGateway(CellMap known, CellNode node) {
+            return CellMap.of(node.mergeInto(known).entries().stream()
+                    .map(merged -> node.map()
+                            .entry(merged.name())
+                            .filter(reported -> reported.version() > merged.version())
+                            .orElse(merged))
+                    .toList());
         }
     },
     /** Gateways and nodes go by the name of a cell, and do not ask whether a node has its data. */

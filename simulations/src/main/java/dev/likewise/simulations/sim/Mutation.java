@@ -7,6 +7,7 @@ import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.PendingWrite;
+import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.ChangeBatch;
@@ -254,6 +255,11 @@ interface Mutation {
     /** Returns a gateway's map as a node receives it. */
     default CellMap mapFromGateway(CellMap correct, ReplicaId node) {
         return correct;
+    }
+
+    /** Returns a gateway's map after it has read the status of a node. */
+    default CellMap mapAtGateway(CellMap known, CellNode node) {
+        return node.mergeInto(known);
     }
 
     /** Returns whether a node executes a gateway's request. */

@@ -88,8 +88,9 @@ final class SimGateway {
         CellNode node =
                 new CellNode(status.cell(), status.replica(), world.mutation.membersForMap(status.members(), map));
         links.put(process.node.index, new Link(process, node, process.cell.isReady()));
-        CellMap merged = node.mergeInto(map);
+        CellMap merged = world.mutation.mapAtGateway(map, node);
         if (!merged.equals(map)) {
+            CellInvariants.checkMapChange(map, merged);
             map = merged;
             mapChangedMillis = world.time.millis();
             world.trace.log(InvariantViolation.ANY, () -> "a gateway has the map " + merged);

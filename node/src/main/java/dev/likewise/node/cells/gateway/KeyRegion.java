@@ -3,13 +3,14 @@ package dev.likewise.node.cells.gateway;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.ServiceException;
+import java.util.List;
 
 /**
  * The only region of a cell to which a gateway sends a request that depends on its idempotency key, because no other
  * region has the record of an earlier attempt. It is the gateway's own region or, if the cell has no member there, the
  * cell's first region by name. It follows the membership and not the links, so an outage does not move it.
  */
-final class KeyRegion {
+public final class KeyRegion {
     private KeyRegion() {}
 
     /**
@@ -17,11 +18,13 @@ final class KeyRegion {
      *
      * @param members the node's own member table
      */
-    static boolean includes(ReplicaId node, MemberTable members, String gatewayRegion) {
-        String cell = members.get(node).cell();
+    public static boolean includes(ReplicaId node, MemberTable members, String gatewayRegion) {
+        // Until the cutover, a node of a new cell may not have heard of the others. The old cell's members stand in for
+        // them, because a split requires a new node in each of their regions.
+        List<String> cells = List.of(members.get(node).cell(), members.cell().name());
         return node.region().equals(gatewayRegion)
                 || members.active().stream()
-                        .filter(member -> members.get(member).cell().equals(cell))
+                        .filter(member -> cells.contains(members.get(member).cell()))
                         .map(ReplicaId::region)
                         .noneMatch(region -> region.equals(gatewayRegion) || region.compareTo(node.region()) < 0);
     }

@@ -16,6 +16,7 @@ import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -56,10 +57,19 @@ public record Erasure(ErasureKind kind, String id) {
     }
 
     /**
-     * Returns whether a cell with this range has all the data. A post has likes in every cell, and a user has data in
-     * their own cell and in the first.
+     * Returns whether a cell may accept this erasure. A caller that states a range calls every cell, and misses none if
+     * all its ranges are current. Any other caller takes the response for the whole erasure, so the cell must have all
+     * the data.
+     *
+     * @param own the users that the cell owns
+     * @param stated the users that the caller expects it to own
      */
-    boolean isWithin(UserRange range) {
+    public boolean isForCell(UserRange own, Optional<UserRange> stated) {
+        return stated.map(own::equals).orElseGet(() -> isWithin(own));
+    }
+
+    /** A post has likes in every cell, and a user has data in their own cell and in the first. */
+    private boolean isWithin(UserRange range) {
         return kind == ErasureKind.POST ? range.isAll() : range.contains(0) && range.contains(UserRange.positionOf(id));
     }
 

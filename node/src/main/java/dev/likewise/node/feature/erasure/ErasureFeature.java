@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -70,19 +71,22 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
         }));
     }
 
-    /**
-     * A caller that states a range calls every cell, and misses none if all its ranges are current. Any other caller
-     * takes the response for the whole erasure, so this cell must have all the data.
-     */
+    private static Optional<UserRange> statedRange(JsonFields fields) {
+        if (!fields.has(RANGE_FROM) && !fields.has(RANGE_TO)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    new UserRange(fields.integer(RANGE_FROM, 0), fields.integer(RANGE_TO, UserRange.POSITIONS)));
+        } catch (IllegalArgumentException e) {
+            throw ServiceException.field(RANGE_FROM, e.getMessage());
+        }
+    }
+
     private void requireRightCell(JsonFields fields, List<Erasure> all) {
         UserRange own = cell.range();
-        long from = fields.integer(RANGE_FROM, 0);
-        long to = fields.integer(RANGE_TO, UserRange.POSITIONS);
-        boolean statesRange = fields.has(RANGE_FROM) || fields.has(RANGE_TO);
-        boolean isRight = statesRange
-                ? from == own.from() && to == own.to()
-                : all.stream().allMatch(erasure -> erasure.isWithin(own));
-        if (!isRight) {
+        Optional<UserRange> stated = statedRange(fields);
+        if (!all.stream().allMatch(erasure -> erasure.isForCell(own, stated))) {
             throw cell.misdirected("this cell has only the users " + own + ", so the erasure would be incomplete: run"
                     + " 'likewise erase', or send the request to every cell with the current range_from and range_to"
                     + " of that cell (see GET /v1/admin/cells)");

@@ -95,6 +95,14 @@ class ErasureInCellsTest {
     }
 
     @Test
+    void impossibleRangeIsABadRequest() throws Exception {
+        HttpResponse<String> response = erase(a, "\"posts\":[\"p\"],\"range_from\":2,\"range_to\":1");
+
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(400);
+        assertThat(response.body()).contains("range_from", "from <= to");
+    }
+
+    @Test
     void cellAcceptsAnErasureOnlyIfItHasAllTheDataOrTheCallerKnowsItsRange() throws Exception {
         beginSplit();
         await().until(() -> !a.cell().isSplitting() && !b.cell().isSplitting());

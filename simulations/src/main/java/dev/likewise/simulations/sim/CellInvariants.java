@@ -19,6 +19,7 @@ import dev.likewise.replication.replica.StepOutcome.ReplicaFault.ReplicaFaultKin
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.replica.StepOutcome.WriteResult.WriteResultKind;
 import dev.likewise.replication.store.Commit.RegisterWrite;
+import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.ShardReadSnapshot;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
@@ -52,6 +53,9 @@ final class CellInvariants implements World.Checker {
     private final SortedSet<RegisterKey> promised = new TreeSet<>();
 
     private final Set<RegisterKey> unliked = new HashSet<>();
+
+    /** The region that first executed a tap with each key. A client retries at the same gateway. */
+    private final Map<IdempotencyKey, String> keyRegions = new HashMap<>();
 
     /** The likes that each machine has durably stored. */
     private final Map<SimNode, Set<RegisterKey>> durable = new HashMap<>();
@@ -104,23 +108,51 @@ final class CellInvariants implements World.Checker {
 
     // ---- writes ----
 
-    /** Executes a tap that a gateway has sent. Only the shard checks whether the node owns the user. */
     void write(SimProcess process, RegisterKey key, boolean like) {
+        write(process, TapRequest.plain(key, like, TapRequest.Age.now()));
+    }
+
+    /** Executes a tap that a gateway has sent. Only the shard checks whether the node owns the user. */
+    void write(SimProcess process, TapRequest tap) {
         if (!process.cell.isReady()
                 || !world.mutation.servesGateway(!process.cell.state().isNone())) {
             return;
         }
-        if (!like) {
-            unliked.add(key);
-            promised.remove(key);
+        if (tap.idempotencyKey()
+                .flatMap(key -> process.node.idempotencyRecords.find(key, process.views()))
+                .isPresent()) {
+            world.counters.increment(Counter.REPLAYS);
+            return;
         }
-        process.deliver(PendingWrite.of(TapRequest.plain(key, like, TapRequest.Age.now()))
+        if (!tap.like()) {
+            mayBeRemoved(tap.key());
+        }
+        process.deliver(PendingWrite.of(tap)
+                .withIdempotencyRecord(result -> tap.idempotencyRecord(tap.outcome(result, result.counterEntries())))
                 .onCompletion(
-                        Runnable::run, (result, durability) -> acknowledged(process.node, key, result), reason -> {}));
+                        Runnable::run, (result, durability) -> acknowledged(process.node, tap, result), reason -> {}));
     }
 
-    private void acknowledged(SimNode node, RegisterKey key, WriteResult result) {
+    /** Notes that an unlike or an erasure may remove a like. */
+    void mayBeRemoved(RegisterKey key) {
+        unliked.add(key);
+        promised.remove(key);
+    }
+
+    /** Replacing or retiring members may move the key region, but faults and splits may not. */
+    private void checkKeyRegion(SimNode node, IdempotencyKey key) {
+        String first = keyRegions.computeIfAbsent(key, unused -> node.id.region());
+        require(
+                node,
+                "a tap that depends on its idempotency key is executed in only one region",
+                disturbed || first.equals(node.id.region()),
+                "an earlier attempt was executed in " + first);
+    }
+
+    private void acknowledged(SimNode node, TapRequest tap, WriteResult result) {
+        RegisterKey key = tap.key();
         if (result.kind() == WriteResultKind.CHANGED || result.kind() == WriteResultKind.UNCHANGED) {
+            tap.idempotencyKey().ifPresent(used -> checkKeyRegion(node, used));
             world.counters.increment(Counter.RESPONDED);
             world.trace.log(
                     node.index,

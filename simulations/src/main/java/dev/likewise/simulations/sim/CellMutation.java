@@ -12,6 +12,7 @@ import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.stability.Stability;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -122,6 +123,42 @@ enum CellMutation implements Mutation {
         @Override
         public Stability stability(Stability correct) {
             return StabilityMutation.withApplied(correct, (own, peer) -> own);
+        }
+    },
+    /** A request that depends on its idempotency key fails over to a region that has no record of it. */
+    KEYED_REQUEST_FAILS_OVER(Detector.scenario("keyed-retry-while-its-region-is-down")) {
+        @Override
+        public boolean isInKeyRegion(boolean correct) {
+            return true;
+        }
+    },
+    /** Each half of a split leaves the other half's erasures to its first member by name, as if they had no writer. */
+    ERASURE_WORKER_IN_ANY_REGION(Detector.scenario("erasure-during-a-partitioned-split")) {
+        @Override
+        public Stability stabilityForErasures(Stability correct) {
+            MemberTable members = correct.members();
+            for (ReplicaId member : correct.members().active()) {
+                if (!members.get(member)
+                        .cell()
+                        .equals(members.get(correct.self()).cell())) {
+                    members = members.with(member, members.get(member).asRetired());
+                }
+            }
+            return new Stability(correct.self(), members, correct.views(), correct.unmetPeers(), correct.reports());
+        }
+    },
+    /** A node accepts an erasure that states the range which its cell had before a split. */
+    ERASURE_RANGE_IGNORED(Detector.scenario("erasure-with-ranges-from-before-a-split")) {
+        @Override
+        public Optional<UserRange> statedRange(Optional<UserRange> correct, UserRange own) {
+            return correct.map(stated -> own);
+        }
+    },
+    /** A node accepts an erasure without a range, although another cell has some of the data. */
+    PARTIAL_ERASURE_ACCEPTED(Detector.scenario("erasure-sent-to-the-former-cell")) {
+        @Override
+        public Optional<UserRange> statedRange(Optional<UserRange> correct, UserRange own) {
+            return Optional.of(correct.orElse(own));
         }
     };
 

@@ -1,12 +1,15 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.node.api.TapRequest;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.ReplicaSettings;
+import dev.likewise.simulations.sim.Counters.Counter;
 import dev.likewise.simulations.sim.SimNode.DiskImage;
 import dev.likewise.simulations.sim.Simulation.Mode;
 import java.util.List;
@@ -98,7 +101,27 @@ final class CellScenarios {
             scenario(
                     "live-node-retired-during-a-split",
                     "A partitioned node with the only copy of a like is retired to hurry a split.",
-                    CellScenarios::liveNodeRetired));
+                    CellScenarios::liveNodeRetired),
+            scenario(
+                    "keyed-retry-while-its-region-is-down",
+                    "A like is retried after an unlike, while only a region without its idempotency record is up.",
+                    CellScenarios::keyedRetry),
+            scenario(
+                    "keyed-retry-at-an-uninformed-new-node",
+                    "A like is retried during a split, and one new node has not heard of the one in the key region.",
+                    CellScenarios::keyedRetryDuringSplit),
+            scenario(
+                    "erasure-during-a-partitioned-split",
+                    "A post is erased during a split, while the first member of each half is unreachable.",
+                    CellScenarios::erasureDuringSplit),
+            scenario(
+                    "erasure-with-ranges-from-before-a-split",
+                    "A cell splits while the command that erases a post waits at its prompt.",
+                    CellScenarios::erasureWithOldRanges),
+            scenario(
+                    "erasure-sent-to-the-former-cell",
+                    "A back end still sends all erasures to the cell from which some users have moved.",
+                    CellScenarios::erasureAtFormerCell));
 
     private final Cluster cluster;
     private final CellSimulation simulation;
@@ -381,6 +404,129 @@ final class CellScenarios {
         cluster.healLinks();
 
         awaitSplit("a", "b");
+    }
+
+    // ---- idempotency keys ----
+
+    private void keyedRetry() {
+        simulation.install(List.of("a"));
+        SimNode local = cells.machinesOf("a").get(1);
+        TapRequest like = likeAndUnlikeAt(local, likeOf(UserRange.ALL));
+
+        local.crash();
+        retry(like);
+        local.boot();
+        retry(like);
+
+        cluster.require("the region replays the like when it returns", cluster.counter(Counter.REPLAYS) == 1);
+        cluster.require("the unlike stands", gateway.count(like.key().subject()).equals(OptionalLong.of(0)));
+    }
+
+    private void keyedRetryDuringSplit() {
+        simulation.install(List.of("a"));
+        TapRequest like = likeAndUnlikeAt(first("a"), likeOf(UserRange.ALL.halfWith(UserRange.ALL.middle())));
+        cells.join("b", "a");
+        SimNode local = first("b");
+        SimNode remote = cells.machinesOf("b").get(1);
+        local.crash();
+        cluster.run(2_000);
+        cluster.isolate(remote.index);
+        local.boot();
+        cluster.run(2_000);
+
+        hideFromGateways(List.of(local));
+        begin("a", "b");
+        cluster.await(
+                "a gateway tells the node of the split",
+                WAIT_MILLIS,
+                () -> CellOperator.stateOf(remote).isSplitting());
+        cluster.require(
+                "the node knows no other member of its cell",
+                !remote.store().members().isActive(local.id));
+        retry(like);
+
+        cluster.require("the unlike stands", gateway.count(like.key().subject()).equals(OptionalLong.of(0)));
+    }
+
+    /** Puts the gateway in a node's region, and returns a keyed like that the node has executed before an unlike. */
+    private TapRequest likeAndUnlikeAt(SimNode node, RegisterKey key) {
+        gateway.region = node.id.region();
+        TapRequest like = SimGateway.keyedLike(key, "k");
+        cells.invariants.write(node.process(), like);
+        cluster.await("the like is acknowledged", WAIT_MILLIS, () -> cells.invariants.isPromised(key));
+        cells.invariants.write(node.process(), key, false);
+        cluster.run(500);
+        return like;
+    }
+
+    /** Sends a tap once the gateway has seen which nodes are up. */
+    private void retry(TapRequest tap) {
+        cluster.run(500);
+        gateway.tap(tap);
+        cluster.run(500);
+    }
+
+    // ---- erasures ----
+
+    private void erasureDuringSplit() {
+        installWithLikesToErase();
+        join("a", "b");
+        List<SimNode> unreachable = List.of(first("a"), first("b"));
+        unreachable.forEach(node -> cluster.isolate(node.index));
+        hideFromGateways(unreachable);
+        cluster.require("the split begins", cells.begin(cells.machinesOf("a").get(1), "b"));
+        cluster.run(2_000);
+
+        // Both halves write the request, but only the later write survives, so one half needs a worker for the other's.
+        simulation.erasures.requestEverywhere(
+                CellErasures.OF_POST,
+                gateway.map(),
+                cell -> cells.machinesOf(cell).get(1));
+
+        awaitErasedPost();
+        cluster.require(
+                "the split is still running",
+                gateway.map().cells().size() == 2 && cluster.counter(Counter.CUTOVERS) == 0);
+    }
+
+    private void erasureWithOldRanges() {
+        installWithLikesToErase();
+        CellMap before = gateway.map();
+        split("a", "b");
+
+        simulation.erasures.requestEverywhere(CellErasures.OF_POST, before, this::first);
+        cluster.converge();
+        cluster.require("the erasure is rejected", cluster.counter(Counter.ERASURES) == 0);
+
+        simulation.erasures.requestEverywhere(CellErasures.OF_POST, gateway.map(), this::first);
+        awaitErasedPost();
+    }
+
+    private void erasureAtFormerCell() {
+        installWithLikesToErase();
+        split("a", "b");
+
+        CellErasures.LIKES.forEach(like -> simulation.erasures.requestAt(first("a"), CellErasures.ofUser(like)));
+        simulation.erasures.requestAt(first("a"), CellErasures.OF_POST);
+        cluster.converge();
+
+        long stayed =
+                CellErasures.LIKES.stream().filter(state("a").held()::contains).count();
+        cluster.require(
+                "the cell accepts only the erasures of its own users",
+                stayed > 0 && cluster.counter(Counter.ERASURES) == stayed);
+    }
+
+    private void installWithLikesToErase() {
+        simulation.install(List.of("a"));
+        CellErasures.LIKES.forEach(like -> writeAt(first("a"), like));
+    }
+
+    private void awaitErasedPost() {
+        cluster.await(
+                "both halves remove the likes",
+                WAIT_MILLIS,
+                () -> gateway.count(CellErasures.POST).equals(OptionalLong.of(0)));
     }
 
     // ---- steps ----

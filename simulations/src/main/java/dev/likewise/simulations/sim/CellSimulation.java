@@ -4,6 +4,8 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.replication.replica.ShardView;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +14,8 @@ import java.util.stream.IntStream;
 
 /** A schedule in which cells split behind two gateways, while {@link ClumsyOperator} makes mistakes. */
 final class CellSimulation extends Simulation {
-    static final List<Subject> POSTS = List.of(CellInvariants.QUIET, Subject.post("p0"), Subject.post("p1"));
+    static final List<Subject> POSTS =
+            List.of(CellInvariants.QUIET, Subject.post("p0"), Subject.post("p1"), CellErasures.POST);
 
     /** Enough for four cells and one spare in each region. */
     static final int MACHINES_PER_REGION = 5;
@@ -21,12 +24,17 @@ final class CellSimulation extends Simulation {
 
     private static final int USERS = 60;
     private static final int TAPS = 80;
+    private static final int TAPPED_POSTS = 2;
+    private static final int KEYED_LIKES = 8;
+    private static final int KEYED_ATTEMPTS = 4;
+    private static final int PROMPT_MAX_MILLIS = 3_000;
     private static final int DELAY_MAX_MICROS = 50_000;
     private static final int LIKE_ATTEMPTS_MAX = 1_000;
     private static final int BOUND_FACTOR = 4;
     private static final long PATIENCE_MILLIS = 3_000;
 
     final CellOperator cells;
+    final CellErasures erasures = new CellErasures(world);
     private final ClumsyOperator operator;
     private final SeededRandom random;
 
@@ -69,7 +77,7 @@ final class CellSimulation extends Simulation {
                         network.bufferBytes()))
                 .with(new Plan.Links(100, random.pick(400, 1_000), 50, 400, 50, false))
                 .with(
-                        new Plan.Work(TAPS, USERS, POSTS.size() - 1, 85, 0, 0, 0, 0, 0, 1, 0, Plan.WriteMix.NONE),
+                        new Plan.Work(TAPS, USERS, TAPPED_POSTS, 85, 0, 0, 0, 0, 0, 1, 0, Plan.WriteMix.NONE),
                         random.pick(4_000, 8_000, 12_000));
     }
 
@@ -80,18 +88,65 @@ final class CellSimulation extends Simulation {
         world.network.degrade();
         Plan.Work work = world.plan.work();
         for (int i = 0; i < work.taps(); i++) {
-            RegisterKey key = RegisterKey.like("p" + random.below(work.posts()), "u" + random.below(work.users()));
+            RegisterKey key = anyLike();
             boolean like = random.chance(work.likePercent());
-            world.time.afterMillis(
-                    random.between(0, world.plan.faultPhaseMillis()),
-                    () -> random.pick(cells.gateways).tap(key, like));
+            atAnyTime(() -> random.pick(cells.gateways).tap(key, like));
         }
         cells.gateways.forEach(gateway -> gateway.delayMaxMillis = random.pick(1, 20, 500, 2_000));
+        scheduleKeyedLikes();
+        scheduleErasures();
         faults.start();
         operator.start();
         runFor(world.plan.faultPhaseMillis());
         heal();
         converge();
+    }
+
+    private RegisterKey anyLike() {
+        Plan.Work work = world.plan.work();
+        return RegisterKey.like("p" + random.below(work.posts()), "u" + random.below(work.users()));
+    }
+
+    private void atAnyTime(Runnable action) {
+        world.time.afterMillis(random.between(0, world.plan.faultPhaseMillis()), action);
+    }
+
+    /** One gateway is in a region with nodes, and the other is not. */
+    private void scheduleKeyedLikes() {
+        cells.gateways.get(0).region = random.pick(world.nodes).id.region();
+        for (int i = 0; i < KEYED_LIKES; i++) {
+            SimGateway gateway = random.pick(cells.gateways);
+            TapRequest like = SimGateway.keyedLike(anyLike(), "k" + i);
+            for (int attempt = 0; attempt < KEYED_ATTEMPTS; attempt++) {
+                atAnyTime(() -> gateway.tap(like));
+            }
+        }
+    }
+
+    /** Each caller reads the map first, and may then wait at a prompt while a cell splits. */
+    private void scheduleErasures() {
+        long phaseMillis = world.plan.faultPhaseMillis();
+        CellErasures.LIKES.forEach(like -> world.time.afterMillis(
+                random.between(0, phaseMillis / 2),
+                () -> random.pick(cells.gateways).tap(like, true)));
+        for (int left = random.pick(0, 2, 6); left > 0; left--) {
+            long promptMillis = random.coin() ? 0 : random.between(0, PROMPT_MAX_MILLIS);
+            world.time.afterMillis(random.between(0, phaseMillis - promptMillis), () -> {
+                CellMap map = cells.latestMap();
+                world.time.afterMillis(promptMillis, () -> erase(map));
+            });
+        }
+    }
+
+    private void erase(CellMap map) {
+        Erasure erasure =
+                random.chance(25) ? CellErasures.OF_POST : CellErasures.ofUser(random.pick(CellErasures.LIKES));
+        if (random.chance(25)) {
+            erasures.requestAt(
+                    random.pick(cells.machinesOf(random.pick(map.cells()).name())), erasure);
+        } else {
+            erasures.requestEverywhere(erasure, map, cell -> random.pick(cells.machinesOf(cell)));
+        }
     }
 
     /** Starts the first cells, likes the quiet post, and backs up each cell. */
@@ -143,6 +198,7 @@ final class CellSimulation extends Simulation {
         }
         for (CellMap.Cell cell : cells.latestMap().cells()) {
             cells.invariants.checkConverged(cell, membersOf(cell));
+            membersOf(cell).forEach(erasures::checkConverged);
         }
         countEvents();
     }
@@ -182,6 +238,7 @@ final class CellSimulation extends Simulation {
                 && members.stream()
                         .allMatch(node -> !CellOperator.stateOf(node).isSplitting()
                                 && node.quarantinedStores().isEmpty()
+                                && !CellErasures.isOpenAt(node)
                                 && node.store().members().active().equals(ids)
                                 && IntStream.range(0, world.shards())
                                         .allMatch(shard -> isLevel(node, members.get(0), shard)));
@@ -211,6 +268,7 @@ final class CellSimulation extends Simulation {
         for (SimNode node : cells.running()) {
             state.append(node.id + " --cell " + node.cell + " of " + CellOperator.stateOf(node))
                     .append(operator.isInPlace(node) ? "" : " out of place")
+                    .append(CellErasures.isOpenAt(node) ? " erasing" : "")
                     .append(" with " + node.store().members().active() + " "
                             + node.process().cell.progress().waitsFor());
             node.process().views().forEach(view -> state.append(' ').append(EventTrace.vector(view.applied())));

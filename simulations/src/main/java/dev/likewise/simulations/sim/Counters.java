@@ -37,7 +37,7 @@ final class Counters {
         EXPORTS("exports"),
         /** Requests for an export that a node refused because it was behind the consumer. */
         EXPORTS_DEFERRED("exports_deferred"),
-        /** Erasure requests that were completed. */
+        /** Erasure requests that were completed, or accepted in schedules with cells. */
         ERASURES("erasures"),
         /** Batches of imported lines. */
         IMPORTS("imports"),

@@ -450,7 +450,7 @@ final class Disasters {
     /** Stops injecting disasters. */
     void heal() {
         stopped = true;
-        if (world.erasures.anyRequested()) {
+        if (world.erasing) {
             removeDeadPeers();
         }
         world.time.afterMillis(OPERATOR_PATIENCE_MILLIS, this::restoreIfAllAreJoining);

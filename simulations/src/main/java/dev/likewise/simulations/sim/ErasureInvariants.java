@@ -54,10 +54,6 @@ final class ErasureInvariants {
         requested.add(erasure);
     }
 
-    boolean anyRequested() {
-        return !requested.isEmpty();
-    }
-
     boolean isCompleted(Erasure erasure) {
         return completed.contains(erasure);
     }

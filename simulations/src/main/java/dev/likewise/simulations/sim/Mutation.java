@@ -6,6 +6,7 @@ import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.feed.ClusterPosition;
@@ -265,6 +266,21 @@ interface Mutation {
     /** Returns whether a node executes a gateway's request. */
     default boolean servesGateway(boolean hasMap) {
         return hasMap;
+    }
+
+    /** Returns whether a gateway may send a node a request that depends on its idempotency key. */
+    default boolean isInKeyRegion(boolean correct) {
+        return correct;
+    }
+
+    /** Returns the range that a node takes an erasure request to state. */
+    default Optional<UserRange> statedRange(Optional<UserRange> correct, UserRange own) {
+        return correct;
+    }
+
+    /** Returns what a node knows of the members when it decides which erasures to process. */
+    default Stability stabilityForErasures(Stability correct) {
+        return correct;
     }
 
     /** Observes an input before it reaches a shard. */

@@ -72,6 +72,11 @@ final class SimCell {
         return node.store().members().cell();
     }
 
+    /** Returns the users that the node serves. */
+    UserRange range() {
+        return state().rangeOf(node.cell);
+    }
+
     /** Returns what the node reports to gateways. */
     CellNode status() {
         return new CellNode(node.cell, node.id, node.store().members());
@@ -85,13 +90,13 @@ final class SimCell {
     boolean serves(UserRange range) {
         return isReady()
                 && world.mutation.servesGateway(!state().isNone())
-                && (state().isNone() || state().rangeOf(node.cell).equals(range));
+                && (state().isNone() || range().equals(range));
     }
 
     /** Returns this node's part of a count. As in production, it counts registers during a split. */
     long count(Subject post) {
         if (state().isSplitting()) {
-            UserRange range = state().rangeOf(node.cell);
+            UserRange range = range();
             return CellInvariants.likesIn(node.store()).stream()
                     .filter(key -> key.subject().equals(post) && range.contains(key))
                     .count();

@@ -9,6 +9,7 @@ import dev.likewise.node.feature.erasure.ErasureRounds.PassContext;
 import dev.likewise.replication.store.NodeStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Replaces the erasure thread of one process. The production {@link ErasureRounds} decides what it writes. */
@@ -40,11 +41,13 @@ final class SimEraser {
         List<PendingWrite> emitted = new ArrayList<>();
         current.pass(context(), emitted::add);
         List<PendingWrite> writes = world.mutation.erasureWrites(emitted);
-        world.erasures.emitted(process.node, writes);
+        if (world.erasures != null) {
+            world.erasures.emitted(process.node, writes);
+        }
         process.write(writes, succeeded -> {
             if (succeeded && store == process.node.store()) {
                 current.passIsDurable();
-                if (startsRound && !writes.isEmpty()) {
+                if (startsRound && !writes.isEmpty() && world.disasters != null) {
                     world.disasters.mayLose(process.node, "a round of an erasure");
                 }
             }
@@ -52,19 +55,37 @@ final class SimEraser {
         });
     }
 
-    /** Writes a request, as {@code POST /v1/admin/erasures} does. */
+    /** Requests an erasure in a cluster without cells. */
     void request(Erasure erasure) {
+        world.erasures.requested(erasure);
+        request(erasure, Optional.empty(), () -> {});
+    }
+
+    /** Writes a request, as {@code POST /v1/admin/erasures} does, and runs {@code accepted} on success. */
+    void request(Erasure erasure, Optional<UserRange> stated, Runnable accepted) {
         world.trace.log(
                 process.node.index, () -> "is asked to erase " + erasure.kind().label() + " " + erasure.id());
-        if (!world.erasures.anyRequested()) {
+        if (!isForThisCell(erasure, stated)) {
+            return;
+        }
+        if (!world.erasing) {
+            world.erasing = true;
             world.nodes.stream()
                     .filter(node -> node.process() != null)
                     .forEach(node -> node.process().eraser.start());
         }
-        world.erasures.requested(erasure);
         List<PendingWrite> writes = new ArrayList<>();
         rounds().request(List.of(erasure), context(), writes::add);
-        process.write(writes, succeeded -> {});
+        process.write(writes, succeeded -> {
+            if (succeeded && isForThisCell(erasure, stated)) {
+                accepted.run();
+            }
+        });
+    }
+
+    private boolean isForThisCell(Erasure erasure, Optional<UserRange> stated) {
+        UserRange own = process.cell.range();
+        return erasure.isForCell(own, world.mutation.statedRange(stated, own));
     }
 
     /** Returns the members that the current round is waiting for. */
@@ -81,6 +102,10 @@ final class SimEraser {
     }
 
     private PassContext context() {
-        return new PassContext(process.stability(), UserRange.ALL, false, process.node.clock.wallMicros());
+        return new PassContext(
+                world.mutation.stabilityForErasures(process.stability()),
+                process.cell.range(),
+                process.cell.state().isSplitting(),
+                process.node.clock.wallMicros());
     }
 }

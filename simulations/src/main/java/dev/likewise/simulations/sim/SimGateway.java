@@ -4,10 +4,14 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.cells.gateway.KeyRegion;
 import dev.likewise.replication.cells.CellNode;
+import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -29,6 +33,9 @@ final class SimGateway {
 
     /** The indexes of the machines that this gateway cannot reach. */
     final Set<Integer> unreachable = new TreeSet<>();
+
+    /** The {@code region} setting. By default, no node is in that region. */
+    String region = "edge";
 
     /** The longest delay of a call. */
     long delayMaxMillis = 20;
@@ -132,14 +139,33 @@ final class SimGateway {
                 .toList();
     }
 
-    /** Sends a tap to any node of its user's cell. It is not retried, so it may fail. */
     void tap(RegisterKey key, boolean like) {
+        tap(TapRequest.plain(key, like, TapRequest.Age.now()));
+    }
+
+    /** Sends a tap to any node that a failover could reach. It is not retried, so it may fail. */
+    void tap(TapRequest tap) {
         world.counters.increment(Counter.TAPS);
-        List<Link> nodes = map.isComplete() ? nodesOf(map.cellOf(UserRange.positionOf(key))) : List.of();
+        if (!map.isComplete()) {
+            return;
+        }
+        List<Link> nodes = nodesOf(map.cellOf(UserRange.positionOf(tap.key()))).stream()
+                .filter(link -> !tap.dependsOnKey() || isInKeyRegion(link.node()))
+                .toList();
         if (!nodes.isEmpty()) {
             Link link = random.pick(nodes);
-            call(link, () -> world.cells.invariants.write(link.process(), key, like));
+            call(link, () -> world.cells.invariants.write(link.process(), tap));
         }
+    }
+
+    private boolean isInKeyRegion(CellNode node) {
+        return world.mutation.isInKeyRegion(KeyRegion.includes(node.replica(), node.members(), region));
+    }
+
+    /** Returns a like that is safe to retry only because of its idempotency key. */
+    static TapRequest keyedLike(RegisterKey key, String idempotencyKey) {
+        return new TapRequest(
+                key, true, false, null, TapRequest.Age.now(), Optional.of(IdempotencyKey.of(idempotencyKey)));
     }
 
     /** Returns a count as this gateway would add it up now, or empty if it would respond with 503. */

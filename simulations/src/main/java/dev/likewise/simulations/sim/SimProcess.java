@@ -86,7 +86,7 @@ final class SimProcess implements LinkDriver {
         }
         tickLinks();
         tickShards();
-        if (world.erasures != null && world.erasures.anyRequested()) {
+        if (world.erasing) {
             eraser.start();
         }
     }

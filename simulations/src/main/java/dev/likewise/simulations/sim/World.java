@@ -76,6 +76,9 @@ final class World {
     /** Null in schedules without disasters, whose invariants expect no writes other than the users' taps. */
     ErasureInvariants erasures;
 
+    /** Whether any erasure was requested, from when on every process makes passes. */
+    boolean erasing;
+
     /** Runs and mishandles the cells; null in schedules with a single cluster. */
     CellOperator cells;
 

@@ -1,11 +1,15 @@
 package dev.likewise.replication.link;
 
 import dev.likewise.crdt.CellState;
+import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.replication.link.Handshake.Refused;
+import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.RefusalFrame;
+import dev.likewise.replication.proto.ReportFrame;
+import dev.likewise.replication.wire.Frames;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,6 +29,20 @@ record CellHandshake(Side own, Side peer) {
      *     that of its cell state
      */
     record Side(ReplicaId id, MemberTable members, boolean joining) {
+        static Side ofHello(HelloFrame hello) {
+            ReportFrame report = hello.getReport();
+            return new Side(
+                    ReplicaId.parse(hello.getReplica()),
+                    Frames.merge(MemberTable.EMPTY, report.getMembersList()).with(Frames.cell(report)),
+                    report.getShardsList().stream()
+                            .anyMatch(shard -> shard.getPending() && shard.getAppliedCount() == 0));
+        }
+
+        /** @param known this node's entry for the peer, with which it has an established link */
+        static Side ofReport(ReplicaId id, ClusterMember known, ReportFrame report) {
+            return new Side(id, MemberTable.EMPTY.with(id, known).with(Frames.cell(report)), false);
+        }
+
         String cell() {
             return members.get(id).cell();
         }
@@ -136,11 +154,20 @@ record CellHandshake(Side own, Side peer) {
                         node + " can join only after " + host.state() + " has split into " + receiver.name()));
     }
 
+    /** Returns this node's table with the peer or the node itself retired, if a Hello shows that it cannot stay. */
+    MemberTable withRetirements(MemberTable table) {
+        ClusterMember entry = peer.members().get(peer.id());
+        MemberTable next = hasPeerSettledElsewhere() ? table.with(peer.id(), entry.asRetired()) : table;
+        return mustRebootstrap()
+                ? next.with(peer.id(), entry).with(own.id(), next.get(own.id()).asRetired())
+                : next;
+    }
+
     /**
      * Whether the peer is listed as a member but holds other users, so that it can never return. That happens to a new
      * node with peers in two cells, both of which admit it while it accepts only the first.
      */
-    boolean hasPeerSettledElsewhere() {
+    private boolean hasPeerSettledElsewhere() {
         UserRange ours = own.state().held();
         UserRange theirs = peer.state().held();
         return own.members().isActive(peer.id()) && !ours.contains(theirs.from()) && !theirs.contains(ours.from());
@@ -150,7 +177,7 @@ record CellHandshake(Side own, Side peer) {
      * Whether this node should join the peer, because it has missed a cutover of their cell or has {@linkplain
      * Handshake#startedAlone started alone}. Its store is then quarantined, so its writes are recovered or reported.
      */
-    boolean mustRebootstrap() {
+    private boolean mustRebootstrap() {
         if (peer.state().isNone()
                 || peer.joining()
                 || own.members().isRetired(peer.id())

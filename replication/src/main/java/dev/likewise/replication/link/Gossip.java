@@ -35,8 +35,8 @@ import java.util.random.RandomGenerator;
  * thread.
  *
  * <p>It validates incoming frames and routes them to the shards, and sends the shards' messages. It also decides when
- * to dial ({@link PeerDialer}), which peers to refuse ({@link Handshake}, {@link CellHandshake}), and which of two duplicate connections to
- * keep ({@link Links}).
+ * to dial ({@link PeerDialer}), which peers to refuse ({@link Handshake}, {@link CellHandshake}), and which of two
+ * duplicate connections to keep ({@link Links}).
  */
 public final class Gossip {
     private static final int REASON_CHARS_MAX = 300;
@@ -194,24 +194,10 @@ public final class Gossip {
 
     /** Checks the cell before the retirement, because each half of a split lists the other's members as retired. */
     private Optional<Handshake.Refused> checkMembership(Now now, HelloFrame hello) {
-        ReplicaId peer = ReplicaId.parse(hello.getReplica());
-        ReportFrame report = hello.getReport();
-        boolean isJoining =
-                report.getShardsList().stream().anyMatch(shard -> shard.getPending() && shard.getAppliedCount() == 0);
-        MemberTable theirs = Frames.merge(MemberTable.EMPTY, report.getMembersList());
-        CellHandshake cells = compareCells(now, new Side(peer, theirs.with(Frames.cell(report)), isJoining));
-        if (cells.hasPeerSettledElsewhere()) {
-            updateMembers(now, members.table().with(peer, theirs.get(peer).asRetired()));
-        }
-        if (cells.mustRebootstrap()) {
-            updateMembers(
-                    now,
-                    members.table()
-                            .with(peer, theirs.get(peer))
-                            .with(self, members.table().get(self).asRetired()));
-        }
+        CellHandshake cells = compareCells(now, Side.ofHello(hello));
+        updateMembers(now, cells.withRetirements(members.table()));
         return cells.checkHello()
-                .or(() -> Optional.of(peer)
+                .or(() -> Optional.of(cells.peer().id())
                         .filter(members.table()::isRetired)
                         .map(retired -> Handshake.retired(retired, members.table())));
     }
@@ -296,11 +282,8 @@ public final class Gossip {
      * @return whether the link is closed
      */
     private boolean closeIfInAnotherCell(Now now, Link link, ReportFrame report) {
-        MemberTable theirs = MemberTable.EMPTY
-                .with(link.peer(), members.table().get(link.peer()))
-                .with(Frames.cell(report));
-        Optional<Handshake.Refused> refused =
-                compareCells(now, new Side(link.peer(), theirs, false)).checkReport();
+        Side peer = Side.ofReport(link.peer(), members.table().get(link.peer()), report);
+        Optional<Handshake.Refused> refused = compareCells(now, peer).checkReport();
         if (links.isUp(link)) {
             refused.ifPresent(why -> refuse(now, link, why));
         }

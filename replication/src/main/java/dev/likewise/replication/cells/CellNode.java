@@ -50,8 +50,17 @@ public record CellNode(String cell, ReplicaId replica, MemberTable members) {
         return known.entry(cell).isPresent() && !CellMap.merge(map(), known).equals(map());
     }
 
-    /** Returns whether the node descends from the data of its cell. A gateway sends no requests to any other node. */
+    /**
+     * Returns whether the node has the history and the users of its cell. The history alone is not enough, because both
+     * halves of a split share it. A gateway sends no requests to any other node.
+     */
     public boolean hasDataOfCell(CellMap known) {
+        UserRange users = known.rangeOf(cell);
+        return hasHistoryOfCell(known)
+                && (users.isEmpty() || members.cell().held().contains(users.from()));
+    }
+
+    private boolean hasHistoryOfCell(CellMap known) {
         return known.ancestorOf(cell)
                 .map(ancestor -> ancestor.isAnchoredIn(members))
                 .orElseGet(() -> known.isAnchoredIn(members));
@@ -69,7 +78,7 @@ public record CellNode(String cell, ReplicaId replica, MemberTable members) {
         if (!known.isComplete()) {
             return Optional.empty();
         }
-        if (!hasDataOfCell(known)) {
+        if (!hasHistoryOfCell(known)) {
             return Optional.of(
                     state.isNone()
                             ? CellIdentity.describeForeignData(cell)

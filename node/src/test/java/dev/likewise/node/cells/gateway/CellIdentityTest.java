@@ -254,4 +254,24 @@ class CellIdentityTest {
         assertThat(List.of(TestCluster.count(a, "p"), TestCluster.count(b, "p")))
                 .containsOnly(1L);
     }
+
+    @Test
+    void gatewayBlamesOnlyTheNewNodeThatHasJoinedTheWrongCell() throws Exception {
+        installAndSplit();
+        Node c = join("c-1", a());
+        Node stray = nodes.start(nodes.config("us", "c-2")
+                .with("cell", "c")
+                .with("shutdown-sync-timeout", "100ms")
+                .with("peer", "127.0.0.1:" + nodes.get("b-1").gossipAddress().getPort()));
+        await().until(() -> stray.view().notReady().isEmpty());
+        split(a(), c);
+        Gateway near = cells.gateway(
+                cells.config("us").with("cell-url", "a=" + TestCells.adminUrl(a()), "c=" + TestCells.adminUrl(stray)));
+        await().until(() -> near.status().reachesAllCells());
+
+        assertThat(near.status().settingMismatches())
+                .singleElement()
+                .asString()
+                .contains(TestCells.adminUrl(stray), "the data of cell b", "an empty directory");
+    }
 }

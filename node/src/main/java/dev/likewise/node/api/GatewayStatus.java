@@ -10,7 +10,8 @@ import java.util.List;
  * @param workerFailures the name and the cause of each worker that is failing or has stopped
  * @param budgetWarnings one for each budget that has rejected a client within the last minute
  * @param settingMismatches one for each setting that a linked node must share with the gateway, but does not,
- *     and one for each linked node that does not have the data of its cell
+ *     one for each linked node that does not have the data of its cell, and one for each cell that has no URL in the
+ *     region of its idempotency records
  * @param mapVersion the version of the cell map, or 0 if there is none
  * @param cells the cells of the map in the order of their ranges, followed by those that appear only in the settings
  */

@@ -129,6 +129,11 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
         return selectNode(cell.name(), defaultRoutingKey, false, false, List.of());
     }
 
+    /** Returns whether any node in the {@link KeyRegion} of a cell is serving. */
+    boolean reachesKeyRegion(String cell) {
+        return selectNode(cell, defaultRoutingKey, false, true, List.of()) != null;
+    }
+
     /**
      * Selects the node for a call. It prefers a responsive node, then one in this region, and then the user's home node
      * in the order of {@link Homes}, so that the node does not have to forward a tap.

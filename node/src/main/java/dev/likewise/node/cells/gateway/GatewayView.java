@@ -32,6 +32,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Presents the state of a gateway to routes that also run on nodes. Its members are those of all cells, its peers are
@@ -153,7 +154,8 @@ final class GatewayView implements ServerView {
                 reasons,
                 failures,
                 warnings,
-                settingMismatches(),
+                Stream.concat(settingMismatches().stream(), missingKeyRegions(all))
+                        .toList(),
                 map.version(),
                 all);
     }
@@ -176,6 +178,18 @@ final class GatewayView implements ServerView {
             }
         }
         return mismatches;
+    }
+
+    /** A link that is down may lead to the {@link KeyRegion}, so a URL is certainly missing only if all are up. */
+    private Stream<String> missingKeyRegions(List<GatewayStatus.CellLinks> all) {
+        return all.stream()
+                .filter(cell -> cell.share() > 0
+                        && cell.linksUp() > 0
+                        && cell.linksUp() == cell.links().size())
+                .filter(cell -> !cells.reachesKeyRegion(cell.name()))
+                .map(cell -> "no URL of cell " + cell.name() + " is in the region that has its idempotency records, so"
+                        + " requests with a key fail; list all its nodes with 'likewise cells urls', and retire those"
+                        + " that you have removed");
     }
 
     private Optional<String> identityIssue(CellLink link) {

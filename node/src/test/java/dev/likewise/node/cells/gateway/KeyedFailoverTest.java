@@ -15,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -184,5 +185,22 @@ class KeyedFailoverTest {
 
         assertRefused(ann.call("POST", LIKES, "", KEY, "k"));
         assertExecutedIn("us", ann.ok("POST", LIKES, ""));
+    }
+
+    @Test
+    void gatewayWithoutAUrlInTheKeyRegionIsUnhealthy() {
+        start("ap");
+        String added = TestCells.adminUrl(cell.start(cell.config("ap").with("cell", "a")));
+        eventually(() -> assertRefused(ann.call("POST", LIKES, "", KEY, "k")));
+
+        assertThat(gateway.status().isHealthy()).isFalse();
+        assertThat(gateway.status().settingMismatches())
+                .singleElement()
+                .asString()
+                .contains("likewise cells urls");
+
+        cell.get("eu").cell().mergeMap(gateway.map().withUrls("a", List.of(added)));
+        eventually(() -> assertExecutedIn("ap", ann.ok("POST", LIKES, "", KEY, "l")));
+        assertThat(gateway.status().isHealthy()).isTrue();
     }
 }

@@ -147,7 +147,7 @@ public abstract class SplitCommand extends ClientCommand {
             if (hasBegun) {
                 requireSameUrls(cells.map().entry(into).orElseThrow());
             } else {
-                checkUrls(node);
+                checkUrls(node, cells);
                 checkName(node);
             }
             String describe = hasBegun
@@ -173,7 +173,7 @@ public abstract class SplitCommand extends ClientCommand {
         }
 
         /** The halves separate within seconds, after which a wrong URL locks half of the users out. */
-        private void checkUrls(AdminClient old) {
+        private void checkUrls(AdminClient old, CellStatus host) {
             CellMap.CellAssignment entry;
             try {
                 entry = CellMap.CellAssignment.announced(into, cellUrls);
@@ -186,7 +186,7 @@ public abstract class SplitCommand extends ClientCommand {
                 throw Failure.usage("--cell-url: " + cellUrls + " (expected: " + e.getMessage() + ")");
             }
             for (String url : noCheck ? List.<String>of() : entry.urls()) {
-                issueOf(url, old).ifPresent(issue -> {
+                issueOf(url, old, host).ifPresent(issue -> {
                     throw Failure.refused("--cell-url " + url + ": " + issue + " (expected: the admin port of a node"
                             + " that has joined with --cell " + into + "). Use --no-check if only gateways reach it");
                 });
@@ -202,21 +202,29 @@ public abstract class SplitCommand extends ClientCommand {
             }
         }
 
-        private Optional<String> issueOf(String url, AdminClient old) {
+        private Optional<String> issueOf(String url, AdminClient old, CellStatus host) {
             if (url.startsWith("http:") && old.url().toString().startsWith("https:")) {
                 return Optional.of("it has no TLS, but --admin has");
             }
             try {
-                Optional<String> cell = admins.clientOf(URI.create(url))
+                return admins.clientOf(URI.create(url))
                         .cells()
-                        .map(response -> response.value().cell());
-                return cell.equals(Optional.of(into))
-                        ? Optional.empty()
-                        : Optional.of(cell.map(other -> "this node is in cell " + other)
-                                .orElse("it does not belong to a cell"));
+                        .map(response -> issueOfGuest(response.value(), host))
+                        .orElse(Optional.of("it does not belong to a cell"));
             } catch (Unreachable e) {
                 return Optional.of(e.reason());
             }
+        }
+
+        /** Until a split begins, a new node serves the same users as the cell that it has joined. */
+        private Optional<String> issueOfGuest(CellStatus guest, CellStatus host) {
+            if (!guest.cell().equals(into)) {
+                return Optional.of("this node is in cell " + guest.cell());
+            }
+            return host.splitting() || host.range().encloses(guest.range())
+                    ? Optional.empty()
+                    : Optional.of("this node has joined another cell; retire it there, and start it with an empty"
+                            + " directory and a --peer of the cell that is to split");
         }
     }
 

@@ -14,6 +14,7 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -206,5 +207,64 @@ class CellRecoveryTest {
         return CommandRun.withNodes("import", archive, "--dry-run", "--admin", admin(scratch))
                 .err()
                 .contains("read " + likes + " lines");
+    }
+
+    private Node restartEmpty() {
+        Node empty = replacements.start(lose("eu-b", b, "eu-b").with("bootstrap", "true"));
+        await().until(() -> empty.cell().mismatch().isPresent());
+        return empty;
+    }
+
+    @Test
+    void emptyCellRefusesAnErasure() {
+        split();
+
+        CommandRun run = CommandRun.withNodes("erase", "--post", "p0", "--yes", "--admin", admin(restartEmpty()));
+
+        assertThat(run.exitCode()).as(run.toString()).isNotZero();
+        assertThat(run.err()).contains("does not have the data of cell b");
+    }
+
+    @Test
+    void emptyCellDoesNotReplaceAnExport() throws IOException {
+        split();
+        Path dump = dir.resolve("likes.csv");
+        succeeds("export", dump.toString(), "--admin", admin(b));
+
+        CommandRun run = CommandRun.withNodes("export", dump.toString(), "--force", "--admin", admin(restartEmpty()));
+
+        assertThat(Files.readAllLines(dump)).as(run.toString()).hasSizeGreaterThan(LIKES);
+        assertThat(run.err()).contains("does not have the data of cell b");
+    }
+
+    @Test
+    void newClusterIsRecoveredOnlyWithASingleMember() throws Exception {
+        split();
+        Node first = restartEmpty();
+        Node second =
+                replacements.start(replacements.config("us").with("cell", "b").with("bootstrap", "true"));
+        TestCluster.likes(first, 0, LIKES);
+
+        CommandRun run = CommandRun.withNodes("cells", "recover", "--yes", "--timeout", "10s", "--admin", admin(first));
+
+        assertThat(run.err()).as(run.toString()).contains(second.view().self().toString(), "retire");
+        replacements.stop("us");
+        first.retirements().retire(second.view().self());
+        assertThat(recover(first).out()).contains("cell b serves 80000000-ffffffff");
+        awaitAllLikes(a, first);
+    }
+
+    @Test
+    void splitRefusesTheUrlOfANodeThatHasJoinedAnotherCell() {
+        split();
+        Node stray = nodes.start(nodes.config("eu", "eu-c")
+                .with("cell", "c")
+                .with("peer", "127.0.0.1:" + b.gossipAddress().getPort()));
+        await().until(() -> stray.view().notReady().isEmpty());
+
+        CommandRun run = CommandRun.withNodes(
+                "cells", "split", "--into", "c", "--cell-url", admin(stray), "--dry-run", "--admin", admin(a));
+
+        assertThat(run.err()).as(run.toString()).contains("has joined another cell");
     }
 }

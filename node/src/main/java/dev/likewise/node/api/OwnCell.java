@@ -21,6 +21,12 @@ public interface OwnCell {
      */
     boolean isSplitting();
 
+    /**
+     * Returns why this node is not the cell that a gateway takes it for, if its cluster is not a cell at all. Its
+     * {@link #range} then includes all users, although their data is elsewhere. Never blocks.
+     */
+    Optional<String> outsideInstallation();
+
     /** Returns whether this node has any registers. Blocks. */
     boolean hasData();
 

@@ -37,6 +37,11 @@ final class FakeCell implements OwnCell {
     }
 
     @Override
+    public Optional<String> outsideInstallation() {
+        return Optional.empty();
+    }
+
+    @Override
     public boolean hasData() {
         return false;
     }

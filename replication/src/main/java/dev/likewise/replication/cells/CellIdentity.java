@@ -7,6 +7,7 @@ import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -71,7 +72,8 @@ public record CellIdentity(ReplicaId self, MemberTable members) {
      * the users of that cell, and becomes a descendant of its anchor.
      *
      * @param offered the latest map that a gateway has sent and this node has refused, if any
-     * @throws IllegalStateException if the cluster needs no recovery, or lacks users of the cell
+     * @throws IllegalStateException if the cluster needs no recovery, lacks users of the cell, or was bootstrapped
+     *     separately and has other members
      */
     public MemberTable recover(Optional<CellMap> offered) {
         CellState state = members.cell();
@@ -92,10 +94,23 @@ public record CellIdentity(ReplicaId self, MemberTable members) {
         }
         CellState recovered = new CellState(map, cell, state.initial(), state.counted(), range);
         CellAssignment ancestor = map.ancestorOf(cell).orElseThrow();
-        return ancestor.isAnchoredIn(members)
-                ? members.with(recovered)
-                : members.with(recovered)
-                        .with(ReplicaId.parse(ancestor.anchors().get(0)), ClusterMember.UNKNOWN.asRetired());
+        if (ancestor.isAnchoredIn(members)) {
+            return members.with(recovered);
+        }
+        requireOnlyMember();
+        return members.with(recovered)
+                .with(ReplicaId.parse(ancestor.anchors().get(0)), ClusterMember.UNKNOWN.asRetired());
+    }
+
+    /** Other members lack the anchor, so they would refuse this node, and the recovery would wait for them forever. */
+    private void requireOnlyMember() {
+        List<ReplicaId> others =
+                members.active().stream().filter(member -> !member.equals(self)).toList();
+        if (!others.isEmpty()) {
+            throw new IllegalStateException(
+                    "this node must be the only member of its cluster; stop and retire " + others
+                            + ", and after the recovery start them with empty directories and this node as their --peer");
+        }
     }
 
     static String describeForeignData(String cell) {

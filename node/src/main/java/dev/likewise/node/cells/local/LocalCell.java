@@ -220,6 +220,11 @@ public final class LocalCell implements OwnCell, AutoCloseable {
         return recentlyRefused().map(RefusedMap::reason);
     }
 
+    @Override
+    public Optional<String> outsideInstallation() {
+        return state.cell().isNone() ? mismatch() : Optional.empty();
+    }
+
     private Optional<RefusedMap> recentlyRefused() {
         return refused.filter(last -> System.nanoTime() - last.atNanos() < REFUSAL_NANOS);
     }

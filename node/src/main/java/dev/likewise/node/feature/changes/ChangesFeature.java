@@ -241,6 +241,7 @@ public final class ChangesFeature implements Feature {
         services.credentials().requireScope(request, query.of().scope());
         requireCell(request);
         Function<ClusterReader, Response> page = reader -> {
+            requireNotRestartedEmpty();
             notBefore.ifPresent(position -> requireNotBehind(reader, position));
             Response lines = export(reader, query.of(), after, query.limit());
             // Check again: if the cell was split during the read, the page is missing the other half.
@@ -248,6 +249,13 @@ public final class ChangesFeature implements Feature {
             return lines;
         };
         services.pool().runBulk(responder, () -> responder.respond(read(page, query.unsynced())));
+    }
+
+    /** A node with data may still export it, because that is how an operator moves it into the installation. Blocks. */
+    private void requireNotRestartedEmpty() {
+        cell.outsideInstallation().filter(reason -> !cell.hasData()).ifPresent(reason -> {
+            throw cell.misdirected("the export would be empty: " + reason);
+        });
     }
 
     private Optional<ExportCursor> exportCursor(FeedContent of, String cursor) {

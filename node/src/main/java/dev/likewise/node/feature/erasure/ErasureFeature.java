@@ -84,6 +84,9 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
     }
 
     private void requireRightCell(JsonFields fields, List<Erasure> all) {
+        cell.outsideInstallation().ifPresent(reason -> {
+            throw cell.misdirected("the erasure would be incomplete: " + reason);
+        });
         UserRange own = cell.range();
         Optional<UserRange> stated = statedRange(fields);
         if (!all.stream().allMatch(erasure -> erasure.isForCell(own, stated))) {

@@ -88,7 +88,7 @@ enum FeedMutation implements Mutation {
         }
     },
     /** The page with the last deltas of a retired replica tells the consumer that it has caught up. */
-    FEED_ENDS_BEFORE_RETIREMENT(Detector.disasters(100)) {
+    FEED_ENDS_BEFORE_RETIREMENT(Detector.disasters(200)) {
         @Override
         public boolean hasMore(ChangeBatch page, ClusterPosition end) {
             return page.more() && end.isAheadOf(page.next());

@@ -31,7 +31,7 @@ final class CellCluster implements Server {
     /**
      * Starts a gateway of the same checkout as the cells, and waits until it reads from all of them.
      *
-     * @param cells by their {@code cell} setting
+     * @param cells by name
      * @param settings those of the gateway, each as {@code name=value}
      */
     CellCluster(Testbed testbed, String name, Map<String, Nodes> cells, List<String> settings) throws IOException {

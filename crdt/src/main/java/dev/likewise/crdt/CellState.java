@@ -1,6 +1,7 @@
 package dev.likewise.crdt;
 
 import dev.likewise.crdt.CellMap.CellAssignment;
+import dev.likewise.crdt.CellMap.CellStage;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -8,11 +9,11 @@ import java.util.Optional;
  * The cell map that a cluster knows, and the cluster's own place in it. It is part of the {@link MemberTable}, so it is
  * stored, gossiped and backed up together with the members (ADR 0050). Immutable.
  *
- * <p>Each of the three ranges encloses the next: {@code initial}, {@code counted} and {@code held}. They only shrink,
- * so they also serve as the epoch of the cluster's data.
+ * <p>Each of the three ranges encloses the next: {@code initial}, {@code counted} and {@code held}. The last two
+ * only shrink, so they also serve as the epoch of the cluster's data.
  *
  * @param name the cell whose data the cluster holds; empty if it is not a cell
- * @param initial the users that the cluster had when it became a cell
+ * @param initial the users that the cluster had when it became a cell, or was recovered by an import
  * @param counted the users that its counter entries may still include. It shrinks when a split ends.
  * @param held the users whose registers it keeps. It shrinks at the cutover of a split.
  */
@@ -25,8 +26,9 @@ public record CellState(CellMap map, String name, UserRange initial, UserRange c
             .thenComparingLong(UserRange::from);
     private static final Comparator<CellState> LATEST_FIRST = Comparator.comparing(CellState::isNone)
             .thenComparing(CellState::held, NARROWEST_FIRST)
+            // A recovery by import starts with all users, and is later than the state of the nodes that it replaces.
+            .thenComparing(CellState::initial, NARROWEST_FIRST.reversed())
             .thenComparing(CellState::counted, NARROWEST_FIRST)
-            .thenComparing(CellState::initial, NARROWEST_FIRST)
             .thenComparing(CellState::name);
 
     public CellState {
@@ -92,6 +94,14 @@ public record CellState(CellMap map, String name, UserRange initial, UserRange c
     /** Returns whether the counter entries may include users that the map assigns to another cell. */
     public boolean isSplitting() {
         return !map.rangeOf(name).equals(counted);
+    }
+
+    /** Returns whether a split has begun, and has neither cut over nor been asked to abort. */
+    public boolean isHandingOver() {
+        return !isDropping()
+                && receiver()
+                        .filter(entry -> entry.stage() == CellStage.PROPOSED)
+                        .isPresent();
     }
 
     /** Returns whether the cutover is over, but some member may still have registers of the other half. */

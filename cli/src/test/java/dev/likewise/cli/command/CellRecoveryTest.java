@@ -123,7 +123,9 @@ class CellRecoveryTest {
         await().untilAsserted(() -> assertThat(restored.view().notReady())
                 .hasValueSatisfying(why -> assertThat(why).contains("from before a split", "likewise cells recover")));
         assertThat(gateway.status().cellsNotReached()).containsExactly("b");
-        assertThat(recover(restored).out()).contains("cell b serves 80000000-ffffffff");
+        CommandRun run = recover(restored);
+        assertThat(run.out()).contains("cell b serves 80000000-ffffffff");
+        assertThat(run.out() + run.err()).doesNotContain("is splitting");
         awaitAllLikes(a, restored);
     }
 
@@ -252,6 +254,39 @@ class CellRecoveryTest {
         first.retirements().retire(second.view().self());
         assertThat(recover(first).out()).contains("cell b serves 80000000-ffffffff");
         awaitAllLikes(a, first);
+    }
+
+    @Test
+    void cellOfTheFirstMapAcceptsItsBackupAfterARecoveryByImport() throws Exception {
+        cells.close();
+        cells = new TestCells(dir.resolve("unsplit"));
+        cells.cell("a", "eu");
+        nodes = cells.cell("b", "eu");
+        b = nodes.get("eu");
+        gateway = cells.gateway("eu");
+        String user = TestCells.usersOf(gateway.map(), "b").findFirst().orElseThrow();
+        String dump = dir.resolve("likes.csv").toString();
+        TestCluster.tap(b, "p0", user, true).join();
+        succeeds("export", dump, "--admin", admin(b));
+        TestCluster.tap(b, "p1", user, true).join();
+        succeeds("backup", "later", "--yes", "--admin", admin(b));
+        Node recovered = replacements.start(lose("eu", b, "new").with("bootstrap", "true"));
+        await().until(() -> recovered.cell().mismatch().isPresent());
+        succeeds("import", dump, "--admin", admin(recovered));
+        assertThat(recover(recovered).out()).contains("cell b serves");
+
+        NodeConfig config = replacements.config("eu", "eu-1").with("cell", "b");
+        succeeds(
+                "restore",
+                dir.resolve("unsplit/b/later").toString(),
+                "--data",
+                config.data().toString(),
+                "--yes");
+        Node restored = replacements.start(config);
+
+        await().until(() -> restored.view().notReady().isEmpty()
+                && TestCluster.total(recovered) == 2
+                && TestCluster.total(restored) == 2);
     }
 
     @Test

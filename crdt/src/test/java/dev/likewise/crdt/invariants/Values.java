@@ -134,7 +134,7 @@ public final class Values {
         UserRange held = random.coin() ? counted : counted.halfWith(0);
         return random.chance(10)
                 ? CellState.NONE
-                : new CellState(CELL_MAP.draw(random), "a", UserRange.ALL, counted, held);
+                : new CellState(CELL_MAP.draw(random), "a", random.coin() ? UserRange.ALL : counted, counted, held);
     };
 
     private Values() {}

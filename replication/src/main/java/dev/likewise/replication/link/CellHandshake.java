@@ -72,7 +72,7 @@ record CellHandshake(Side own, Side peer) {
                     || (later.name().equals(cell()) && !later.held().equals(now.held()));
             return now.isNone()
                     || (isOwnCell
-                            && now.initial().equals(later.initial())
+                            && later.initial().encloses(now.held())
                             && now.held().encloses(later.held()));
         }
 

@@ -4770,7 +4770,7 @@ components:
             type: string
         scanned:
           type: integer
-          description: How many rows have been scanned since the cutover, on the most advanced member.
+          description: How many rows have been scanned in the current step, on the most advanced member.
         idle_seconds:
           type: integer
           description: How long no member has made progress.

@@ -32,7 +32,8 @@ import java.util.TreeSet;
  *
  * <pre>
  * state          each member confirms that it              next step
- * handing over   accepts no writes for the other half      commit the new cell, which is the cutover
+ * handing over   accepts no writes for the other half,     commit the new cell, which is the cutover
+ *                and has had the same registers as it
  * aborting       has stored the request, so never commits  return the users to the old cell
  * dropping       has deleted the other half's registers    count from the counter entries again
  * </pre>
@@ -183,12 +184,11 @@ public final class Split {
         }
         List<String> waitsFor = new ArrayList<>(
                 describeOwnWork(state, stability.views(), recovering).stream().toList());
-        if (waitsFor.isEmpty()) {
-            gossip.confirm(state);
-        }
+        // A new member causes more work, so a confirmation may have to be withdrawn.
+        gossip.confirm(waitsFor.isEmpty() ? state : CellState.NONE);
         Map<ReplicaId, CellReport> peers = gossip.cellsOfPeers();
         waitsFor.addAll(describeUnconfirmed(stability.members(), peers));
-        if (isHandingOver(state)) {
+        if (state.isHandingOver()) {
             waitsFor.addAll(describeObstacles(stability.members()));
         }
         if (!waitsFor.isEmpty()) {
@@ -210,21 +210,17 @@ public final class Split {
         return progress(now, state, stability.views(), peers, waitsFor);
     }
 
-    private static boolean isHandingOver(CellState state) {
-        return !state.isDropping()
-                && state.receiver()
-                        .filter(entry -> entry.stage() == CellStage.PROPOSED)
-                        .isPresent();
-    }
-
     private static Optional<String> describeOwnWork(CellState state, List<ShardView> views, boolean recovering) {
         if (!views.stream().allMatch(view -> view.cell().state().equals(state))) {
             return Optional.of("this node is storing the cell map");
         }
         if (views.stream().anyMatch(view -> view.cell().busy())) {
-            return Optional.of("this node is dropping the registers of the other half");
+            return Optional.of(
+                    state.isDropping()
+                            ? "this node is dropping the registers of the other half"
+                            : "this node is comparing its registers with those of the other half");
         }
-        return recovering && isHandingOver(state)
+        return recovering && state.isHandingOver()
                 ? Optional.of("this node is recovering the writes of its previous incarnation")
                 : Optional.empty();
     }
@@ -261,7 +257,7 @@ public final class Split {
     private void takeNextStep(Now now, CellState state) {
         if (state.isDropping()) {
             gossip.merge(now, gossip.members().with(state.withSplitEnded()));
-        } else if (isHandingOver(state)) {
+        } else if (state.isHandingOver()) {
             change(
                     now,
                     state.map().commit(halves(state).into(), gossip.members().active()));
@@ -291,7 +287,7 @@ public final class Split {
         if (state.isDropping()) {
             step = round == null ? "dropping" : "ending";
         } else {
-            step = isHandingOver(state) ? "handing-over" : "aborting";
+            step = state.isHandingOver() ? "handing-over" : "aborting";
         }
         Halves halves = halves(state);
         return new SplitProgress(
@@ -303,19 +299,21 @@ public final class Split {
                 (now.ticks() - lastActivityTicks) / MILLIS_PER_SECOND);
     }
 
-    /** The cells of a split. {@code into} is empty while a recovered cell drops the users of several others. */
+    /** The cells of a split. {@code into} is empty while a recovered cell drops the users of the others. */
     private record Halves(String from, String into) {}
 
-    private static Halves halves(CellState state) {
+    private Halves halves(CellState state) {
         if (!state.isDropping()) {
             return new Halves(
                     state.name(), state.receiver().map(CellAssignment::name).orElse(""));
         }
         UserRange before = state.counted();
-        return before.halfWith(state.held().from()).equals(state.held())
-                ? new Halves(
-                        state.map().cellOf(before.from()).name(),
-                        state.map().cellOf(before.middle()).name())
+        String upper = state.map().cellOf(before.middle()).name();
+        boolean hasVoted = state.map().entry(upper).orElseThrow().voters().stream()
+                .map(ReplicaId::parse)
+                .anyMatch(gossip.members()::isActive);
+        return hasVoted && before.halfWith(state.held().from()).equals(state.held())
+                ? new Halves(state.map().cellOf(before.from()).name(), upper)
                 : new Halves(state.name(), "");
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
  * @param from the cell that is splitting; empty if there is no split
  * @param into the new cell; empty if there is no split, or if the cell is being recovered
  * @param waitsFor one message for each condition that this node is waiting for
- * @param scanned the number of rows scanned since the cutover, by the member that is furthest ahead
+ * @param scanned the number of rows scanned in the current step, by the member that is furthest ahead
  * @param idleSeconds the time since any member last made progress
  */
 public record SplitProgress(

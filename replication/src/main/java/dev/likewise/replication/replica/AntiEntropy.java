@@ -202,7 +202,8 @@ final class AntiEntropy implements AutoCloseable {
     }
 
     private void scan(StepState step, int pieceRows) {
-        if (scan.step(pieceRows)) {
+        step.hashed = scan.step(pieceRows);
+        if (step.hashed < pieceRows) {
             localHashes = scan.hashes();
             scanMillis = step.now.ticks() - startedAt;
             step.send(partner, new Message.Digest(id, Phase.HASHES, cut(), localHashes));

@@ -20,6 +20,7 @@ final class CellRange {
 
     private CellState cell = CellState.NONE;
     private UserRange served = UserRange.ALL;
+    private boolean handingOver;
     private long scanned;
 
     CellRange(ReplicaId self, Rules rules) {
@@ -29,11 +30,16 @@ final class CellRange {
 
     /** Handles a new member table. */
     void members(MemberTable table) {
-        if (!table.cell().held().equals(cell.held())) {
+        if (!table.cell().held().equals(cell.held()) || table.cell().isHandingOver() != handingOver) {
             scanned = 0;
         }
         cell = table.cell();
+        handingOver = cell.isHandingOver();
         served = cell.rangeOf(table.get(self).cell());
+    }
+
+    boolean isHandingOver() {
+        return handingOver;
     }
 
     /** A recovered write may be for the other half until the cutover, which waits for the end of the recovery. */
@@ -54,13 +60,14 @@ final class CellRange {
 
     /**
      * @param deriving whether the counter entries of any retired replica have yet to be derived
+     * @param comparing whether the hand-over is waiting for anti-entropy
      */
-    ShardView.CellProgress progress(ShardState state, boolean deriving) {
+    ShardView.CellProgress progress(ShardState state, boolean deriving, boolean comparing) {
         return cell.isNone()
                 ? ShardView.CellProgress.NONE
                 : new ShardView.CellProgress(
                         cell,
-                        mustDrop(state.held()) || (deriving && cell.isDropping()),
-                        cell.isDropping() ? scanned : 0);
+                        comparing || mustDrop(state.held()) || (deriving && cell.isDropping()),
+                        handingOver || cell.isDropping() ? scanned : 0);
     }
 }

@@ -60,9 +60,9 @@ final class DigestScan {
     /**
      * Reads the next rows.
      *
-     * @return whether these were the last
+     * @return how many it has read; fewer than requested if they were the last
      */
-    boolean step(int rows) {
+    int step(int rows) {
         List<KeyedRegister> found = shard.registers(at, rows);
         for (KeyedRegister row : found) {
             if (rules.isCompared(row.stored().register())) {
@@ -74,7 +74,7 @@ final class DigestScan {
                     entryCheck.register(row.key().subject(), row.stored().register()));
             at = Optional.of(row.key());
         }
-        return found.size() < rows;
+        return found.size();
     }
 
     /** Returns the hash of each bucket. Must be called once, after the last row. */

@@ -1,5 +1,6 @@
 package dev.likewise.replication.replica;
 
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.proto.DigestFrame.Phase;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 
 /**
  * Schedules anti-entropy: decides when to compare this shard with a peer, and with which one. The same deltas must
@@ -21,6 +23,10 @@ import java.util.SplittableRandom;
  * with each member as soon as possible, and also verifies the counter entries when the partner is the log's origin. If
  * everything matches, there was no branch. A difference is treated as a fork. A faulty disk could also be the cause,
  * but the only cost is then that the origin re-bootstraps.
+ *
+ * <p>After a split, the two halves can no longer repair each other, and all new nodes may have copied the same damaged
+ * member. The shard therefore also compares itself with each member of the other half until they match, starting as
+ * soon as the new nodes have joined.
  */
 final class Digests {
     /**
@@ -89,7 +95,9 @@ final class Digests {
         if (isBusy() && (session.isTimedOut(step) || step.members.isRetired(session.partner))) {
             abort(step);
         }
-        boolean proves = forks.isUnproven() && !markProvenIfAllMatch(step) && now >= proofDueAt;
+        if (forks.isUnproven() && step.members.active().stream().noneMatch(member -> awaitsMatch(step, member))) {
+            forks.proven(step);
+        }
         if (isBusy() || pending) {
             return;
         }
@@ -97,9 +105,10 @@ final class Digests {
             step.compared = true;
             dueAt = now + settings.digestMillis() / PARTS;
         }
-        Optional<ReplicaId> partner = proves ? partner(step, matching) : Optional.empty();
+        Optional<ReplicaId> partner =
+                now >= proofDueAt ? partner(step, peer -> awaitsMatch(step, peer)) : Optional.empty();
         if (partner.isEmpty() && now >= dueAt) {
-            partner = partner(step, Set.of());
+            partner = partner(step, peer -> true);
         }
         partner.ifPresent(peer -> begin(step, peer, now).initiate(step));
     }
@@ -109,13 +118,22 @@ final class Digests {
                 || step.members.active().stream().allMatch(self::equals);
     }
 
-    private boolean markProvenIfAllMatch(StepState step) {
-        boolean all =
-                step.members.active().stream().allMatch(member -> member.equals(self) || matching.contains(member));
-        if (all) {
-            forks.proven(step);
-        }
-        return all;
+    /** Whether a possible fork or a split is waiting for this shard to match a member. */
+    private boolean awaitsMatch(StepState step, ReplicaId member) {
+        return !member.equals(self)
+                && !matching.contains(member)
+                && (forks.isUnproven() || isInOtherHalf(step.members, member));
+    }
+
+    private boolean isInOtherHalf(MemberTable members, ReplicaId member) {
+        return rules.comparesBeforeCutover(!members.cell().isNone()
+                && !members.get(member).cell().equals(members.get(self).cell()));
+    }
+
+    /** Whether this shard has matched every member from which a cutover would separate it. */
+    boolean matchesOtherHalf(MemberTable members) {
+        return members.active().stream()
+                .allMatch(member -> matching.contains(member) || !isInOtherHalf(members, member));
     }
 
     /** Invalidates the session and earlier results after a snapshot has been merged. */
@@ -130,9 +148,9 @@ final class Digests {
      * Returns the next connected peer in round-robin order. The deltas in its last report must be applied here, because
      * a shard that is working through a backlog would have to roll forward too far.
      */
-    private Optional<ReplicaId> partner(StepState step, Set<ReplicaId> without) {
+    private Optional<ReplicaId> partner(StepState step, Predicate<ReplicaId> wanted) {
         List<ReplicaId> eligible = peers.connected().stream()
-                .filter(peer -> step.members.isActive(peer.peer) && !without.contains(peer.peer))
+                .filter(peer -> step.members.isActive(peer.peer) && wanted.test(peer.peer))
                 .filter(peer -> !peer.view().pending() && peer.view().forks().equals(step.state.forks()))
                 .filter(peer -> step.applied.covers(peer.view().applied()))
                 .map(peer -> peer.peer)
@@ -240,10 +258,9 @@ final class Digests {
         if (!session.isComplete()) {
             return;
         }
-        boolean matched = conclude(step);
-        if (matched && forks.isUnproven()) {
+        if (conclude(step)) {
             // Not at the next tick, because a member whose ticks come first could keep one side busy at every one.
-            partner(step, matching)
+            partner(step, peer -> awaitsMatch(step, peer))
                     .ifPresent(next -> begin(step, next, step.now.ticks()).initiate(step));
         }
     }
@@ -277,6 +294,7 @@ final class Digests {
         fault.ifPresent(step.faults::add);
         boolean matched = false;
         if (fault.isPresent()) {
+            matching.remove(session.partner);
             forks.registersDiffer(step, session.partner);
         } else if (session.isComplete() && !session.areEntriesConsistent()) {
             forks.entriesDiffer(step, session.partner);

@@ -8,6 +8,7 @@ import dev.likewise.replication.store.ShardReadSnapshot;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
 import dev.likewise.replication.store.ShardReadSnapshot.SubjectCounter;
 import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.UnreadableRow;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -65,9 +66,12 @@ final class RegisterScan {
      */
     int advance(StepState step) {
         Deque<KeyedRegister> registers;
-        try (ShardReadSnapshot snapshot = store.readSnapshot()) {
+        try (ShardReadSnapshot snapshot =
+                store.skipping(row -> dropUnreadable(step, row)).readSnapshot()) {
             registers = new ArrayDeque<>(snapshot.registers(lastRegister, pageRows));
-            if (hasMoreCounters && counters.size() < pageRows) {
+        }
+        if (hasMoreCounters && counters.size() < pageRows) {
+            try (ShardReadSnapshot snapshot = store.readSnapshot()) {
                 List<SubjectCounter> page = snapshot.counterEntries(lastCounter, pageRows);
                 hasMoreCounters = page.size() == pageRows;
                 counters.addAll(page);
@@ -96,8 +100,20 @@ final class RegisterScan {
                         || counter.subject().compareTo(register.key().subject()) <= 0);
     }
 
+    private boolean hasMoved(RegisterKey key) {
+        return dropping.isPresent() && dropping.get().hasMoved(key);
+    }
+
+    /** Nothing else could replace such a row, and an audit cannot repair the count while it exists (ADR 0041). */
+    private void dropUnreadable(StepState step, UnreadableRow row) {
+        row.key().filter(this::hasMoved).ifPresent(key -> {
+            step.load(List.of(key));
+            counting.drop(step, key);
+        });
+    }
+
     private void visit(StepState step, KeyedRegister row) {
-        if (dropping.isPresent() && dropping.get().hasMoved(row.key())) {
+        if (hasMoved(row.key())) {
             step.load(row);
             counting.drop(step, row.key());
             // The position must still advance, because the scan never returns to a key before this one.

@@ -160,7 +160,7 @@ public final class Replica implements Stepper {
                 unapplied,
                 state.forks(),
                 retired.count(),
-                range.progress(state, retired.isPending()),
+                range.progress(state, retired.isPending(), awaitsComparison()),
                 peers.progress());
     }
 
@@ -266,6 +266,13 @@ public final class Replica implements Stepper {
         source.serve(step);
         sink.merge(step).ifPresent(head -> merged(step, head));
         digests.work(step, isIncomparable());
+        if (awaitsComparison()) {
+            range.countScanned(step.hashed);
+        }
+    }
+
+    private boolean awaitsComparison() {
+        return range.isHandingOver() && !digests.matchesOtherHalf(members);
     }
 
     /** Whether the registers may differ from those of a peer that has applied the same deltas. */

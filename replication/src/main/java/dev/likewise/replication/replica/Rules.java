@@ -300,6 +300,11 @@ class Rules {
         return dropping;
     }
 
+    /** Whether the cutover of a split waits until anti-entropy has found no difference from a member. */
+    boolean comparesBeforeCutover(boolean isInOtherHalf) {
+        return isInOtherHalf;
+    }
+
     // Anti-entropy
 
     /** Whether the responder's applied vector can be the cut. The initiator can roll forward, but not back. */

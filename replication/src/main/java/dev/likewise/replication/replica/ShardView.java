@@ -107,7 +107,7 @@ public record ShardView(
                 Map.of());
     }
 
-    /** Returns the rows that these shards have scanned since the cutover of a split. */
+    /** Returns the rows that these shards have scanned in the current step of a split. */
     public static long scanned(List<ShardView> views) {
         return views.stream().mapToLong(view -> view.cell.scanned()).sum();
     }
@@ -116,8 +116,9 @@ public record ShardView(
      * How far a shard has acted on the cell state.
      *
      * @param state the state by which it accepts writes and registers
-     * @param busy whether it has yet to drop moved registers, or to derive the counter entries of the other half
-     * @param scanned the rows that it has scanned for that since the cutover, or since it was loaded
+     * @param busy whether it has yet to compare its registers with the other half, or after the cutover to drop moved
+     *     registers and derive the counter entries of the other half
+     * @param scanned the rows that it has scanned for that in this step of the split, or since it was loaded
      */
     public record CellProgress(CellState state, boolean busy, long scanned) {
         /** The progress of a shard whose cluster is not a cell. */

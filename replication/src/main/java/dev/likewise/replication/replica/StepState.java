@@ -90,6 +90,9 @@ final class StepState {
     int abortedFetching;
     boolean compared;
 
+    /** The registers that anti-entropy has hashed. */
+    int hashed;
+
     /** Whether the tips of forked logs have changed, so that the shard's state must be written. */
     boolean forked;
 

@@ -36,7 +36,7 @@ class DigestScanTest {
             DigestScan scan = new DigestScan(shard, new Rules(), Optional.empty());
             boolean ended = false;
             while (!ended) {
-                ended = scan.step(rows);
+                ended = scan.step(rows) < rows;
             }
             return scan.hashes();
         }

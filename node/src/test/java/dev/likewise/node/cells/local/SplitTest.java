@@ -361,22 +361,53 @@ class SplitTest {
     }
 
     @Test
-    void splitCompletesDespiteAnUnreadableRegister() throws Exception {
+    void unreadableRegisterIsRepairedBeforeTheOtherHalfDropsItsCopy() throws Exception {
         begin("eu-a", "eu-b");
         like("eu-a", "p", 0, 50);
-        like("eu-a", "damaged", 0, 1);
         cluster.awaitConverged();
-        RegisterKey key = RegisterKey.like("damaged", "u0");
-        int shard = nodes.get("eu-b").view().placement().shardOf(key);
-        stop("eu-b");
-        Tampering.garbleRegister(config("eu-b").data(), shard, key);
-        start("eu-b");
+        garbleMovingLike("eu-b");
 
         split("eu-a", "b");
 
+        awaitSplitEnded();
+        awaitCounts("p");
+    }
+
+    @Test
+    void auditRepairsTheCountAfterTheOnlyCopyOfAMovedRegisterWasUnreadable() throws Exception {
+        begin("eu-a");
+        like("eu-a", "p", 0, 50);
+        liked.remove(garbleMovingLike("eu-a"));
+        start("eu-b");
+
+        split("eu-a", "b");
+        awaitSplitEnded();
+
+        // The first audit removes the stray index row, and the second one corrects the counter entry.
+        Audits audits = nodes.get("eu-a").audits();
+        for (int run = 0; run < 2; run++) {
+            String id = audits.start(new Audits.AuditRequest(List.of(), true)).id();
+            await().until(() -> audits.find(id).orElseThrow().state() != AuditReport.AuditState.RUNNING);
+        }
+        awaitCounts("p");
+    }
+
+    /** Restarts a node with one unreadable like of a user in the upper half, and returns its key. */
+    private RegisterKey garbleMovingLike(String name) throws Exception {
+        RegisterKey key = liked.stream()
+                .filter(UserRange.ALL.halfWith(UserRange.ALL.middle())::contains)
+                .findFirst()
+                .orElseThrow();
+        int shard = nodes.get(name).view().placement().shardOf(key);
+        stop(name);
+        Tampering.garbleRegister(config(name).data(), shard, key);
+        start(name);
+        return key;
+    }
+
+    private void awaitSplitEnded() {
         await().until(() ->
                 nodes.values().stream().noneMatch(node -> state(node).counted().isAll()));
-        awaitCounts("p");
     }
 
     @Test

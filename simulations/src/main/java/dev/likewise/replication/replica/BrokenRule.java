@@ -424,6 +424,12 @@ public enum BrokenRule {
             return false;
         }
     }),
+    CUTOVER_WITHOUT_COMPARISON(new Rules() {
+        @Override
+        boolean comparesBeforeCutover(boolean isInOtherHalf) {
+            return false;
+        }
+    }),
     COMPARES_WHILE_DROPPING(new Rules() {
         @Override
         boolean pausesComparing(boolean dropping) {

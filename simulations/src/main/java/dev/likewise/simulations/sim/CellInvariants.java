@@ -90,7 +90,7 @@ final class CellInvariants implements World.Checker {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private boolean has(NodeStore store, RegisterKey key) {
+    boolean has(NodeStore store, RegisterKey key) {
         return store.shard(world.shardOf(key))
                 .registers(List.of(key))
                 .get(0)

@@ -84,6 +84,30 @@ enum CellMutation implements Mutation {
             return broken;
         }
     },
+    /** A gateway trusts every node with the history of its cell, which the other half of a split has too. */
+    CELL_TRUSTED_BY_HISTORY(Detector.scenario("gateway-knows-a-node-in-the-wrong-cell")) {
+        @Override
+        public boolean hasDataOfCell(CellNode node, CellMap known) {
+            return known.isAnchoredIn(node.members());
+        }
+    },
+    /** A node replaces a lost cell although its cluster has other members. */
+    RECOVERY_IGNORES_MEMBERS(Detector.scenario("recovery-with-a-second-member")) {
+        @Override
+        public MemberTable membersForRecovery(MemberTable correct, ReplicaId node) {
+            return correct.cell().isNone() ? MemberTable.EMPTY.with(node, correct.get(node)) : correct;
+        }
+    },
+    /** A recovered cell takes the state of its old backup, which never had other users, for the end of its recovery. */
+    BACKUP_ENDS_RECOVERY(Detector.scenario("backup-joins-a-cell-recovered-by-import")) {
+        @Override
+        public CellState cellOfPeer(CellState correct, MemberTable own) {
+            return own.cell().isDropping()
+                            && !correct.initial().equals(own.cell().initial())
+                    ? own.cell().withSplitEnded()
+                    : correct;
+        }
+    },
     /** A node accepts writes from gateways before it has the map. */
     WRITES_BEFORE_THE_MAP(Detector.scenario("first-like-before-the-map")) {
         @Override

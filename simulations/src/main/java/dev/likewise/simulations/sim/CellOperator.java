@@ -2,7 +2,10 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellState;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.PendingWrite;
+import dev.likewise.node.api.TapRequest;
 import dev.likewise.replication.cells.Split;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.simulations.sim.Counters.Counter;
@@ -162,6 +165,14 @@ final class CellOperator {
                 .filter(node -> node.store().members().isActive(at.id))
                 .forEach(node -> invariants.giveUpOtherUsers(node, stateOf(at).held()));
         return true;
+    }
+
+    /** Writes likes directly to a node, which need not have a map. */
+    void importLikes(SimNode at, Set<RegisterKey> likes) {
+        world.trace.log(at.index, () -> "OPERATOR: imports " + likes.size() + " likes");
+        likes.forEach(like -> at.process()
+                .deliver(PendingWrite.of(TapRequest.plain(like, true, TapRequest.Age.now()))
+                        .onCompletion(Runnable::run, (result, durability) -> {}, reason -> {})));
     }
 
     // ---- nodes and disks ----

@@ -9,10 +9,15 @@ import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.ReplicaSettings;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.simulations.sim.Counters.Counter;
 import dev.likewise.simulations.sim.SimNode.DiskImage;
 import dev.likewise.simulations.sim.Simulation.Mode;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -75,6 +80,23 @@ final class CellScenarios {
                     "The old cell is restored from a backup taken during its split, and the operator aborts that split.",
                     CellScenarios::restoredFromDuringSplit),
             scenario(
+                    "backup-joins-a-cell-recovered-by-import",
+                    "A lost cell is recovered from the archive, and a backup with a later like joins it meanwhile.",
+                    CellScenarios::backupAfterImport),
+            scenario(
+                    "recovery-with-a-second-member",
+                    "Both nodes of a lost cell bootstrap again, and the operator recovers one of them.",
+                    CellScenarios::recoveryWithSecondMember),
+            scenario(
+                    "gateway-knows-a-node-in-the-wrong-cell",
+                    "A node of cell c has joined cell b, and a gateway has its URL when cell c gets users.",
+                    CellScenarios::strayAtGateway),
+            scenario(
+                    "new-nodes-copy-a-damaged-member",
+                    "Both nodes of a new cell copy a member that has lost a register of one of their users.",
+                    PLAN.with(USUAL),
+                    CellScenarios::damagedDonor),
+            scenario(
                     "new-node-with-peers-in-both-halves",
                     "A new cell's first node has peers in both halves of an earlier split, and its name stays usable.",
                     CellScenarios::peersInBothHalves),
@@ -90,6 +112,10 @@ final class CellScenarios {
                     "shard-stalled-during-a-split",
                     "One shard of the old cell cannot deliver its last writes, while the links stay up.",
                     CellScenarios::shardStalled),
+            scenario(
+                    "moved-likes-relayed-after-the-drop",
+                    "A member receives the other half's last likes from its own half, after it has dropped that half.",
+                    CellScenarios::relayedAfterDrop),
             scenario(
                     "member-drops-late",
                     "One member is down while the others drop, and then needs a long time for its own registers.",
@@ -136,7 +162,11 @@ final class CellScenarios {
     }
 
     private static Scenario scenario(String name, String description, Consumer<CellScenarios> play) {
-        return new Scenario(name, description, PLAN, Mode.CELLS, 0, cluster -> {
+        return scenario(name, description, PLAN, play);
+    }
+
+    private static Scenario scenario(String name, String description, Plan plan, Consumer<CellScenarios> play) {
+        return new Scenario(name, description, plan, Mode.CELLS, 0, cluster -> {
             play.accept(new CellScenarios(cluster));
             cluster.converge();
         });
@@ -208,6 +238,26 @@ final class CellScenarios {
         cells.lose(stray);
         cells.retireLost();
         split("a", "c");
+    }
+
+    private void strayAtGateway() {
+        simulation.install(List.of("a"));
+        split("a", "b");
+        SimNode stray = cells.spare(0).orElseThrow();
+        cells.startEmpty(stray, "c", cells.machinesOf("b"), StartMode.JOINING);
+        cluster.await(
+                "the node joins cell b", WAIT_MILLIS, () -> stray.process().cell.isReady());
+        split("a", "c");
+        gateway.configured.put("c", List.of(SimGateway.urlOf(stray)));
+        cluster.run(500);
+
+        List<RegisterKey> likes = likesOf(state("c").held()).limit(20).toList();
+        likes.forEach(like -> gateway.tap(like, true));
+
+        cluster.await(
+                "all taps reach the real cell",
+                WAIT_MILLIS,
+                () -> likes.stream().allMatch(cells.invariants::isPromised));
     }
 
     private void peerInSeparateCell() {
@@ -323,7 +373,76 @@ final class CellScenarios {
         awaitQuietCount();
     }
 
+    private void backupAfterImport() {
+        simulation.install(List.of("a", "b"));
+        Set<RegisterKey> archive = CellInvariants.likesIn(first("b").store());
+        // The other cell's likes keep the recovered node dropping until the backup has joined.
+        likesOf(state("a").held()).limit(SLOW_DROP_LIKES).forEach(archive::add);
+        SimNode second = cells.machinesOf("b").get(1);
+        RegisterKey later = likeOf(state("b").held());
+        writeAt(second, later);
+        DiskImage backup = cells.backUp(second);
+        cells.lose(second);
+        cells.startEmpty(first("b"), "b", List.of(), StartMode.BOOTSTRAP);
+        cluster.run(2_000);
+        cells.importLikes(first("b"), archive);
+        cluster.await(
+                "the import ends",
+                WAIT_MILLIS,
+                () -> first("b").process().cell.count(later.subject()) == SLOW_DROP_LIKES);
+        cluster.require("the node accepts the recovery", cells.recover(first("b")));
+
+        cells.restore(second, backup, "b", false);
+
+        cluster.await("the backup contributes its like", WAIT_MILLIS, () -> {
+            cluster.require(
+                    "the other cell's users are never counted",
+                    gateway.count(later.subject()).orElse(0) <= 1);
+            return cells.invariants.has(first("b").store(), later)
+                    && !state("b").isSplitting();
+        });
+        awaitQuietCount();
+    }
+
+    private void recoveryWithSecondMember() {
+        simulation.install(List.of("a", "b"));
+        List<SimNode> nodes = cells.machinesOf("b");
+        nodes.forEach(node -> cells.startEmpty(node, "b", nodes, StartMode.BOOTSTRAP));
+        cluster.run(3_000);
+
+        if (!cells.recover(first("b"))) {
+            cells.lose(nodes.get(1));
+            cells.retireLost();
+            cluster.require("the only member accepts the recovery", cells.recover(first("b")));
+        }
+
+        awaitSplitAt("an accepted recovery ends", List.of(first("b")));
+    }
+
     // ---- the last writes before a cutover ----
+
+    private void damagedDonor() {
+        simulation.install(List.of("a"));
+        RegisterKey like = likeOf(UserRange.ALL.halfWith(UserRange.ALL.middle()));
+        SimNode intact = cells.machinesOf("a").get(1);
+        writeAt(intact, like);
+        cluster.run(1_000);
+        cells.invariants.disturbed();
+        int number = cluster.world.shardOf(like);
+        ShardReader shard = first("a").store().shard(number);
+        Commit.RegisterWrite loss = new Commit.RegisterWrite(like, shard.register(like), StoredRegister.NONE);
+        first("a").store().commit(List.of(new Commit(number, List.of(loss), Map.of(), List.of(), shard.state())));
+        cluster.isolate(intact.index);
+        join("a", "b");
+        begin("a", "b");
+
+        cluster.healLinks();
+        awaitSplit("a", "b");
+
+        cluster.require(
+                "the new cell has the like",
+                cells.machinesOf("b").stream().allMatch(node -> cells.invariants.has(node.store(), like)));
+    }
 
     private void writeInFlight() {
         simulation.install(List.of("a"));
@@ -372,6 +491,25 @@ final class CellScenarios {
         cluster.require(
                 "the node keeps the like",
                 CellInvariants.likesIn(retired.store()).contains(like));
+    }
+
+    private void relayedAfterDrop() {
+        simulation.install(List.of("a"));
+        join("a", "b");
+        Iterator<RegisterKey> likes =
+                likesOf(UserRange.ALL.halfWith(UserRange.ALL.middle())).iterator();
+        stall(first("b"), first("a"));
+        begin("a", "b");
+        cluster.await("the node cuts over", WAIT_MILLIS, () -> {
+            cells.invariants.write(first("b").process(), likes.next(), true);
+            return state("a").isDropping();
+        });
+
+        stall(cells.machinesOf("a").get(1), first("a"));
+        cluster.run(2_000);
+        cluster.healLinks();
+
+        awaitSplit("a", "b");
     }
 
     private void memberDropsLate() {
@@ -540,11 +678,13 @@ final class CellScenarios {
     }
 
     private static RegisterKey likeOf(UserRange users) {
+        return likesOf(users).findFirst().orElseThrow();
+    }
+
+    private static Stream<RegisterKey> likesOf(UserRange users) {
         return IntStream.iterate(0, user -> user + 1)
                 .mapToObj(user -> RegisterKey.like("p0", "u" + user))
-                .filter(users::contains)
-                .findFirst()
-                .orElseThrow();
+                .filter(users::contains);
     }
 
     private void writeAt(SimNode node, RegisterKey like) {
@@ -576,11 +716,18 @@ final class CellScenarios {
     }
 
     private void awaitSplit(String from, String into) {
-        cluster.await(
+        awaitSplitAt(
                 "the split ends",
-                WAIT_MILLIS,
-                () -> Stream.of(from, into)
+                Stream.of(from, into)
                         .flatMap(cell -> cells.machinesOf(cell).stream())
+                        .toList());
+    }
+
+    private void awaitSplitAt(String expectation, List<SimNode> nodes) {
+        cluster.await(
+                expectation,
+                WAIT_MILLIS,
+                () -> nodes.stream()
                         .allMatch(node -> CellOperator.stateOf(node).name().equals(node.cell)
                                 && !CellOperator.stateOf(node).isSplitting()));
     }

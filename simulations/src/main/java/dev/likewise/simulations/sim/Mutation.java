@@ -81,10 +81,6 @@ interface Mutation {
             return new Detector(Mode.DISASTERS, lastSeed, "");
         }
 
-        static Detector cells() {
-            return new Detector(Mode.CELLS, USUAL_SEEDS, "");
-        }
-
         /** For a mutation that random schedules expose too rarely. */
         static Detector scenario(String name) {
             return new Detector(Mode.RELIABLE_DISKS, 0, name);
@@ -251,6 +247,16 @@ interface Mutation {
     /** Returns the member table by which a gateway, or the node itself, judges whether a node belongs to a map. */
     default MemberTable membersForMap(MemberTable correct, CellMap map) {
         return correct;
+    }
+
+    /** Returns the member table by which a node decides whether it may replace a lost cell. */
+    default MemberTable membersForRecovery(MemberTable correct, ReplicaId node) {
+        return correct;
+    }
+
+    /** Returns whether a gateway sends a node the requests for its cell. */
+    default boolean hasDataOfCell(CellNode node, CellMap known) {
+        return node.hasDataOfCell(known);
     }
 
     /** Returns a gateway's map as a node receives it. */

@@ -45,7 +45,9 @@ enum ReplicaMutation implements Mutation {
     TOMBSTONE_POSITION_TOO_EARLY(BrokenRule.TOMBSTONE_POSITION_TOO_EARLY, Detector.seeds()),
     FOREIGN_WRITES_ACCEPTED(BrokenRule.FOREIGN_WRITES_ACCEPTED, Detector.scenario("write-in-flight-at-cutover")),
     CELL_BOOTSTRAPS_AGAIN(BrokenRule.CELL_BOOTSTRAPS_AGAIN, Detector.scenario("last-data-of-a-cell-is-quarantined")),
-    MOVED_REGISTERS_MERGED(BrokenRule.MOVED_REGISTERS_MERGED, Detector.cells()),
+    MOVED_REGISTERS_MERGED(BrokenRule.MOVED_REGISTERS_MERGED, Detector.scenario("moved-likes-relayed-after-the-drop")),
+    CUTOVER_WITHOUT_COMPARISON(
+            BrokenRule.CUTOVER_WITHOUT_COMPARISON, Detector.scenario("new-nodes-copy-a-damaged-member")),
     COMPARES_WHILE_DROPPING(BrokenRule.COMPARES_WHILE_DROPPING, Detector.scenario("member-drops-late")),
     DIGEST_WITH_TOMBSTONES(BrokenRule.DIGEST_WITH_TOMBSTONES, Detector.seeds()),
     DIGEST_OF_ANY_VECTOR(BrokenRule.DIGEST_OF_ANY_VECTOR, Detector.seeds()),

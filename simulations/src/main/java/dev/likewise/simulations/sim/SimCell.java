@@ -125,11 +125,9 @@ final class SimCell {
 
     /** Runs {@code likewise cells recover --allow-empty}, and returns whether the node has accepted it. */
     boolean recover() {
+        CellIdentity identity = new CellIdentity(node.id, world.mutation.membersForRecovery(gossip.members(), node.id));
         return (isReady() || state().hasMissedCutover())
-                && command(
-                        "recover",
-                        () -> gossip.merge(
-                                node.clock.now(), new CellIdentity(node.id, gossip.members()).recover(refused)));
+                && command("recover", () -> gossip.merge(node.clock.now(), identity.recover(refused)));
     }
 
     /** Passes an operator's request to the split, and returns whether the node has accepted it. */

@@ -135,7 +135,7 @@ final class SimGateway {
         return links.values().stream()
                 .filter(link -> link.ready()
                         && link.node().cell().equals(cell.name())
-                        && link.node().hasDataOfCell(map))
+                        && world.mutation.hasDataOfCell(link.node(), map))
                 .toList();
     }
 

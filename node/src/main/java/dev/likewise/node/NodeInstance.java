@@ -306,6 +306,7 @@ final class NodeInstance implements AutoCloseable {
                 backups.failure(),
                 eraser.scrubFailure(),
                 cell.mismatch(),
+                cell.isEmptyReplacement(),
                 dataWatch.damagedFiles(),
                 writeRecovery.incomplete());
     }

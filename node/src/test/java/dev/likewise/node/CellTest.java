@@ -136,6 +136,7 @@ class CellTest {
         assertThatThrownBy(() -> eu.cell().mergeMap(firstMap(eu, "a", "b"))).hasMessageContaining("has data already");
         assertThatThrownBy(() -> eu.cell().mergeMap(firstMap(eu, "b"))).hasMessageContaining("no users to cell a");
         assertThatThrownBy(() -> eu.cell().mergeMap(foreign)).hasMessageContaining("does not have the data of cell a");
+        assertThat(eu.cell().isEmptyReplacement()).isFalse();
         eu.cell().mergeMap(one);
         assertThatThrownBy(() -> eu.cell().mergeMap(foreign)).hasMessageContaining("another installation");
         CellMap moved = one.withUrls("a", List.of("http://127.0.0.1:2"));
@@ -144,6 +145,20 @@ class CellTest {
 
         assertThat(eu.cell().map()).isEqualTo(moved);
         assertThat(eu.cell().range()).isEqualTo(UserRange.ALL);
+    }
+
+    @Test
+    void foreignGatewayIsOnlyAWarningEvenForACellWithoutLikes() throws Exception {
+        Node eu = bootstrap("a");
+        eu.cell().mergeMap(firstMap(eu, "a"));
+        CellMap foreign = TestCells.firstMap(ReplicaId.of("eu", "other", "1"), "a");
+
+        await().untilAsserted(() -> {
+            assertThatThrownBy(() -> eu.cell().mergeMap(foreign)).hasMessageContaining("another installation");
+            assertThat(eu.view().health().issues())
+                    .anyMatch(issue -> issue.summary().contains("is refusing the cell map"));
+        });
+        assertThat(eu.view().notReady()).isEmpty();
     }
 
     private static HttpResponse<String> call(InetSocketAddress port, String method, String target, String lines) {

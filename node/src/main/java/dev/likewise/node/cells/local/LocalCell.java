@@ -47,7 +47,7 @@ public final class LocalCell implements OwnCell, AutoCloseable {
         }
     }
 
-    private record RefusedMap(CellMap map, String reason, long atNanos) {}
+    private record RefusedMap(CellMap map, String reason, boolean isEmptyReplacement, long atNanos) {}
 
     private final String name;
     private final ShardPlacement placement;
@@ -210,7 +210,9 @@ public final class LocalCell implements OwnCell, AutoCloseable {
             if (mismatch().filter(e.getMessage()::equals).isEmpty()) {
                 LOG.warn("Refusing a gateway's cell map: {}", e.getMessage());
             }
-            refused = Optional.of(new RefusedMap(received, e.getMessage(), System.nanoTime()));
+            boolean isEmptyReplacement =
+                    isFirst && !hasData && received.ancestorOf(name).isPresent();
+            refused = Optional.of(new RefusedMap(received, e.getMessage(), isEmptyReplacement, System.nanoTime()));
             throw e;
         }
     }
@@ -218,6 +220,14 @@ public final class LocalCell implements OwnCell, AutoCloseable {
     /** Returns why this node is refusing the map of a gateway, which therefore cannot use it. Never blocks. */
     public Optional<String> mismatch() {
         return recentlyRefused().map(RefusedMap::reason);
+    }
+
+    /**
+     * Returns whether a gateway expects a cell's data on this node, which is empty and has never been part of a cell.
+     * Any other {@link #mismatch} may be the mistake of a foreign gateway. Never blocks.
+     */
+    public boolean isEmptyReplacement() {
+        return recentlyRefused().filter(RefusedMap::isEmptyReplacement).isPresent();
     }
 
     @Override

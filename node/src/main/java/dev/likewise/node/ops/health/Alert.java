@@ -457,6 +457,21 @@ public enum Alert {
                 "the-data-directory-is-gone");
     }
 
+    /** Creates the critical variant of {@link Notice#CELL_MISMATCH} for a node that has restarted empty. */
+    static HealthIssue cellDataMissing(String node, String advice) {
+        return new HealthIssue(
+                "",
+                CRITICAL,
+                List.of(node),
+                node + " is empty and cannot serve the users of its cell",
+                "Unless another node has the cell's data, these users get 503.",
+                AT_RISK,
+                "Their likes exist only on the cell's other disks, in backups or in the archive, so keep those.",
+                advice,
+                List.of(),
+                "a-node-of-a-cell-has-restarted-empty");
+    }
+
     private static String format(String template, Object... values) {
         var next = List.of(values).iterator();
         return PLACEHOLDER

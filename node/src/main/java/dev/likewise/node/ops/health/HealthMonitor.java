@@ -67,6 +67,7 @@ public final class HealthMonitor implements AutoCloseable {
      * @param scrubFailure why the last scrub failed
      * @param damagedFiles one message for each missing or truncated store file
      * @param cellMismatch why the node is refusing the cell map of a gateway
+     * @param isEmptyReplacement whether it does so because it has started empty in place of its cell
      * @param incompleteRecoveries the recoveries from quarantined stores that are failing or have skipped writes
      */
     public record NodeState(
@@ -83,6 +84,7 @@ public final class HealthMonitor implements AutoCloseable {
             Optional<String> backupFailure,
             Optional<String> scrubFailure,
             Optional<String> cellMismatch,
+            boolean isEmptyReplacement,
             List<String> damagedFiles,
             List<String> incompleteRecoveries) {
         List<String> linked() {

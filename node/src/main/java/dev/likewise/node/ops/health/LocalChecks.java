@@ -88,7 +88,11 @@ final class LocalChecks {
         checkBackups(facts);
         facts.scrubFailure()
                 .ifPresent(why -> issues.add(Notice.SCRUB_FAILED.issue(node, why, List.of(diskSpaceStep()))));
-        facts.cellMismatch().ifPresent(why -> issues.add(Notice.CELL_MISMATCH.issue(node, why, List.of())));
+        facts.cellMismatch()
+                .map(why -> facts.isEmptyReplacement()
+                        ? Alert.cellDataMissing(node, why)
+                        : Notice.CELL_MISMATCH.issue(node, why, List.of()))
+                .ifPresent(issues::add);
         facts.rateLimitHint().ifPresent(hint -> {
             issues.add(Notice.SHARED_RATE_LIMIT.issue(node, hint, List.of()));
             warnings.add(hint);

@@ -10,6 +10,7 @@ import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.api.Health;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.disk.Trees;
@@ -234,7 +235,10 @@ class CellIdentityTest {
         assertThat(user.status("/v1/export")).isEqualTo(503);
         assertThat(empty.cell().hasData()).isFalse();
         await().untilAsserted(() -> assertThat(empty.view().health().issues())
-                .anyMatch(issue -> issue.summary().contains("is refusing the cell map")));
+                .anyMatch(issue -> issue.summary().contains("cannot serve the users of its cell")));
+        assertThat(empty.view().health())
+                .extracting(Health::level, Health::danger)
+                .containsExactly(Health.Level.CRITICAL, Health.Danger.AT_RISK);
     }
 
     @Test

@@ -76,6 +76,7 @@ class ChecksTest {
                                 none,
                                 none,
                                 none,
+                                false,
                                 List.of(),
                                 List.of()),
                         Instant.EPOCH)

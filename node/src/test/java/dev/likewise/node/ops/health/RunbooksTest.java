@@ -28,7 +28,7 @@ class RunbooksTest {
         return Stream.of(
                         Stream.of(Alert.values()).map(alert -> alert.issue(List.of(), "", List.of(), "a", "b", "c")),
                         Stream.of(Notice.values()).map(notice -> notice.issue("a", List.of())),
-                        Stream.of(Alert.dataDirectoryGone("a", "", List.of())))
+                        Stream.of(Alert.dataDirectoryGone("a", "", List.of()), Alert.cellDataMissing("a", "")))
                 .flatMap(issues -> issues);
     }
 

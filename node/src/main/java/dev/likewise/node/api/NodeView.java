@@ -146,6 +146,11 @@ public interface NodeView extends ServerView {
             return state.equals("up");
         }
 
+        /** Returns whether the peer is reachable, but one side has rejected the other. */
+        public boolean isRefused() {
+            return state.equals("refused");
+        }
+
         /** Returns whether the peer's id is known. The lag of a peer that has never connected is unknown. */
         public boolean isIdentified() {
             return replica.indexOf('/') >= 0;

@@ -457,6 +457,21 @@ public enum Alert {
                 "the-data-directory-is-gone");
     }
 
+    /** Creates the variant of {@link #LINK_DOWN} for a failed handshake with a peer that is not a member. */
+    static HealthIssue linkRefused(String node, String address, String reason, List<Step> steps) {
+        return new HealthIssue(
+                LINK_DOWN.title(),
+                LINK_DOWN.level,
+                List.of(node),
+                format(LINK_DOWN.summary, node, address),
+                "This address is configured as a peer and is reachable, but the handshake failed: " + reason,
+                SAFE,
+                "Both sides keep their likes, and exchange none over this link.",
+                "Correct the configuration of this node or of the peer.",
+                steps,
+                LINK_DOWN.title().toLowerCase(Locale.ROOT));
+    }
+
     /** Creates the critical variant of {@link Notice#CELL_MISMATCH} for a node that has restarted empty. */
     static HealthIssue cellDataMissing(String node, String advice) {
         return new HealthIssue(

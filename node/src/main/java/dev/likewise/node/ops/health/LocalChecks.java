@@ -294,7 +294,12 @@ final class LocalChecks {
         for (PeerStatus peer : facts.peers()) {
             boolean belongsToMember = facts.members().active().stream()
                     .anyMatch(member -> facts.members().get(member).gossip().contains(peer.address()));
-            if (!peer.isIdentified() && !belongsToMember) {
+            if (peer.isIdentified() || belongsToMember) {
+                continue;
+            }
+            if (peer.isRefused()) {
+                issues.add(Alert.linkRefused(node, peer.address(), peer.reason(), peers));
+            } else {
                 String detail =
                         "This address is configured as a peer, but no node has responded there: " + peer.reason();
                 add(Alert.LINK_DOWN, detail, peers, node, peer.address());

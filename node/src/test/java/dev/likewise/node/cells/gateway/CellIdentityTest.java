@@ -117,7 +117,11 @@ class CellIdentityTest {
         split(a(), c);
         await().until(gateway.client()::isMapConverged);
 
-        awaitRefusal(nodes.start(config("c-2", b)), "correct --peer or --cell");
+        Node misdirected = nodes.start(config("c-2", b));
+        awaitRefusal(misdirected, "correct --peer or --cell");
+        await().untilAsserted(() -> assertThat(misdirected.view().health().toString())
+                .contains("the handshake failed", "correct --peer or --cell")
+                .doesNotContain("network", "no node has responded"));
         nodes.stop("c-2");
         Node corrected = join("c-2", c);
 

@@ -148,7 +148,11 @@ public final class Follower {
         }
         if (!page.missingCells().equals(missingCells)) {
             missingCells = page.missingCells();
-            LOG.warn("Cells whose changes are delayed: {}", missingCells.isEmpty() ? "none" : missingCells);
+            if (missingCells.isEmpty()) {
+                LOG.info("Receiving changes from all cells again");
+            } else {
+                LOG.warn("Cells whose changes are delayed: {}", missingCells);
+            }
         }
         if (!page.more() && !missingCells.isEmpty()) {
             // Let the lag grow, so that the lag alert reveals the missing cell.

@@ -3,6 +3,10 @@ package dev.likewise.cli.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.likewise.cli.client.CallerIdentity;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.consumer.MaterializedView.DeltaCause;
@@ -27,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** A follower and its view, against a gateway over real cells. */
 @Slow
@@ -36,6 +41,8 @@ class CellsFollowerTest {
 
     private final ConcurrentLinkedQueue<LikeDelta> moves = new ConcurrentLinkedQueue<>();
     private final MeterRegistry meters = new SimpleMeterRegistry();
+    private final Logger logger = (Logger) LoggerFactory.getLogger(Follower.class);
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private TestCells cells;
     private Gateway gateway;
     private Follower follower;
@@ -44,6 +51,9 @@ class CellsFollowerTest {
     @BeforeEach
     void makeCells() {
         cells = new TestCells(dir);
+        log.start();
+        logger.setLevel(Level.INFO);
+        logger.addAppender(log);
     }
 
     @AfterEach
@@ -52,6 +62,8 @@ class CellsFollowerTest {
             follower.stop();
             running.join();
         } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
             cells.close();
         }
     }
@@ -85,6 +97,12 @@ class CellsFollowerTest {
         awaitSum(30);
         assertThat(moves).hasSize(30);
         assertThat(exports()).isEqualTo(1);
+        follower.stop();
+        running.join();
+        assertThat(log.list)
+                .map(Object::toString)
+                .containsSubsequence(
+                        "[WARN] Cells whose changes are delayed: b", "[INFO] Receiving changes from all cells again");
     }
 
     @Test

@@ -57,6 +57,10 @@ final class LocalChecks {
     private final List<String> warnings = new ArrayList<>();
     private double mismatches;
     private Instant mismatchShownUntil = Instant.MIN;
+    /** Whether this node had no sibling to wait for, and none has caught up since. */
+    private boolean isAlone;
+
+    private long aloneUntilTicks = Long.MIN_VALUE;
 
     LocalChecks(NodeConfig config, Machine machine, MetricSamples samples, Supervisor supervisor) {
         this.supervisor = supervisor;
@@ -256,9 +260,7 @@ final class LocalChecks {
         }
         boolean waits =
                 facts.region().acks().equals("region") && facts.members().siblingsInCell(facts.self()) > 0;
-        double singleDiskShare = siblings.stream().anyMatch(SiblingStatus::inSync)
-                ? share("likewise_taps_durable_total", "durability", "node")
-                : 1;
+        double singleDiskShare = singleDiskShare(waits, siblings.stream().anyMatch(SiblingStatus::inSync));
         if (waits && facts.notReady().isEmpty() && singleDiskShare > Threshold.SINGLE_DISK_SHARE.value()) {
             add(Alert.DURABILITY_DEGRADED, "", peers, node, Formats.percent(singleDiskShare));
         }
@@ -266,6 +268,18 @@ final class LocalChecks {
         if (failed > Threshold.FAILED_FORWARD_SHARE.value()) {
             add(Alert.FORWARDS_FAILING, "", peers, node, Formats.percent(failed));
         }
+    }
+
+    /** Ignores the counters while they include taps from before the first sibling caught up, since it has them now. */
+    private double singleDiskShare(boolean waits, boolean anyInSync) {
+        if (!waits || isAlone) {
+            aloneUntilTicks = samples.latestTicks();
+            isAlone = !anyInSync;
+        }
+        if (!anyInSync) {
+            return 1;
+        }
+        return samples.oldestTicks() > aloneUntilTicks ? share("likewise_taps_durable_total", "durability", "node") : 0;
     }
 
     /**

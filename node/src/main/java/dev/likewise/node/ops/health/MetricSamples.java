@@ -38,6 +38,14 @@ public final class MetricSamples {
         }
     }
 
+    long oldestTicks() {
+        return window.getFirst().ticks();
+    }
+
+    long latestTicks() {
+        return window.getLast().ticks();
+    }
+
     /** Returns the latest samples of a metric. */
     List<MetricSample> all(String name) {
         return window.getLast().all(name);

@@ -17,6 +17,7 @@ import dev.likewise.node.ops.health.HealthReport.Machine;
 import dev.likewise.node.ops.health.MetricSamples.MetricSample;
 import dev.likewise.node.runtime.engine.Availability.Cause;
 import dev.likewise.node.work.Supervisor;
+import dev.likewise.replication.region.Region.SiblingStatus;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
@@ -41,6 +42,7 @@ class ChecksTest {
     private final MetricSamples samples = new MetricSamples();
     private final Supervisor supervisor = new Supervisor();
     private final LocalChecks checks = new LocalChecks(CONFIG, machine(US), samples, supervisor);
+    private List<SiblingStatus> siblings = List.of();
 
     private static Machine machine(ReplicaId replica) {
         return new Machine(replica.fullName(), "url", "--admin url", new Step("where", "start " + replica.node()));
@@ -59,7 +61,7 @@ class ChecksTest {
     }
 
     private List<HealthIssue> own(Optional<String> notReady, Cause cause, ReplicaId... members) {
-        RegionStatus region = new RegionStatus("region", List.of());
+        RegionStatus region = new RegionStatus("region", siblings);
         Optional<String> none = Optional.empty();
         return checks.evaluate(
                         new NodeState(
@@ -158,6 +160,23 @@ class ChecksTest {
                 .containsExactly(
                         tuple("worker sync of us/us-1 has stopped", "StackOverflowError: deep"),
                         tuple("worker erasure of us/us-1 has failed", "OutOfMemoryError: Java heap space"));
+    }
+
+    @Test
+    void tapsFromBeforeTheFirstSiblingCaughtUpAreNotAtRisk() {
+        String taps = "_taps_durable_total durability=node ?";
+        samples.add(0, List.of());
+        assertThat(own(US)).isEmpty();
+        samples.add(3_000, metrics(taps, "500"));
+        assertThat(own(US, US_2)).extracting(HealthIssue::danger).containsExactly(Danger.AT_RISK);
+
+        siblings = List.of(new SiblingStatus(US_2.toString(), true, true));
+        assertThat(own(US, US_2)).isEmpty();
+        samples.add(62_000, metrics(taps, "600"));
+        assertThat(own(US, US_2)).isEmpty();
+
+        samples.add(65_000, metrics(taps, "700"));
+        assertThat(own(US, US_2)).extracting(HealthIssue::danger).containsExactly(Danger.AT_RISK);
     }
 
     @Test

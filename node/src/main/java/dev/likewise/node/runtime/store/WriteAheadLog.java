@@ -58,6 +58,9 @@ final class WriteAheadLog implements AutoCloseable {
     /** Keeps a segment open while it is being synced. Acquired after the log's own lock. */
     private final Object syncLock = new Object();
 
+    /** Keeps {@link #files} from listing a segment that is being deleted, which would look like a lost file. */
+    private final Object deletionLock = new Object();
+
     /** Null until the next append creates a segment. Replaced under both locks. */
     private Segment current;
 
@@ -235,8 +238,10 @@ final class WriteAheadLog implements AutoCloseable {
                     : List.copyOf(segments.headMap(kept).keySet());
         }
         for (long segment : obsolete) {
-            Files.deleteIfExists(path(segment));
-            segments.remove(segment);
+            synchronized (deletionLock) {
+                Files.deleteIfExists(path(segment));
+                segments.remove(segment);
+            }
         }
     }
 
@@ -251,7 +256,10 @@ final class WriteAheadLog implements AutoCloseable {
     /** Returns the name and size of each segment. */
     Map<String, Long> files() {
         Map<String, Long> files = new TreeMap<>();
-        segments.forEach((first, size) -> files.put(path(first).getFileName().toString(), size));
+        synchronized (deletionLock) {
+            segments.forEach(
+                    (first, size) -> files.put(path(first).getFileName().toString(), size));
+        }
         return files;
     }
 

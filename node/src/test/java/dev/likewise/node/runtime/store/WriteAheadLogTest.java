@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,6 +53,28 @@ class WriteAheadLogTest {
         for (long checkpoint = 0; checkpoint <= 10; checkpoint++) {
             assertThat(replay(checkpoint)).isEqualTo(records(checkpoint + 1, 8));
         }
+    }
+
+    @Test
+    void segmentIsNotListedOnceItsFileIsDeleted() throws Exception {
+        long last = 150;
+        for (long record = 9; record <= last; record++) {
+            log.append(changes(record));
+        }
+        FutureTask<Void> deletion = new FutureTask<>(() -> {
+            log.deleteUpTo(last);
+            return null;
+        });
+        Set<String> names = log.files().keySet();
+        new Thread(deletion).start();
+
+        for (String name : names) {
+            while (Files.exists(dir.resolve(name)) && !deletion.isDone()) {
+                Thread.onSpinWait();
+            }
+            assertThat(log.files().containsKey(name)).as(name).isEqualTo(Files.exists(dir.resolve(name)));
+        }
+        deletion.get();
     }
 
     @Test

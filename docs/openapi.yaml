@@ -2802,13 +2802,7 @@ paths:
         content:
           application/json:
             schema:
-              type: object
-              additionalProperties: false
-              properties:
-                allow_empty:
-                  description: Whether to proceed although the node has no data.
-                  type: boolean
-                  default: false
+              $ref: "#/components/schemas/RecoveryRequest"
       responses:
         "200":
           description: The node serves the cell, and deletes the other users in the background.
@@ -4750,6 +4744,14 @@ components:
             type: string
             pattern: "^https?://[^/?#@ ]+$"
             examples: ["http://b-eu:7080"]
+    RecoveryRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        allow_empty:
+          description: Whether to proceed although the node has no data.
+          type: boolean
+          default: false
     Split:
       type: object
       required: [step, from, into, waits_for, scanned, idle_seconds]

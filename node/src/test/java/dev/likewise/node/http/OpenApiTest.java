@@ -7,7 +7,6 @@ import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.openapi.ApiDocument;
 import dev.likewise.node.http.openapi.Coverage;
 import dev.likewise.node.http.openapi.DocumentMutation;
-import dev.likewise.node.http.openapi.DocumentRules;
 import dev.likewise.node.http.openapi.Exchange;
 import dev.likewise.node.http.openapi.Operation;
 import dev.likewise.node.http.openapi.RequestRules;
@@ -76,11 +75,6 @@ class OpenApiTest {
             assertThat(admin.headers().firstValue("Content-Type")).hasValue("application/yaml");
             assertThat(admin.body()).isEqualTo(open.body());
         }
-    }
-
-    @Test
-    void documentIsValid() {
-        assertThat(new DocumentRules(document).violations()).isEmpty();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.likewise.simulations.chaos.check;
 
+import dev.likewise.crdt.UserRange;
 import dev.likewise.simulations.chaos.check.IndexedHistory.Pair;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,12 +17,23 @@ final class FeedChecks {
     private final IndexedHistory history;
     private final Verdict.Builder verdict;
 
+    /** The users of each cell at the end of the run; empty if there was no split. */
+    private final Map<String, UserRange> cells = new HashMap<>();
+
     /** The changes that a consumer has read between one start and the next. */
     private record Pass(HistoryEvent.Follow start, List<HistoryEvent.ChangeObserved> changes) {}
+
+    /** The writes of one origin and shard that belong to one cell. */
+    private record Log(String originAndShard, UserRange cell) {}
 
     FeedChecks(IndexedHistory history, Verdict.Builder verdict) {
         this.history = history;
         this.verdict = verdict;
+        for (HistoryEvent.CutOver split : history.all(HistoryEvent.CutOver.class)) {
+            UserRange whole = cells.getOrDefault(split.from(), UserRange.ALL);
+            cells.put(split.from(), whole.halfWith(whole.from()));
+            cells.put(split.into(), whole.halfWith(whole.middle()));
+        }
     }
 
     void check() {
@@ -49,10 +61,13 @@ final class FeedChecks {
         }
     }
 
-    /** An id is {@code origin:shard.record.row}. */
+    /**
+     * An id is {@code origin:shard.record.row}. Both halves of a split have the same logs, and a gateway reads each
+     * half's users with a separate cursor, so writes are ordered only within a cell.
+     */
     private void requireOnceAndInOrder(Pass pass) {
         Set<String> seen = new HashSet<>();
-        Map<String, long[]> lastOfLog = new HashMap<>();
+        Map<Log, long[]> lastOfLog = new HashMap<>();
         for (HistoryEvent.ChangeObserved change : pass.changes()) {
             String id = change.id();
             if (!id.isEmpty()) {
@@ -61,7 +76,7 @@ final class FeedChecks {
                 long[] position = Arrays.stream(id.substring(dot + 1).split("\\.", -1))
                         .mapToLong(Long::parseLong)
                         .toArray();
-                long[] last = lastOfLog.put(id.substring(0, dot), position);
+                long[] last = lastOfLog.put(new Log(id.substring(0, dot), cellOf(change.user())), position);
                 verdict.require(
                         last == null || Arrays.compare(last, position) <= 0,
                         "%s read %s after a later write of that log",
@@ -69,6 +84,13 @@ final class FeedChecks {
                         id);
             }
         }
+    }
+
+    private UserRange cellOf(String user) {
+        return cells.values().stream()
+                .filter(users -> users.contains(UserRange.positionOf(user)))
+                .findFirst()
+                .orElse(UserRange.ALL);
     }
 
     private void requireStableIds() {

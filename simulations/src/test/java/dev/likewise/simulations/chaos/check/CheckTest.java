@@ -2,13 +2,17 @@ package dev.likewise.simulations.chaos.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.UserRange;
 import dev.likewise.simulations.chaos.check.HistoryEvent.Clocks;
 import dev.likewise.simulations.chaos.check.HistoryEvent.OperationResult;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the checks. Each test changes, removes or adds one line of a valid history, as a node that violates a guarantee
@@ -354,6 +358,27 @@ class CheckTest {
         assertThat(brokenInFeed(with(change("us:1.9.0", "q", "s", false, V1))))
                 .as("another shard")
                 .isEmpty();
+    }
+
+    /** After two splits, cell a has the first quarter of the users, c the second, and b the rest. */
+    @ParameterizedTest
+    @CsvSource({"0, 0, 1", "1, 1, 1", "2, 3, 1", "1, 0, 0", "1, 2, 0"})
+    void requiresLogOrderWithinEachCell(int firstQuarter, int secondQuarter, int violations) {
+        assertThat(brokenInFeed(with(
+                        new HistoryEvent.CellsStarted(),
+                        new HistoryEvent.CutOver("a", "b", 1),
+                        change("us:1.2.0", "r", userInQuarter(firstQuarter), false, V2),
+                        change("us:1.1.0", "r", userInQuarter(secondQuarter), false, V1),
+                        new HistoryEvent.CutOver("a", "c", 2))))
+                .hasSize(violations);
+    }
+
+    private static String userInQuarter(int quarter) {
+        return IntStream.range(0, 100)
+                .mapToObj(i -> "user-" + i)
+                .filter(user -> 4 * UserRange.positionOf(user) / UserRange.POSITIONS == quarter)
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test

@@ -94,10 +94,11 @@ public final class CellClient implements AutoCloseable {
         return subscriptions.posts();
     }
 
-    /** Returns whether the gateway has a cell map, and every linked node has the same one. */
+    /** Returns whether the gateway has a cell map, has subscribed under it, and every linked node has the same one. */
     public boolean isMapConverged() {
         CellMap map = cells.map();
         return map.isComplete()
+                && subscriptions.areConfirmed()
                 && cells.links().all().stream()
                         .allMatch(link ->
                                 !link.isUp() || link.nodeState().node().map().equals(map));

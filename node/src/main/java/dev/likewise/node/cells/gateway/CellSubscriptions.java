@@ -88,6 +88,19 @@ final class CellSubscriptions {
                 .count();
     }
 
+    /** Returns whether each reachable cell has confirmed all subscriptions. */
+    synchronized boolean areConfirmed() {
+        return cells.map().cells().stream()
+                .filter(cell -> cells.nearest(cell) != null)
+                .allMatch(cell -> {
+                    Source source = sources.get(cell.name());
+                    return source != null
+                            && source.isActive()
+                            && source.range.equals(cell.range())
+                            && source.calls == 0;
+                });
+    }
+
     /** See {@link dev.likewise.node.api.Reads#follow}. */
     synchronized void follow(Watched topic, String id, boolean subscribe) {
         Interest interest = new Interest(topic, id);

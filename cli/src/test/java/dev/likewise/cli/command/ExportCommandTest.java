@@ -8,15 +8,19 @@ import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.FakeNode.Request;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.api.CellStatus;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.json.JsonText;
 import dev.likewise.node.runtime.store.Tampering;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
@@ -28,6 +32,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -226,10 +231,9 @@ class ExportCommandTest {
     }
 
     private static Reply cells(FakeNode node, boolean split) {
-        return Reply.json("""
-                {"cell":"a","range":{"from":0,"to":%d},"splitting":false,"version":1,
-                "cells":[{"name":"a","version":1,"from":0,"urls":["%s"]}]}
-                """.formatted(split ? UserRange.ALL.middle() : UserRange.POSITIONS, node.url()));
+        CellMap map = CellMap.even(Map.of("a", List.of(node.url())), cell -> Set.of(ReplicaId.of("us", "us-1", "a")));
+        UserRange range = split ? new UserRange(0, UserRange.ALL.middle()) : UserRange.ALL;
+        return Reply.json(JsonText.of(new CellStatus("a", range, false, map.version(), map.entries())));
     }
 
     @ParameterizedTest

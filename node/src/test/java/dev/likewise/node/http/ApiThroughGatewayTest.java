@@ -197,6 +197,7 @@ class ApiThroughGatewayTest {
     class HttpCountersViaGateway extends HttpCountersTest {}
 
     @Nested
+    @Except("readsBeyondTheQueueLimitAreShed: a gateway's reads hold no thread, and ColdPagesTest covers their budget")
     class DrainViaGateway extends DrainTest {}
 
     @Nested

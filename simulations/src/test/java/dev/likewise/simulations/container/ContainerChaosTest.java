@@ -17,7 +17,6 @@ import dev.likewise.simulations.chaos.check.Recorder;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Tag;
@@ -54,7 +53,7 @@ class ContainerChaosTest {
 
         IndexedHistory history = new IndexedHistory(HistoryFile.read(file));
         assertThat(HistoryFile.read(file)).anyMatch(HistoryEvent.FaultInjected.class::isInstance);
-        assertThat(EnumSet.allOf(Check.class))
+        assertThat(Check.of(history))
                 .extracting(check -> check.evaluate(history))
                 .allSatisfy(verdict ->
                         assertThat(verdict.violations()).as(verdict.invariant()).isEmpty())

@@ -1,6 +1,7 @@
 package dev.likewise.simulations.chaos;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.simulations.chaos.Cluster.Site;
 import dev.likewise.simulations.chaos.check.HistoryEvent;
 import java.net.http.HttpResponse;
@@ -138,13 +139,15 @@ final class FeedConsumer {
 
     private void record(Site server, String line) {
         JsonNode change = Http.json(line);
+        String user = change.path("user").asText("");
         context.recorder()
                 .add(new HistoryEvent.ChangeObserved(
                         name,
                         server.name(),
                         change.path("event_id").asText(""),
                         change.path("post").asText(),
-                        change.path("user").asText(""),
+                        user,
+                        (double) UserRange.positionOf(user) / UserRange.POSITIONS,
                         change.path("liked").asBoolean(),
                         change.path("version").asText()));
     }

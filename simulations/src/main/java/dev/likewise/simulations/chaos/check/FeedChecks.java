@@ -1,6 +1,5 @@
 package dev.likewise.simulations.chaos.check;
 
-import dev.likewise.crdt.UserRange;
 import dev.likewise.simulations.chaos.check.IndexedHistory.Pair;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,21 +17,27 @@ final class FeedChecks {
     private final Verdict.Builder verdict;
 
     /** The users of each cell at the end of the run; empty if there was no split. */
-    private final Map<String, UserRange> cells = new HashMap<>();
+    private final Map<String, Range> cells = new HashMap<>();
 
     /** The changes that a consumer has read between one start and the next. */
     private record Pass(HistoryEvent.Follow start, List<HistoryEvent.ChangeObserved> changes) {}
 
+    /** A half-open range of user positions. */
+    private record Range(double from, double to) {
+        static final Range ALL = new Range(0, 1);
+    }
+
     /** The writes of one origin and shard that belong to one cell. */
-    private record Log(String originAndShard, UserRange cell) {}
+    private record Log(String originAndShard, Range cell) {}
 
     FeedChecks(IndexedHistory history, Verdict.Builder verdict) {
         this.history = history;
         this.verdict = verdict;
         for (HistoryEvent.CutOver split : history.all(HistoryEvent.CutOver.class)) {
-            UserRange whole = cells.getOrDefault(split.from(), UserRange.ALL);
-            cells.put(split.from(), whole.halfWith(whole.from()));
-            cells.put(split.into(), whole.halfWith(whole.middle()));
+            Range whole = cells.getOrDefault(split.from(), Range.ALL);
+            double middle = (whole.from() + whole.to()) / 2;
+            cells.put(split.from(), new Range(whole.from(), middle));
+            cells.put(split.into(), new Range(middle, whole.to()));
         }
     }
 
@@ -76,7 +81,7 @@ final class FeedChecks {
                 long[] position = Arrays.stream(id.substring(dot + 1).split("\\.", -1))
                         .mapToLong(Long::parseLong)
                         .toArray();
-                long[] last = lastOfLog.put(new Log(id.substring(0, dot), cellOf(change.user())), position);
+                long[] last = lastOfLog.put(new Log(id.substring(0, dot), cellOf(change.userPosition())), position);
                 verdict.require(
                         last == null || Arrays.compare(last, position) <= 0,
                         "%s read %s after a later write of that log",
@@ -86,11 +91,11 @@ final class FeedChecks {
         }
     }
 
-    private UserRange cellOf(String user) {
+    private Range cellOf(double position) {
         return cells.values().stream()
-                .filter(users -> users.contains(UserRange.positionOf(user)))
+                .filter(users -> users.from() <= position && position < users.to())
                 .findFirst()
-                .orElse(UserRange.ALL);
+                .orElse(Range.ALL);
     }
 
     private void requireStableIds() {

@@ -145,9 +145,17 @@ public sealed interface HistoryEvent {
      * A line of the change feed or of an export.
      *
      * @param id the {@code event_id}; empty in an export
+     * @param userPosition the user's place in the range that the cells divide, from 0 inclusive to 1 exclusive
      */
     record ChangeObserved(
-            String follower, String node, String id, String post, String user, boolean liked, String version)
+            String follower,
+            String node,
+            String id,
+            String post,
+            String user,
+            double userPosition,
+            boolean liked,
+            String version)
             implements HistoryEvent {}
 
     /**

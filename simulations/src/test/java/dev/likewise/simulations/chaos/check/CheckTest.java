@@ -2,14 +2,12 @@ package dev.likewise.simulations.chaos.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.UserRange;
 import dev.likewise.simulations.chaos.check.HistoryEvent.Clocks;
 import dev.likewise.simulations.chaos.check.HistoryEvent.OperationResult;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -102,7 +100,7 @@ class CheckTest {
 
     private static HistoryEvent.ChangeObserved change(
             String id, String post, String user, boolean liked, String version) {
-        return new HistoryEvent.ChangeObserved("follower", "us", id, post, user, liked, version);
+        return new HistoryEvent.ChangeObserved("follower", "us", id, post, user, 0, liked, version);
     }
 
     /** Returns the guarantees that a history violates. */
@@ -362,23 +360,15 @@ class CheckTest {
 
     /** After two splits, cell a has the first quarter of the users, c the second, and b the rest. */
     @ParameterizedTest
-    @CsvSource({"0, 0, 1", "1, 1, 1", "2, 3, 1", "1, 0, 0", "1, 2, 0"})
-    void requiresLogOrderWithinEachCell(int firstQuarter, int secondQuarter, int violations) {
+    @CsvSource({"0, 0.2, 1", "0.25, 0.4, 1", "0.5, 0.9, 1", "0.25, 0.2, 0", "0.4, 0.5, 0"})
+    void requiresLogOrderWithinEachCell(double first, double second, int violations) {
         assertThat(brokenInFeed(with(
                         new HistoryEvent.CellsStarted(),
                         new HistoryEvent.CutOver("a", "b", 1),
-                        change("us:1.2.0", "r", userInQuarter(firstQuarter), false, V2),
-                        change("us:1.1.0", "r", userInQuarter(secondQuarter), false, V1),
+                        new HistoryEvent.ChangeObserved("follower", "us", "us:1.2.0", "r", "x", first, false, V2),
+                        new HistoryEvent.ChangeObserved("follower", "us", "us:1.1.0", "r", "y", second, false, V1),
                         new HistoryEvent.CutOver("a", "c", 2))))
                 .hasSize(violations);
-    }
-
-    private static String userInQuarter(int quarter) {
-        return IntStream.range(0, 100)
-                .mapToObj(i -> "user-" + i)
-                .filter(user -> 4 * UserRange.positionOf(user) / UserRange.POSITIONS == quarter)
-                .findFirst()
-                .orElseThrow();
     }
 
     @Test

@@ -40,7 +40,7 @@ class HistoryFileTest {
                 new HistoryEvent.CountPushed("us-1", "us", "p", 5, 1),
                 new HistoryEvent.Watch("us-1", "us", "p", 0, 6, true),
                 new HistoryEvent.Follow("pages-us", true),
-                new HistoryEvent.ChangeObserved("pages-us", "us", "x:0.1.0", "p", "u", false, "01@us/us-1/a"),
+                new HistoryEvent.ChangeObserved("pages-us", "us", "x:0.1.0", "p", "u", 0.25, false, "01@us/us-1/a"),
                 new HistoryEvent.FaultInjected("partition", "LINKS", "us and eu", Clocks.SKEWED, 1, 2),
                 new HistoryEvent.DiskLost("us", 3, 4),
                 new HistoryEvent.Converged("us", "p", 1, List.of("u")),

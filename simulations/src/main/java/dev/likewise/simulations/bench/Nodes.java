@@ -305,8 +305,7 @@ final class Nodes implements Server {
     /** Returns whether all nodes currently have the counts of this traffic. */
     boolean countsMatch(Traffic traffic) {
         List<String> posts = traffic.posts();
-        return posts.isEmpty()
-                || all.stream().allMatch(node -> traffic.matches(0, counts(node.client(), traffic, posts)));
+        return all.stream().allMatch(node -> traffic.matches(0, counts(node.client(), traffic, posts)));
     }
 
     /**
@@ -334,6 +333,9 @@ final class Nodes implements Server {
     }
 
     static List<Long> counts(NodeClient client, Traffic traffic, List<String> posts) {
+        if (posts.isEmpty()) {
+            return List.of();
+        }
         var counts = client.freshCounts(CallerIdentity.ANONYMOUS, posts, traffic.isComments())
                 .value()
                 .posts();

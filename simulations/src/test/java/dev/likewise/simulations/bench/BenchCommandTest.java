@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
 @Slow
@@ -133,9 +135,23 @@ class BenchCommandTest {
         assertThat(data).isEmptyDirectory();
     }
 
+    /** The excluded workloads have tests of their own. */
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.MATCH_NONE,
+            names = {"SCATTERED_PIPELINED|BATCH|SOCKET|SKEWED", "COMMENT_.*", "SOAK|RESTART|FAILOVER|SPLIT"})
+    void workloadEndsWithCorrectCounts(Workload workload) throws IOException {
+        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
+
+        Result result = runBriefly(workload, 2_000, new ArrayList<>());
+
+        assertThat(result.countsAreCorrect()).isTrue();
+        assertThat(mapper.<JsonNode>valueToTree(result.json().get("contenders"))).isNotEmpty();
+    }
+
     private Result runBriefly(Workload workload, int likes, List<String> notes) throws IOException {
         String arguments = "--dir=" + data + " --stores=" + home + " --likes=" + likes
-                + " --posts=1000 --turn=100ms --soak=100ms --rounds=1 --warm-up=0s --connections=2";
+                + " --posts=1000 --heal-taps=10000 --turn=100ms --soak=100ms --rounds=1 --warm-up=0s --connections=2";
         BenchOptions options = CommandLine.populateCommand(new BenchOptions(), arguments.split(" "));
         try (Testbed testbed = new Testbed(options, notes::add)) {
             return Workloads.run(workload, testbed, options);

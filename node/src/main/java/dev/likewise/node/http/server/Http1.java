@@ -22,7 +22,6 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.netty.handler.flush.FlushConsolidationHandler;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -68,11 +67,7 @@ final class Http1 extends HttpRequestDecoder {
 
     static Http1 addTo(ChannelPipeline pipeline, Connection connection) {
         Http1 decoder = new Http1(connection, connection.server().limits());
-        pipeline.addLast(
-                new FlushConsolidationHandler(),
-                decoder,
-                decoder.new Encoder(),
-                new RequestHandler(connection, () -> true));
+        pipeline.addLast(decoder, decoder.new Encoder(), new RequestHandler(connection, () -> true));
         return decoder;
     }
 
@@ -80,7 +75,6 @@ final class Http1 extends HttpRequestDecoder {
     static void upgrade(ChannelPipeline pipeline, Connection connection, WebSocket socket) {
         pipeline.remove(RequestHandler.class);
         pipeline.remove(Encoder.class);
-        pipeline.remove(FlushConsolidationHandler.class);
         connection.holdsInput(0);
         socket.open(pipeline, connection);
         // Remove the decoder last, because it passes the bytes after the handshake to the next handler.
@@ -247,6 +241,8 @@ final class Http1 extends HttpRequestDecoder {
      */
     private final class Encoder extends ChannelOutboundHandlerAdapter {
         private Framing framing;
+        private boolean streaming;
+        private boolean flushQueued;
 
         @Override
         public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
@@ -262,8 +258,32 @@ final class Http1 extends HttpRequestDecoder {
             }
         }
 
+        /**
+         * Sends whole responses once the event loop has served its other ready connections. Pipelined responses then
+         * share a system call, and a client with many connections, such as a proxy, is woken less often.
+         * Netty's {@code FlushConsolidationHandler} waits only for the end of this connection's read.
+         */
+        @Override
+        public void flush(ChannelHandlerContext ctx) {
+            if (streaming) {
+                ctx.flush();
+            } else if (!flushQueued) {
+                flushQueued = true;
+                connection.executeMetered(() -> {
+                    flushQueued = false;
+                    ctx.flush();
+                });
+            }
+        }
+
+        @Override
+        public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+            ctx.flush().close(promise);
+        }
+
         private void writeResponse(ChannelHandlerContext ctx, OutgoingResponse response, ChannelPromise promise) {
             framing = response.framing();
+            streaming = response.isStreamed();
             if (response.contentBytes() <= COPIED_BODY_BYTES_MAX) {
                 ctx.write(response.toHttp1(ctx.alloc(), true), promise);
             } else {

@@ -222,11 +222,9 @@ public record ApiSettings(
     public record ServingSettings(
             @Setting(
                     name = "event-loops",
-                    value = "half of the processors",
+                    value = "as many as processors",
                     range = "1 to 256",
-                    help =
-                            "The number of threads that serve connections and read from memory. The default leaves"
-                                    + " the other processors to writers and compaction, so raise it if most requests are reads.")
+                    help = "The number of threads that serve connections and read from memory.")
             int eventLoops,
 
             @Setting(

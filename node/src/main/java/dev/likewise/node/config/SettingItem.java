@@ -43,7 +43,7 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
         Map<String, Long> defaults = new HashMap<>(MemoryShares.ofProcess().defaults());
         defaults.put("writers", half);
         defaults.put("auth-threads", half);
-        defaults.put("event-loops", half);
+        defaults.put("event-loops", Math.min(256, processors));
         defaults.put("read-threads", Math.min(256, Math.max(4, processors)));
         return Map.copyOf(defaults);
     }

@@ -41,7 +41,9 @@ public final class CellClient implements AutoCloseable {
             GatewayConfig config, ApiSettings settings, Map<String, String> admissionRules, Supervisor supervisor)
             throws IOException {
         long cacheMillis = config.cells().countCacheMillis();
-        cells = new Cells(config, settings.serving().eventLoops(), this::pushed, supervisor);
+        // The links need about half as much CPU time as the clients' connections.
+        int linkThreads = (settings.serving().eventLoops() + 1) / 2;
+        cells = new Cells(config, linkThreads, this::pushed, supervisor);
         parts = new PartialCounts(cells, cacheMillis);
         subscriptions = new CellSubscriptions(
                 cells,

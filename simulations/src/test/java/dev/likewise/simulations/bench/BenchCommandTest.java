@@ -146,7 +146,8 @@ class BenchCommandTest {
         Result result = runBriefly(workload, 2_000, new ArrayList<>());
 
         assertThat(result.countsAreCorrect()).isTrue();
-        assertThat(mapper.<JsonNode>valueToTree(result.json().get("contenders"))).isNotEmpty();
+        assertThat(mapper.<JsonNode>valueToTree(result.json().get("contenders")))
+                .isNotEmpty();
     }
 
     private Result runBriefly(Workload workload, int likes, List<String> notes) throws IOException {

@@ -22,33 +22,43 @@ import java.util.function.Function;
  * dozens of subjects in each cell, and a message for each of them would cost more than reading it.
  */
 public final class PartFrames {
+    private static final char ID_END = '\n';
+
     private PartFrames() {}
 
     public static SubjectNames names(List<Subject> subjects) {
         SubjectNames.Builder names = SubjectNames.newBuilder();
+        StringBuilder ids = new StringBuilder();
         String previous = "";
         for (Subject subject : subjects) {
-            names.addRelations(subject.relation().id()).addIds(subject.id().equals(previous) ? "" : subject.id());
+            names.addRelations(subject.relation().id());
+            ids.append(subject.id().equals(previous) ? "" : subject.id()).append(ID_END);
             previous = subject.id();
         }
-        return names.build();
+        return names.setIds(ids.toString()).build();
     }
 
     /**
      * @throws IllegalArgumentException if a name is invalid
      */
     public static List<Subject> subjects(SubjectNames names) {
-        if (names.getRelationsCount() != names.getIdsCount()) {
-            throw new IllegalArgumentException("subjects: " + names.getRelationsCount() + " relations and "
-                    + names.getIdsCount() + " ids (expected: the same number)");
-        }
-        List<Subject> subjects = new ArrayList<>(names.getIdsCount());
+        String ids = names.getIds();
+        List<Subject> subjects = new ArrayList<>(names.getRelationsCount());
         String id = null;
-        for (int i = 0; i < names.getIdsCount(); i++) {
-            if (id == null || !names.getIds(i).isEmpty()) {
-                id = Ids.check("subject", names.getIds(i));
+        int start = 0;
+        for (int i = 0; i < names.getRelationsCount(); i++) {
+            int end = ids.indexOf(ID_END, start);
+            if (end < 0) {
+                throw new IllegalArgumentException("subjects: fewer ids than relations (expected: the same number)");
+            }
+            if (id == null || end > start) {
+                id = Ids.check("subject", ids.substring(start, end));
             }
             subjects.add(new Subject(Relation.of(names.getRelations(i)), id));
+            start = end + 1;
+        }
+        if (start < ids.length()) {
+            throw new IllegalArgumentException("subjects: more ids than relations (expected: the same number)");
         }
         return subjects;
     }

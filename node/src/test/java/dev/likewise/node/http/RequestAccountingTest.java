@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Budgets;
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.CpuBudget;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.Limits;
@@ -14,6 +15,7 @@ import dev.likewise.node.http.server.Dispatcher;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.HttpServer.EventLoops;
+import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ReadPool;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -95,6 +98,15 @@ class RequestAccountingTest {
                     responder,
                     () -> responder.respond(Response.empty(HttpResponseStatus.NO_CONTENT, HeaderBlock.EMPTY)));
         };
+        Route beforeSweep = (request, responder) -> {
+            Response large =
+                    Response.of(HttpResponseStatus.OK, HeaderBlock.EMPTY, new JsonBytes(0).string("x".repeat(8 << 10)));
+            ((ScheduledExecutorService) responder.executor())
+                    .schedule(() -> responder.respond(large), 0, TimeUnit.MILLISECONDS);
+            // Blocks the loop until a sweep is due, which then runs between the response and its flush.
+            await().pollDelay(TestSettings.TIMEOUTS.sweepMillis(), TimeUnit.MILLISECONDS)
+                    .until(() -> true);
+        };
         Router router = new Router(List.of(
                 RouteSpec.get("/expensive", expensive),
                 RouteSpec.get(
@@ -102,6 +114,7 @@ class RequestAccountingTest {
                         (request, responder) -> responder.respond(
                                 WebSocket.accept(request, Optional.empty(), new ExpensiveMessages(), 1_000))),
                 post("/expensive", expensive),
+                post("/before-sweep", beforeSweep),
                 post("/asynchronous", asynchronous)));
         Dispatcher dispatcher = new Dispatcher(
                 router,
@@ -173,6 +186,16 @@ class RequestAccountingTest {
         client.send("POST /asynchronous HTTP/1.1\r\nHost: h\r\n\r\nGET /expensive HTTP/1.1\r\nHost: h\r\n\r\n");
 
         awaitCpuCharge();
+    }
+
+    @Test
+    void responseThatAwaitsItsFlushIsNotChargedAsUnread() {
+        server.budgets().of(Resource.RESPONSE_BYTES).lease(Client.TRUSTED).force((1 << 20) - 1_024);
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(client.request("POST", "/before-sweep").response().status())
+                    .isEqualTo(200);
+        }
     }
 
     @Test

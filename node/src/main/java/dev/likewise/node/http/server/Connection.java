@@ -123,7 +123,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 .transferTo(other)
                 .or(() -> output.lease.transferTo(other))
                 .isPresent()) {
-            context.close();
+            closeNow();
         }
     }
 
@@ -216,7 +216,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (!isClientsFault(cause)) {
             SafeLog.warn(LOG, "A connection failed", cause);
         }
-        context.close();
+        closeNow();
+    }
+
+    /** Closes without waiting for the client, which still gets the responses that the socket accepts immediately. */
+    private void closeNow() {
+        context.flush().close();
     }
 
     static boolean isClientsFault(Throwable cause) {
@@ -263,10 +268,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
         protocolCheck = check;
     }
 
+    private long unsentBytes() {
+        return HttpServer.WATER_MARK.high() - channel.bytesBeforeUnwritable();
+    }
+
     private void checkDeadlines() {
         protocolCheck.run();
+        if (unsentBytes() > 0) {
+            // A response may be waiting for the end of the loop's turn, and not for the client.
+            context.flush();
+        }
         // Large responses are charged as a whole. This covers what piles up until the channel becomes unwritable.
-        output.resize(HttpServer.WATER_MARK.high() - channel.bytesBeforeUnwritable());
+        output.resize(unsentBytes());
         Timeouts timeouts = server.timeouts();
         if (!channel.config().isAutoRead()) {
             // The server is not reading, so the client is not at fault.
@@ -298,7 +311,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             if (due != charged) {
                 charged = due;
                 if (lease.resize(due).isPresent()) {
-                    context.close();
+                    closeNow();
                 }
             }
         }

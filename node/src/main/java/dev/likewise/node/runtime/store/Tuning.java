@@ -16,6 +16,7 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Filter;
 import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 
 /** RocksDB options. None of them affects the on-disk format. */
@@ -61,6 +62,8 @@ final class Tuning {
                 .setMaxFileOpeningThreads(2)
                 .setMaxBackgroundJobs(options.backgroundJobs())
                 .setBytesPerSync(BYTES_PER_BACKGROUND_SYNC)
+                // At the default level, a scrub logs keys, whose ids would then survive a later erasure.
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(INFO_LOG_BYTES)
                 .setKeepLogFileNum(INFO_LOG_FILES);
     }

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.runtime.store.Keys.Family;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,6 +49,30 @@ class RewrittenFilesTest {
             assertThat(entries()).isOne();
             assertThat(dir.resolve("db")).isDirectoryNotContaining("glob:**" + WriteAheadLog.SUFFIX);
         }
+    }
+
+    /** RocksDB compacts a level of more than 200 MiB in parts, and can log the keys at which they end. */
+    @Test
+    @Slow
+    void infoLogContainsNoKeyAfterALargeScrub() throws Exception {
+        String user = "erased-user";
+        SplittableRandom random = new SplittableRandom(1);
+        byte[] value = new byte[100 << 10];
+        try (Database database = StoreFiles.database(dir, StoreFiles.SMALL)) {
+            for (int row = 0; row < 3_000; row++) {
+                random.nextBytes(value);
+                Batch batch = new Batch();
+                batch.key().id(user).u32(row);
+                batch.put(Family.IDEMPOTENCY_RECORDS, value);
+                database.write(batch);
+            }
+            database.rewriteFiles();
+        }
+
+        String hex = HexFormat.of().withUpperCase().formatHex(user.getBytes(StandardCharsets.US_ASCII));
+        assertThat(Files.readAllLines(dir.resolve("db/LOG"), StandardCharsets.ISO_8859_1))
+                .filteredOn(line -> line.contains(user) || line.contains(hex))
+                .isEmpty();
     }
 
     private static void write(Database database, String key, boolean there) throws IOException {

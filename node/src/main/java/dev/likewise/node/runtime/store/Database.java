@@ -47,6 +47,9 @@ final class Database implements Wal, AutoCloseable {
     /** If this many full overlays are waiting, writers wait too, which bounds memory. */
     private static final int BACKLOG_OVERLAYS = 2;
 
+    /** Only a write-back shortens the log, so several must fit into it. */
+    private static final int OVERLAYS_PER_LOG_MIN = 4;
+
     private static final int SEGMENTS_PER_LOG = 16;
 
     private final Tables tables;
@@ -76,7 +79,9 @@ final class Database implements Wal, AutoCloseable {
     private Database(Tables tables, StoreSettings settings) throws IOException {
         this.tables = tables;
         this.log = new WriteAheadLog(tables.dir(), settings.walBytesMax() / SEGMENTS_PER_LOG);
-        this.overlayBytes = Math.min(settings.writeBufferBytes() / OVERLAYS_PER_WRITE_BUFFER, OVERLAY_BYTES_MAX);
+        this.overlayBytes = Math.min(
+                Math.min(settings.writeBufferBytes() / OVERLAYS_PER_WRITE_BUFFER, OVERLAY_BYTES_MAX),
+                settings.walBytesMax() / OVERLAYS_PER_LOG_MIN);
         this.logBytesMax = settings.walBytesMax();
     }
 

@@ -212,7 +212,9 @@ class CheckpointCrashTest {
     void checkpointsKeepTheLogShort() throws IOException {
         for (long bytes = 0; bytes < 2 * SETTINGS.walBytesMax(); bytes += BATCHES_PER_SEGMENT * PADDING_BYTES) {
             write(BATCHES_PER_SEGMENT);
-            writeBack();
+            while (!writeBacks.isEmpty()) {
+                writeBacks.remove().run();
+            }
             await().pollInterval(Duration.ofMillis(1))
                     .until(() -> database.tables().property(Family.META, "rocksdb.num-immutable-mem-table") == 0);
             assertThat(DiskImage.walBytes(dir).values().stream()

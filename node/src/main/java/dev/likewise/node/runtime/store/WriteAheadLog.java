@@ -124,7 +124,10 @@ final class WriteAheadLog implements AutoCloseable {
                     return;
                 }
                 byte[] changes = in.readNBytes(length < 0 || length > size ? 0 : length);
-                if (length <= 0 || changes.length != length || checksum != checksum(record, changes, length)) {
+                boolean isNeeded = record > lastRecord;
+                if (length <= 0
+                        || changes.length != length
+                        || (isNeeded && checksum != checksum(record, changes, length))) {
                     LOG.warn(
                             "Record {} in {} is incomplete or damaged, so the log ends there. This is expected after a"
                                     + " power failure; otherwise, check the disk",
@@ -132,7 +135,7 @@ final class WriteAheadLog implements AutoCloseable {
                             path(firstRecord));
                     return;
                 }
-                if (record == lastRecord + 1) {
+                if (isNeeded) {
                     replay.apply(record, changes);
                     lastRecord = record;
                 }

@@ -104,6 +104,15 @@ class WriteAheadLogTest {
     }
 
     @Test
+    void damagedChangesBeforeTheCheckpointDoNotEndTheReplay() throws IOException {
+        byte[] damaged = Files.readAllBytes(segment(1));
+        damaged[WriteAheadLog.HEADER_BYTES] ^= 1;
+        Files.write(segment(1), damaged);
+
+        assertThat(replay(1)).isEqualTo(records(2, 8));
+    }
+
+    @Test
     void missingSegmentEndsTheReplayUnlessTheCheckpointCoversIt() throws IOException {
         Files.delete(segment(4));
         assertThat(replay(0)).isEqualTo(records(1, 3));

@@ -18,19 +18,23 @@ import org.junit.jupiter.api.io.TempDir;
 class PowerLossTest {
     private static final int ROUNDS = 3;
 
+    /** With the smallest buffers, each round includes several segments of the log, write-backs and checkpoints. */
+    private static final int LIKES_PER_ROUND = 5_000;
+
     @TempDir
     Path home;
 
     @Test
     void acknowledgedLikesSurviveTheLossOfPower() throws Exception {
         try (LoopDisk disk = LoopDisk.create(home.resolve("disk.img"), home.resolve("mount"), 512);
-                NodeProcess node =
-                        new NodeProcess(home, disk.mountPoint().resolve("data"), "us").with(LenientSettings.forNode());
+                NodeProcess node = new NodeProcess(home, disk.mountPoint().resolve("data"), "us")
+                        .with(LenientSettings.forNode())
+                        .with("--write-buffer-bytes=1MiB", "--wal-bytes=1MiB");
                 AcknowledgedLikes likes = new AcknowledgedLikes("p1")) {
             node.start(List.of());
             node.awaitReady();
             for (int round = 1; round <= ROUNDS; round++) {
-                int powerLossAt = likes.size() + 300;
+                int powerLossAt = likes.size() + LIKES_PER_ROUND;
                 List<Future<?>> running = likes.likeUntilItDies(node.url());
                 await().until(() -> likes.size() >= powerLossAt);
                 // Freeze the node first, because a sync that is in progress during the shutdown may report success.
@@ -43,7 +47,7 @@ class PowerLossTest {
                 node.awaitReady();
                 likes.verify(node.url());
             }
-            assertThat(likes.size()).isGreaterThanOrEqualTo(300 * ROUNDS);
+            assertThat(likes.size()).isGreaterThanOrEqualTo(LIKES_PER_ROUND * ROUNDS);
         }
     }
 }

@@ -97,6 +97,7 @@ class FullDiskTest {
 
     private void fillAndFree(Path dir, StoreSettings options) throws IOException {
         Path filler = Files.write(disk.resolve("filler"), new byte[(DISK_MIB - 14) << 20]);
+        long held;
         try (RocksNodeStore store = RocksNodeStore.create(dir, StoreFiles.IDENTITY, options)) {
             // A failed flush or compaction deletes its output, which may free enough space for writes to resume.
             // The log then fills that space too.
@@ -104,7 +105,7 @@ class FullDiskTest {
                 commitUntilFull(store);
                 return catchThrowable(store::probe) instanceof StoreException;
             });
-            long held = store.shard(0).state().applied().seq(A);
+            held = store.shard(0).state().applied().seq(A);
             assertThat(count(store)).isEqualTo(held);
             Files.delete(filler);
             Awaitility.await().ignoreExceptions().untilAsserted(store::probe);
@@ -114,7 +115,9 @@ class FullDiskTest {
             assertThat(count(store)).isEqualTo(held + 1);
         }
         try (RocksNodeStore store = RocksNodeStore.open(dir, options)) {
-            assertThat(count(store)).isEqualTo(store.shard(0).state().applied().seq(A));
+            assertThat(count(store))
+                    .isEqualTo(store.shard(0).state().applied().seq(A))
+                    .isEqualTo(held + 1);
         }
         run("rm", dir);
     }

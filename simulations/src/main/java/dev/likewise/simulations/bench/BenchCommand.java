@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -105,10 +106,7 @@ public final class BenchCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
         if (saved != null) {
-            try (MappingIterator<JsonNode> lines =
-                    mapper.readerFor(JsonNode.class).readValues(saved.toFile())) {
-                Files.writeString(chart, Chart.svg(lines.readAll()));
-            }
+            Files.writeString(chart, chartOfSavedResults());
             return 0;
         }
         if (!json) {
@@ -129,9 +127,26 @@ public final class BenchCommand implements Callable<Integer> {
             List<JsonNode> trees = results.stream()
                     .<JsonNode>map(result -> mapper.valueToTree(result.json()))
                     .toList();
-            Files.writeString(chart, Chart.svg(trees));
+            Optional<String> svg = Chart.svg(trees);
+            if (svg.isPresent()) {
+                Files.writeString(chart, svg.get());
+            } else {
+                spec.commandLine()
+                        .getErr()
+                        .println("likewise: " + chart + " was not written: no result has a throughput");
+            }
         }
         return exitCode;
+    }
+
+    private String chartOfSavedResults() {
+        String invalid =
+                "--results: " + saved + " (expected: a file with the output of --json, including a throughput)";
+        try (MappingIterator<JsonNode> lines = mapper.readerFor(JsonNode.class).readValues(saved.toFile())) {
+            return Chart.svg(lines.readAll()).orElseThrow(() -> new ParameterException(spec.commandLine(), invalid));
+        } catch (IOException e) {
+            throw new ParameterException(spec.commandLine(), invalid, e);
+        }
     }
 
     private void checkChart() {

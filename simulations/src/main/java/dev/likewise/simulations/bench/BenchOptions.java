@@ -172,11 +172,11 @@ final class BenchOptions {
                 case REDIS ->
                     require(
                             Redis.isInstalled("redis-server"),
-                            "--with: redis needs redis-server and redis-cli (Debian's package redis-server)");
+                            "--with: redis needs redis-server and redis-cli (Debian's package redis-server) on the PATH");
                 case KVROCKS ->
                     require(
                             Redis.isInstalled("kvrocks"),
-                            "--with: kvrocks needs kvrocks (from conda-forge) and redis-cli (Debian's package redis-tools)");
+                            "--with: kvrocks needs kvrocks (from conda-forge) and redis-cli (Debian's package redis-tools) on the PATH");
                 case POSTGRES ->
                     require(
                             Postgres.programs().isPresent(),
@@ -237,9 +237,9 @@ final class BenchOptions {
         all.put("processors", Runtime.getRuntime().availableProcessors());
         all.put("java", Runtime.version().toString());
         all.put("file_system", Files.getFileStore(dir).type());
-        all.put("seconds", turnSeconds());
+        all.put("turn_seconds", turnSeconds());
         all.put("rounds", rounds);
-        all.put("warm_up", warmUpSeconds());
+        all.put("warm_up_seconds", warmUpSeconds());
         all.put("connections", connections);
         all.put("nodes", nodes);
         all.put("other_regions", otherRegions);

@@ -5,6 +5,7 @@ import dev.likewise.simulations.bench.Result.Summary;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Draws results as an SVG bar chart, with a group of bars for each workload that has a throughput. Each group has its own
@@ -38,25 +39,36 @@ final class Chart {
 
     private Chart() {}
 
-    /** @param results objects as from {@link Result#json} */
-    static String svg(List<JsonNode> results) {
+    /**
+     * Returns the chart, or nothing if no result has a throughput.
+     *
+     * @param results objects as from {@link Result#json}
+     */
+    static Optional<String> svg(List<JsonNode> results) {
+        if (results.stream().allMatch(result -> contenders(result).isEmpty())) {
+            return Optional.empty();
+        }
         Chart chart = new Chart();
         PANELS.forEach(panel -> chart.text(panel.x(), "", panel.title()));
         results.forEach(chart::group);
-        return String.format(Locale.ROOT, """
+        return Optional.of(String.format(Locale.ROOT, """
                 <svg xmlns="http://www.w3.org/2000/svg" width="%1$d" height="%2$d" viewBox="0 0 %1$d %2$d" role="img" \
                 font-family="system-ui, sans-serif" font-size="14" fill="#2b2523">
                 <title>Results of likewise bench</title>
                 <style>@media (prefers-color-scheme: dark) { text { fill: #f5eee8 } .page { fill: #1f1b19 } }</style>
                 <rect class="page" rx="16" width="%1$d" height="%2$d" fill="#fffaf5"/>
                 %3$s</svg>
-                """, WIDTH, chart.y + MARGIN, chart.shapes);
+                """, WIDTH, chart.y + MARGIN, chart.shapes));
+    }
+
+    private static List<Map.Entry<String, JsonNode>> contenders(JsonNode result) {
+        return result.path("contenders").properties().stream()
+                .filter(contender -> contender.getValue().has(Result.RATE))
+                .toList();
     }
 
     private void group(JsonNode result) {
-        List<Map.Entry<String, JsonNode>> contenders = result.path("contenders").properties().stream()
-                .filter(contender -> contender.getValue().has(Result.RATE))
-                .toList();
+        List<Map.Entry<String, JsonNode>> contenders = contenders(result);
         if (contenders.isEmpty()) {
             return;
         }

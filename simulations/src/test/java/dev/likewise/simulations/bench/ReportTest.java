@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullAndEmptySource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Tests the floors, the goals and the chart. */
@@ -60,6 +65,27 @@ class ReportTest {
                 .containsPattern("Likewise</text>\n<rect [^>]*width=\"125\".*\n.*>12,000<")
                 .containsPattern("Redis</text>\n<rect [^>]*width=\"250\".*\n.*>24,000<")
                 .doesNotContain("idle");
+    }
+
+    /** @param content the content of the file, or {@code null} if it is missing */
+    @ParameterizedTest
+    @NullAndEmptySource
+    @ValueSource(strings = {"{}", "== scattered", "{\"workload\":"})
+    void unusableResultsAreRejectedAndKeepTheExistingChart(String content, @TempDir Path home) throws IOException {
+        Path saved = home.resolve("saved.jsonl");
+        if (content != null) {
+            Files.writeString(saved, content);
+        }
+        Path chart = Files.writeString(home.resolve("chart.svg"), "existing");
+        StringWriter err = new StringWriter();
+
+        int status = new CommandLine(new BenchCommand())
+                .setErr(new PrintWriter(err))
+                .execute("--results=" + saved, "--chart=" + chart);
+
+        assertThat(status).isEqualTo(2);
+        assertThat(err.toString()).startsWith("--results: " + saved + " (expected: a file with the output of --json");
+        assertThat(chart).hasContent("existing");
     }
 
     private static Result result(Workload workload, String metric, Map<String, Integer> values) {

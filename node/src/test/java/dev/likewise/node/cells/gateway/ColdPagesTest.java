@@ -58,10 +58,13 @@ class ColdPagesTest {
         cells.close();
     }
 
-    /** Each link has its own event loop, and a single blocked read would occupy all read threads. */
+    /**
+     * The links get half as many event loops as the clients, so each has its own. A single blocked read would occupy all
+     * read threads.
+     */
     private GatewayConfig config() {
         return cells.config("us")
-                .with("event-loops", "2")
+                .with("event-loops", "4")
                 .with("read-threads", "1")
                 .with("link-timeout", "5min");
     }

@@ -453,7 +453,25 @@ final class Disasters {
         if (world.erasing) {
             removeDeadPeers();
         }
+        world.time.afterMillis(OPERATOR_PATIENCE_MILLIS, this::addMissingPeers);
         world.time.afterMillis(OPERATOR_PATIENCE_MILLIS, this::restoreIfAllAreJoining);
+    }
+
+    /**
+     * A node that has restarted empty and without peers can only be found by the others. If it also has an address that
+     * none of them knows, the operator has to give it a peer.
+     */
+    private void addMissingPeers() {
+        for (SimNode node : members()) {
+            if (node.process() != null
+                    && node.isAlone()
+                    && othersThan(node).stream().noneMatch(other -> other.knowsAddressOf(node))) {
+                world.trace.log(node.index, () -> "OPERATOR: adds peers, because no member knows " + node.address());
+                node.addPeers();
+                node.stop();
+                node.boot();
+            }
+        }
     }
 
     /**

@@ -48,6 +48,7 @@ final class SimNode {
     private int moves;
     private boolean absent;
     private boolean peerless;
+    private boolean peersAdded;
     private ReplicaId provisionedAs;
     private final Deque<DiskImage> quarantinedStores = new ArrayDeque<>();
     private int incarnation = 1;
@@ -226,6 +227,7 @@ final class SimNode {
         begin(MemoryNodeStore.create(store.shards(), faults), id, mode);
         retiresPreviousIncarnations = true;
         peerless = mode == StartMode.INITIALIZED;
+        peersAdded = false;
         provisionedAs = id;
     }
 
@@ -241,7 +243,21 @@ final class SimNode {
 
     /** Returns the addresses in the node's {@code peer} setting. */
     List<String> configuredPeers() {
-        return peerless ? List.of() : peers;
+        return peerless && !peersAdded ? List.of() : peers;
+    }
+
+    /** Gives a node that was provisioned without peers the usual ones, from its next start on. */
+    void addPeers() {
+        peersAdded = true;
+    }
+
+    /** Returns whether this node's settings or active members contain an address of another node. */
+    boolean knowsAddressOf(SimNode other) {
+        MemberTable members = store.members();
+        return configuredPeers().stream().anyMatch(other::isAt)
+                || members.active().stream()
+                        .flatMap(member -> members.get(member).gossip().stream())
+                        .anyMatch(other::isAt);
     }
 
     /** Provisions a machine with the given disk. */

@@ -41,8 +41,8 @@ tags:
     description: >-
       Most posts allow one reaction per user, which is sent with the like. These operations support posts that allow
       several.
-  - name: Shares and saves
-    description: Shares are counted publicly, and saves are private bookmarks.
+  - name: Relations
+    description: Shares, saves, and the relations that the operator declares, such as follows.
   - name: Comments
     description: Write, read, like and pin comments and replies.
   - name: Moderation
@@ -802,7 +802,7 @@ paths:
       tags: [Visitors]
       summary: Move a visitor's likes to the user's account
       description: >-
-        Also moves the visitor's reactions, shares, saves and settings.
+        Also moves the visitor's reactions, relations and settings.
         Repeat the request while `more` is true and after a 503; repeating it is safe. If another account has already
         adopted the visitor, `adopted` is 0. Whatever the filter hook refuses or holds stays with the visitor. The
         response is 404 unless the setting `auth` includes `visitor`.
@@ -1266,13 +1266,157 @@ paths:
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
-  /v1/me/shares:
+  /v1/relations:
     get:
-      operationId: shares
-      tags: [Shares and saves]
-      summary: List the posts that the user has shared
-      description: Newest first.
+      operationId: relations
+      tags: [Relations]
+      summary: List the declared relations
+      description: >-
+        `shares` and `saves` always exist, and the setting `relation` adds others.
+      responses:
+        "200":
+          description: The relations, by name. They may be cached for 30 seconds.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Relations"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/me/relations/{relation}/{target}:
+    put:
+      operationId: addRelation
+      tags: [Relations]
+      summary: Add a target, for example follow a user
+      description: >-
+        Each user counts once per target. Retries, sessions and durability work as for a like. The status is 201 if the
+        target is new.
       parameters:
+        - $ref: "#/components/parameters/relation"
+        - $ref: "#/components/parameters/target"
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/session"
+        - $ref: "#/components/parameters/tapAge"
+        - $ref: "#/components/parameters/tapTime"
+        - $ref: "#/components/parameters/idempotencyKey"
+      responses:
+        "201":
+          $ref: "#/components/responses/RelationWrite"
+        "200":
+          $ref: "#/components/responses/RelationWrite"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Filtered"
+        "404":
+          $ref: "#/components/responses/NoRelation"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: removeRelation
+      tags: [Relations]
+      summary: Remove a target, for example unfollow a user
+      description: >-
+        Succeeds even if the user does not have the target.
+      parameters:
+        - $ref: "#/components/parameters/relation"
+        - $ref: "#/components/parameters/target"
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/session"
+        - $ref: "#/components/parameters/tapAge"
+        - $ref: "#/components/parameters/tapTime"
+        - $ref: "#/components/parameters/idempotencyKey"
+      responses:
+        "200":
+          $ref: "#/components/responses/RelationWrite"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/NoRelation"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/relations/{relation}:
+    get:
+      operationId: relationCounts
+      tags: [Relations]
+      summary: Get the counts of several targets
+      description: >-
+        Returns up to 200 counts, and which of the targets the user has. A private count is hidden unless the token has
+        the scope `relations:read`.
+      parameters:
+        - $ref: "#/components/parameters/relation"
+        - $ref: "#/components/parameters/targets"
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/session"
+      responses:
+        "200":
+          description: One entry for each target.
+          headers:
+            Likewise-Session:
+              $ref: "#/components/headers/Session"
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TargetCounts"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/NoRelation"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/relations/{relation}/{target}:
+    get:
+      operationId: relationCount
+      tags: [Relations]
+      summary: Get the count of a target, for example its followers
+      description: >-
+        Also returns whether the user has the target. A private count is hidden unless the token has the scope
+        `relations:read`.
+      parameters:
+        - $ref: "#/components/parameters/relation"
+        - $ref: "#/components/parameters/target"
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/session"
+      responses:
+        "200":
+          description: The count.
+          headers:
+            Likewise-Session:
+              $ref: "#/components/headers/Session"
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TargetCount"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/NoRelation"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/relations/{relation}/{target}/users:
+    get:
+      operationId: relationUsers
+      tags: [Relations]
+      summary: List the users of a target, for example its followers
+      description: >-
+        Sorted by user id, and without visitors. A public list follows the setting `likers-visibility`, and a private
+        one requires the scope `relations:read`.
+      parameters:
+        - $ref: "#/components/parameters/relation"
+        - $ref: "#/components/parameters/target"
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
         - $ref: "#/components/parameters/limit"
@@ -1283,54 +1427,79 @@ paths:
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/PostsPage"
+                $ref: "#/components/schemas/RelationUsersPage"
         "400":
           $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/NoRelation"
         "503":
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
-  /v1/me/shares/{post}:
-    parameters:
-      - $ref: "#/components/parameters/post"
-      - $ref: "#/components/parameters/user"
-      - $ref: "#/components/parameters/userQuery"
-    put:
-      operationId: share
-      tags: [Shares and saves]
-      summary: Share a post
-      description: Each user counts once.
-      responses:
-        "200":
-          $ref: "#/components/responses/Share"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Filtered"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-    delete:
-      operationId: unshare
-      tags: [Shares and saves]
-      summary: Remove a share
-      responses:
-        "200":
-          $ref: "#/components/responses/Share"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-  /v1/me/saves:
+  /v1/relations/{relation}/{target}/stream:
     get:
-      operationId: saves
-      tags: [Shares and saves]
-      summary: List the posts that the user has saved
-      description: Newest first.
+      operationId: relationStream
+      tags: [Live counts]
+      summary: Stream the count of a target
+      description: >-
+        Like the stream of a post, with `relation` and `target` in place of `post`. The count must be public.
       parameters:
+        - $ref: "#/components/parameters/relation"
+        - $ref: "#/components/parameters/target"
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/lastEventId"
+      responses:
+        "200":
+          $ref: "#/components/responses/Events"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/NoRelation"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/me/relations/{relation}:
+    get:
+      operationId: myTargets
+      tags: [Relations]
+      summary: List the user's targets, for example their bookmarks
+      description: >-
+        Newest first.
+      parameters:
+        - $ref: "#/components/parameters/relation"
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/session"
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          description: One page of the list.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TargetsPage"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/NoRelation"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/users/{actor}/relations/{relation}:
+    get:
+      operationId: userTargets
+      tags: [Relations]
+      summary: List any user's targets, for example whom they follow
+      description: >-
+        Newest first. A public list follows the setting `likers-visibility`, and a private one requires the scope
+        `relations:read`, except for the user's own list.
+      parameters:
+        - $ref: "#/components/parameters/actor"
+        - $ref: "#/components/parameters/relation"
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
         - $ref: "#/components/parameters/limit"
@@ -1341,43 +1510,39 @@ paths:
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/PostsPage"
+                $ref: "#/components/schemas/TargetsPage"
         "400":
           $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/NoRelation"
         "503":
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
-  /v1/me/saves/{post}:
-    parameters:
-      - $ref: "#/components/parameters/post"
-      - $ref: "#/components/parameters/user"
-      - $ref: "#/components/parameters/userQuery"
-    put:
-      operationId: save
-      tags: [Shares and saves]
-      summary: Save a post
-      description: Saves are private, so no response counts them.
+  /v1/users/{actor}/relations/{relation}/count:
+    get:
+      operationId: userTargetCount
+      tags: [Relations]
+      summary: Count any user's targets
+      description: >-
+        The node counts the list, up to 10,000 targets. A private count is hidden from other users unless the token has
+        the scope `relations:read`.
+      parameters:
+        - $ref: "#/components/parameters/actor"
+        - $ref: "#/components/parameters/relation"
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
       responses:
         "200":
-          $ref: "#/components/responses/Save"
+          description: The count.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ActorCount"
         "400":
           $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Filtered"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-    delete:
-      operationId: unsave
-      tags: [Shares and saves]
-      summary: Remove a saved post
-      responses:
-        "200":
-          $ref: "#/components/responses/Save"
-        "400":
-          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/NoRelation"
         "503":
           $ref: "#/components/responses/TryAgain"
         default:
@@ -2217,7 +2382,7 @@ paths:
           required: true
           schema:
             type: string
-            enum: [comment.js, comments.js, compose.js, display.js, elements.js, live.js, options.js, post.js, protocol.js, reactions.js, reads.js, regions.js, shared.js, taps.js, theme.js, transport.js, visitor.js]
+            enum: [comment.js, comments.js, compose.js, display.js, elements.js, live.js, options.js, post.js, protocol.js, reactions.js, reads.js, regions.js, relations.js, shared.js, taps.js, theme.js, transport.js, visitor.js]
           example: comments.js
         - name: If-None-Match
           in: header
@@ -2868,8 +3033,8 @@ paths:
       description: >-
         Asks all regions to erase up to 1,000 users and 1,000 posts. This cannot be undone. See
         `docs/how-to/operate/erasure.md`. With cells, send the request to every cell, with that cell's `range_from` and
-        `range_to`. The response is 421 if the range is not the node's, or if the request has no range and another cell
-        may have some of the data.
+        `range_to`. The response is 421 if the range is not the node's, or if the request has no range and there are
+        several cells.
       requestBody:
         required: true
         content:
@@ -2997,12 +3162,12 @@ paths:
       description: |
         Checks the store against the counting invariants and, with `repair`, corrects what this node may correct. An
         audit needs no other node and delays no write: it reads a snapshot of each shard, at up to
-        `audit-rows-per-second`. The audit of a post covers its comments, reactions, shares and saves. Only one audit
+        `audit-rows-per-second`. The audit of a post covers its comments, reactions and relations. Only one audit
         runs at a time, and starting one stops the background audit.
 
         Some differences count as drift only after convergence, when every active member has reported applying the same
         deltas. Until then they are listed under `in_flight`. A repair is an ordinary delta that changes no like.
-        Findings contain no comment text, and users who wrote, blocked, reported, shared or saved appear only as a hash.
+        Findings contain no comment text, and users who wrote, blocked, reported or are in a relation appear only as a hash.
 
         | Kind | Finding | Repair |
         |---|---|---|
@@ -3299,20 +3464,54 @@ components:
       description: The id of a user other than the caller, percent-encoded.
       schema:
         $ref: "#/components/schemas/Id"
+    relation:
+      name: relation
+      in: path
+      required: true
+      description: The name of a declared relation, such as `follows`.
+      schema:
+        type: string
+    target:
+      name: target
+      in: path
+      required: true
+      description: The id of a post or a user, depending on the relation.
+      schema:
+        $ref: "#/components/schemas/Id"
+    actor:
+      name: actor
+      in: path
+      required: true
+      description: The id of the user whose targets are read.
+      schema:
+        $ref: "#/components/schemas/Id"
+    targets:
+      name: targets
+      in: query
+      required: true
+      description: Comma-separated ids of posts or users. An id with a comma needs the route for one target.
+      style: form
+      explode: false
+      schema:
+        type: array
+        minItems: 1
+        maxItems: 200
+        items:
+          $ref: "#/components/schemas/Id"
     extras:
       name: with
       in: query
       description: >-
         Additional fields for each post. `reactions` adds `reactions`, `mine` and `several_reactions`. `comments` adds
-        `comment_count` and `comments`, and limits the request to 50 posts. `shares` adds `shares`, `shared` and
-        `saved`. `viewers` adds `viewers_approx`.
+        `comment_count` and `comments`, and limits the request to 50 posts. `relations` adds `relations`.
+        `viewers` adds `viewers_approx`.
       style: form
       explode: false
       schema:
         type: array
         items:
           type: string
-          enum: [reactions, comments, shares, viewers]
+          enum: [reactions, comments, relations, viewers]
     postQuery:
       name: post
       in: query
@@ -3511,7 +3710,7 @@ components:
         text/event-stream:
           schema:
             type: string
-            pattern: "^retry: [0-9]+\\n\\n(id: [0-9]+\\nevent: count\\ndata: \\{\"post\":.*,\"count\":[0-9]+,\"display\":\"[^\"]+\",\"approx\":(true|false)(,\"comment_count\":[0-9]+)?(,\"reactions\":\\{.*\\})?\\}\\n\\n)*$"
+            pattern: "^retry: [0-9]+\\n\\n(id: [0-9]+\\nevent: count\\ndata: \\{\"(post|relation)\":.*,\"count\":[0-9]+,\"display\":\"[^\"]+\",\"approx\":(true|false)(,\"comment_count\":[0-9]+)?(,\"reactions\":\\{.*\\})?\\}\\n\\n)*$"
     Feed:
       description: |
         One page, which may be empty although more follows, or a stream that continues until either side ends it. If a
@@ -3621,18 +3820,23 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/PostReactions"
-    Share:
-      description: The change is durable.
+    RelationWrite:
+      description: The write is durable.
+      headers:
+        Likewise-Session:
+          $ref: "#/components/headers/Session"
+        Idempotent-Replayed:
+          $ref: "#/components/headers/Replayed"
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/Share"
-    Save:
-      description: The change is durable.
+            $ref: "#/components/schemas/RelationWrite"
+    NoRelation:
+      description: The relation is not declared. The problem lists those that are.
       content:
-        application/json:
+        application/problem+json:
           schema:
-            $ref: "#/components/schemas/Save"
+            $ref: "#/components/schemas/Problem"
     Comment:
       description: The current comment. If the request changed it, the change is durable.
       headers:
@@ -3809,8 +4013,9 @@ components:
   schemas:
     Change:
       description: >-
-        A like or an unlike has `post`, `user` and `liked`. A register of another relation has `relation`, `subject`,
-        `element` and `present`. With `of=counts`, a line has only `post` and `count`.
+        A like or an unlike has `post`, `user` and `liked`. A change of a named relation has `relation`, `target_type`,
+        `target`, `user` and `active`. Any other register has `relation_id`, `subject`, `element` and `present`.
+        With `of=counts`, a line has only `post` and `count`.
       type: object
       properties:
         event_id:
@@ -3839,6 +4044,19 @@ components:
           description: The author of the post, if this node knows one.
           type: string
         relation:
+          description: The name of the relation, such as `follows`.
+          type: string
+        target_type:
+          description: What the targets of the relation are.
+          type: string
+          enum: [post, user]
+        target:
+          description: The id of the post or user that the user has added or removed.
+          type: string
+        active:
+          description: Whether the user has the target.
+          type: boolean
+        relation_id:
           description: The kind of relation that the register belongs to.
           type: integer
         subject:
@@ -4050,14 +4268,8 @@ components:
           $ref: "#/components/schemas/BestComments"
         viewers_approx:
           $ref: "#/components/schemas/Viewers"
-        shares:
-          $ref: "#/components/schemas/ShareCount"
-        shared:
-          description: Present only if the request identifies a user.
-          type: boolean
-        saved:
-          description: Present only if the request identifies a user.
-          type: boolean
+        relations:
+          $ref: "#/components/schemas/PostRelations"
       examples:
         - post: sunrise
           count: 12348
@@ -4116,39 +4328,159 @@ components:
           $ref: "#/components/schemas/OwnReactions"
         several_reactions:
           $ref: "#/components/schemas/SeveralReactions"
-    ShareCount:
-      description: The number of users who have shared the post; absent if the count is hidden.
-      type: integer
-      format: int64
-      minimum: 0
-    Share:
+    Relations:
       type: object
-      required: [post, shared]
+      required: [relations]
       properties:
-        post:
-          type: string
-        shared:
-          type: boolean
-        shares:
-          $ref: "#/components/schemas/ShareCount"
-    Save:
-      type: object
-      required: [post, saved]
-      properties:
-        post:
-          type: string
-        saved:
-          type: boolean
-    PostsPage:
-      type: object
-      required: [posts, next_cursor]
-      properties:
-        posts:
+        relations:
           type: array
           items:
-            $ref: "#/components/schemas/LikedPost"
+            $ref: "#/components/schemas/Relation"
+    Relation:
+      type: object
+      required: [name, target, public_count, public_list]
+      properties:
+        name:
+          type: string
+        target:
+          type: string
+          enum: [post, user]
+        public_count:
+          type: boolean
+        public_list:
+          type: boolean
+    RelationWrite:
+      description: The fields have the same meaning as in `Tap`. A private count is always hidden.
+      type: object
+      required: [relation, target, user, active, changed, version, durability]
+      properties:
+        relation:
+          type: string
+        target:
+          type: string
+        user:
+          type: string
+        active:
+          description: Whether the user has this target.
+          type: boolean
+        changed:
+          type: boolean
+        superseded:
+          type: boolean
+        count:
+          $ref: "#/components/schemas/Count"
+        display:
+          $ref: "#/components/schemas/Display"
+        approx:
+          $ref: "#/components/schemas/Approx"
+        hidden:
+          $ref: "#/components/schemas/Hidden"
+        version:
+          type: [string, "null"]
+        durability:
+          type: string
+          enum: [node, region]
+        current:
+          type: boolean
+    RelationState:
+      type: object
+      properties:
+        count:
+          $ref: "#/components/schemas/Count"
+        display:
+          $ref: "#/components/schemas/Display"
+        approx:
+          $ref: "#/components/schemas/Approx"
+        hidden:
+          $ref: "#/components/schemas/Hidden"
+        active:
+          description: Whether the user has this target. Present only if the request identifies a user.
+          type: boolean
+    PostRelations:
+      description: The state of the post in each relation whose targets are posts. A private count is always hidden.
+      type: object
+      additionalProperties:
+        $ref: "#/components/schemas/RelationState"
+    TargetCount:
+      type: object
+      required: [relation, target, as_of, behind]
+      properties:
+        relation:
+          type: string
+        target:
+          type: string
+        count:
+          $ref: "#/components/schemas/Count"
+        display:
+          $ref: "#/components/schemas/Display"
+        approx:
+          $ref: "#/components/schemas/Approx"
+        hidden:
+          $ref: "#/components/schemas/Hidden"
+        active:
+          description: Whether the user has this target. Present only if the request identifies a user.
+          type: boolean
+        as_of:
+          $ref: "#/components/schemas/AsOf"
+        behind:
+          $ref: "#/components/schemas/Behind"
+    TargetCounts:
+      type: object
+      required: [targets, as_of, behind]
+      properties:
+        targets:
+          type: object
+          additionalProperties:
+            $ref: "#/components/schemas/RelationState"
+        as_of:
+          $ref: "#/components/schemas/AsOf"
+        behind:
+          $ref: "#/components/schemas/Behind"
+    RelationUsersPage:
+      type: object
+      required: [users, next_cursor]
+      properties:
+        users:
+          type: array
+          items:
+            $ref: "#/components/schemas/Liker"
         next_cursor:
           $ref: "#/components/schemas/NextCursor"
+        hidden:
+          description: Present and true if the author of the post hides its counts. The list is then empty.
+          type: boolean
+    Target:
+      type: object
+      required: [target, at]
+      properties:
+        target:
+          type: string
+        at:
+          type: string
+          format: date-time
+    TargetsPage:
+      type: object
+      required: [targets, next_cursor]
+      properties:
+        targets:
+          type: array
+          items:
+            $ref: "#/components/schemas/Target"
+        next_cursor:
+          $ref: "#/components/schemas/NextCursor"
+    ActorCount:
+      type: object
+      properties:
+        count:
+          description: The number of targets, unless it is hidden.
+          type: integer
+          minimum: 0
+          maximum: 10000
+        more:
+          description: Whether the user has more targets than `count`.
+          type: boolean
+        hidden:
+          $ref: "#/components/schemas/Hidden"
     CommentId:
       description: A version 7 UUID, so ids sort by time. Responses use lowercase.
       type: string
@@ -4467,14 +4799,8 @@ components:
           $ref: "#/components/schemas/BestComments"
         viewers_approx:
           $ref: "#/components/schemas/Viewers"
-        shares:
-          $ref: "#/components/schemas/ShareCount"
-        shared:
-          description: Present only if the request identifies a user.
-          type: boolean
-        saved:
-          description: Present only if the request identifies a user.
-          type: boolean
+        relations:
+          $ref: "#/components/schemas/PostRelations"
     BySession:
       description: >-
         Present and true if only `Likewise-Session` knows the user's last tap. `liked` and `count` include that tap.
@@ -5211,7 +5537,7 @@ components:
       required: [adopted, more]
       properties:
         adopted:
-          description: How many likes, reactions, shares, saves and settings were moved, even if the account had them.
+          description: How many likes, reactions, relations and settings were moved, even if the account had them.
           type: integer
         more:
           description: Whether the visitor has more to move.
@@ -5591,9 +5917,8 @@ components:
           description: The complete id of a replica.
     DumpLine:
       description: >-
-        A like has `post` and `user`. A base count has `post` and `base_count`. The record types `author`, `share` and
-        `save` have `post` and `user`, `hide_count` has `post`, and `hide_counts` has `user`. No user is called
-        U+10FFFF.
+        A like has `post` and `user`. A base count has `post` and `base_count`. The record type `relation:NAME` has
+        `user`, and its target in `post` or, if that is a user, in `record_key`. No user is called U+10FFFF.
       type: object
       required: [date_us]
       additionalProperties: false
@@ -5617,9 +5942,7 @@ components:
           type: string
           description: >-
             Absent for likes and base counts. `docs/reference/formats.md` lists the fields of each record type.
-          enum: [unlike, author, hide_count, hide_counts, share, save, reaction, comment, comment_like, pin, report,
-            reported_text, comment_settings, hidden_words, block, restrict, adopted, viewers, erased,
-            erase_user, erase_post]
+          pattern: "^(unlike|author|hide_count|hide_counts|reaction|comment|comment_like|pin|report|reported_text|comment_settings|hidden_words|block|restrict|adopted|viewers|erased|erase_user|erase_post|relation:[a-z]{1,32})$"
         record_key:
           $ref: "#/components/schemas/Id"
         record_value:

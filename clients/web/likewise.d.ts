@@ -102,10 +102,47 @@ export class Likewise {
   like(post: PostId, reaction?: string): Promise<LikeState>;
   unlike(post: PostId): Promise<LikeState>;
   toggle(post: PostId): Promise<LikeState>;
+  /** Resolves to a named relation, such as follows or saves. */
+  relation(name: string): Promise<Relation>;
   /** Sends all debounced taps and scheduled retries now. */
   flush(): void;
   /** Sends the pending taps, and stops the client. */
   close(): void;
+}
+
+/** The count of a target. It is absent if it is private or hidden. */
+export interface TargetState {
+  relation: string;
+  target: string;
+  /** Whether the user has this target. Absent for an anonymous viewer. */
+  active?: boolean;
+  count?: number;
+  display?: string;
+  approx?: boolean;
+  hidden?: true;
+}
+
+export interface PageOptions {
+  /** 1 to 1,000; 50 by default. */
+  limit?: number;
+  /** The `next_cursor` of the previous page. */
+  cursor?: string | null;
+}
+
+/** A named relation. A target is the id of a post or a user. Methods reject with an error that has a `problem`. */
+export interface Relation {
+  /** Like `remove`, retries until a region has accepted the write, and resolves once none to the target is pending. */
+  add(target: string | number): Promise<TargetState>;
+  remove(target: string | number): Promise<TargetState>;
+  get(target: string | number): Promise<TargetState>;
+  /** The users of a target, such as its followers, by id. */
+  users(target: string | number, page?: PageOptions):
+    Promise<{ users: { user: string; at: string }[]; next_cursor: string | null; hidden?: true }>;
+  /** The targets of the client's user or of another one, newest first. */
+  targets(page?: PageOptions & { user?: string }):
+    Promise<{ targets: { target: string; at: string }[]; next_cursor: string | null }>;
+  /** `more` means that the user has more than the 10,000 targets that a node counts. */
+  countTargets(user: string): Promise<{ count?: number; more?: boolean; hidden?: true }>;
 }
 
 /** Returns the display name for a user id, if there is one. */

@@ -5,7 +5,7 @@
  *
  * This file is the public API, and connects the modules in ./likewise/. It imports every module that a like button
  * needs, even those that it does not use itself, so that the browser fetches them all in parallel. The modules for
- * reactions and comments load on demand.
+ * reactions, comments and relations load on demand.
  */
 
 import { defineCommentList, defineLikeButton } from './likewise/elements.js';
@@ -31,6 +31,7 @@ export class Likewise {
   #live;
   #reader;
   #taps;
+  #relations = new Map(); // by name
   #idleTimer = null;
   #closed = false;
   #pageListeners = new AbortController(); // removes the page's event listeners
@@ -145,6 +146,13 @@ export class Likewise {
     return this.#taps.tap(post, !post.perceivedLiked);
   }
 
+  /** Resolves to a named relation, such as follows or saves. */
+  async relation(name) {
+    const { Relation } = await import('./likewise/relations.js');
+    if (!this.#relations.has(name)) this.#relations.set(name, new Relation(this, name));
+    return this.#relations.get(name);
+  }
+
   /** Sends all debounced taps and scheduled retries now. */
   flush() {
     this.#taps.flush();
@@ -167,7 +175,7 @@ export class Likewise {
     hasAccount: () => this.#transport.hasAccount,
     isClosed: () => this.#closed,
     retryDelayMs: (attempt) => this.#regions.waitMs() + backoff(this.#options, attempt),
-    sendTap: (id, tap) => this.#transport.sendTap(this.#posts.get(id).id, tap),
+    sendTap: (id, tap) => this.#transport.sendTap(id === null ? null : this.#posts.get(id).id, tap),
     request: async (method, path, init) => {
       if (this.#transport.needsToken) await this.#transport.refreshToken();
       return this.#transport.request(method, path, init);

@@ -207,7 +207,7 @@ export class Transport {
     const init = { ...json, headers, keepalive: true, isValid: tap.isValid ?? isLike, isTap: true };
     const pending = this.request(tap.liked ? 'PUT' : 'DELETE', path, init);
     if (this.#activeVisitorToken) {
-      this.#visitor.recordTap(postId);
+      if (postId !== null) this.#visitor.recordTap(postId);
       this.#visitorTaps.add(pending);
     }
     const response = await pending.finally(() => this.#visitorTaps.delete(pending));

@@ -23,6 +23,7 @@ import dev.likewise.cli.command.ListCommand;
 import dev.likewise.cli.command.MembersCommand;
 import dev.likewise.cli.command.ModerateCommand;
 import dev.likewise.cli.command.PeersCommand;
+import dev.likewise.cli.command.RelationCommand;
 import dev.likewise.cli.command.RetireCommand;
 import dev.likewise.cli.command.SplitCommand;
 import dev.likewise.cli.command.StatusCommand;
@@ -135,6 +136,7 @@ public final class Likewise extends CommandGroup {
                         command(new LikedCommand(shell), "Check whether a user likes posts"),
                         command(new ListCommand.Likers(shell), "List the users who like a post"),
                         command(new ListCommand.Likes(shell), "List the posts that a user likes"),
+                        command(relation(shell), "Manage follows, shares, saves and other relations"),
                         command(new ViewCommand(shell), "Record that a user has viewed posts"),
                         command(new TrendingCommand(shell), "Show the most liked posts of the last minute"),
                         command(new CommentCommand(shell), "Write, edit, delete, like, pin or report a comment"),
@@ -188,6 +190,17 @@ public final class Likewise extends CommandGroup {
                 .addSubcommand(command(new WaitCommand(shell), "Wait until nodes have converged"));
     }
 
+    private static CommandLine relation(Shell shell) {
+        return new CommandLine(new RelationGroup(shell))
+                .addSubcommand(command(new RelationCommand.Declarations(shell), "List the declared relations"))
+                .addSubcommand(command(new RelationCommand.Add(shell), "Add a target, for example follow a user"))
+                .addSubcommand(command(new RelationCommand.Remove(shell), "Remove a target"))
+                .addSubcommand(command(
+                        new RelationCommand.Count(shell), "Count the users of a target, or the targets of a user"))
+                .addSubcommand(command(new RelationCommand.Users(shell), "List the users of a target"))
+                .addSubcommand(command(new RelationCommand.Targets(shell), "List the targets of a user"));
+    }
+
     private static CommandLine cells(Shell shell) {
         return new CommandLine(new CellsGroup(shell))
                 .addSubcommand(command(new CellsCommand(shell), "Show the cell map"))
@@ -219,7 +232,8 @@ public final class Likewise extends CommandGroup {
 
     /** Renders the top-level help. Section titles share a line with a command, so that it fits on one screen. */
     private static String overview(CommandLine.Help help, Map<String, List<CommandLine>> sections) {
-        StringBuilder text = new StringBuilder("Usage: likewise COMMAND [OPTIONS]\n" + DESCRIPTION + "\n\n");
+        StringBuilder text = new StringBuilder("Usage: likewise COMMAND [OPTIONS]\n" + DESCRIPTION
+                + "\nStart with 'likewise demo'. For options and examples, run 'likewise COMMAND --help'.\n\n");
         sections.forEach((title, commands) -> {
             for (int i = 0; i < commands.size(); i++) {
                 CommandSpec command = commands.get(i).getCommandSpec();
@@ -229,7 +243,7 @@ public final class Likewise extends CommandGroup {
                         .append('\n');
             }
         });
-        return text + "\nStart with 'likewise demo'. For options and examples, run 'likewise COMMAND --help'.\n";
+        return text.toString();
     }
 
     /**
@@ -259,6 +273,18 @@ public final class Likewise extends CommandGroup {
     private static final class ClusterGroup extends CommandGroup {
 
         ClusterGroup(Shell shell) {
+            super(shell);
+        }
+    }
+
+    @Command(
+            name = "relation",
+            description =
+                    "Reads and writes named relations: shares, saves, and those that the setting relation declares.",
+            footer = {"", "Examples:", "  likewise relation list", "  likewise relation add shares p1 --user u1"})
+    private static final class RelationGroup extends CommandGroup {
+
+        RelationGroup(Shell shell) {
             super(shell);
         }
     }

@@ -21,6 +21,10 @@ public final class Ids {
      */
     public static final Comparator<String> UTF8_ORDER = Ids::compareUtf8;
 
+    /** The greatest id in {@link #UTF8_ORDER}. */
+    public static final String LAST =
+            Character.toString(Character.MAX_CODE_POINT).repeat(MAX_BYTES / 4);
+
     private static final Pattern RESERVED_PREFIX = Pattern.compile("~[a-z]+:");
     private static final Pattern VISITOR = Pattern.compile(Relation.VISITOR_PREFIX + "[!-~]+");
 

@@ -66,15 +66,15 @@ public record RegisterKey(Subject subject, String element) implements Comparable
 
     void writeTo(Canonical.Output out) {
         out.unsigned(subject.relation().id());
-        out.text(subject.id());
+        out.text(subject.qualifiedId());
         out.text(element);
     }
 
     static RegisterKey readFrom(Canonical.Input in) {
         long relation = in.unsigned();
         in.require(relation >= 1 && relation <= Relation.MAX, "a relation out of range");
-        String subject = Ids.check("subject", in.text());
-        return new RegisterKey(new Subject(Relation.of((int) relation), subject), Ids.check("member", in.text()));
+
+        return new RegisterKey(Subject.decode((int) relation, in.text()), Ids.check("member", in.text()));
     }
 
     /** Returns the comment or reply that this key names. For a reply, that is the parent. */

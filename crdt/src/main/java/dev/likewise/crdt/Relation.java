@@ -24,10 +24,14 @@ import static dev.likewise.crdt.Relation.Placement.BY_SUBJECT;
 import static dev.likewise.crdt.Relation.Placement.EVERY_CELL;
 import static dev.likewise.crdt.Relation.Placement.FIRST_CELL;
 
+import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.WeakHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -38,7 +42,10 @@ import java.util.stream.IntStream;
  * which counts are pushed live, belong to the features. To add a relation, add a row; {@code RelationSchemaTest} takes
  * every row through export, import, audit, erasure and recovery.
  *
- * <p>There is one instance for each id, so instances are compared with {@code ==}. Immutable.
+ * <p>Operators add {@linkplain #named named relations}, such as follows, without a row. These share two ids, and their
+ * name is part of each key, so data can be read without knowing any declarations (ADR 0051).
+ *
+ * <p>There is one instance for each id and name, so instances are compared with {@code ==}. Immutable.
  */
 public final class Relation implements Comparable<Relation> {
     /** The largest id; the smallest is 1. The id is the first byte of each key on disk. */
@@ -52,6 +59,21 @@ public final class Relation implements Comparable<Relation> {
 
     /** The only id of the type {@link IdType#SINGLETON}. */
     public static final String FLAG = "yes";
+
+    /** The syntax of a {@link #name}. */
+    public static final Pattern NAME = Pattern.compile("[a-z]{1,32}");
+
+    /** Precedes the name in the {@link #recordType} of a named relation. */
+    public static final String NAMED_RECORD_PREFIX = "relation:";
+
+    /** The id of all named relations whose subjects are posts. */
+    public static final int NAMED_OF_POSTS = 18;
+
+    /** The id of all named relations whose subjects are users. */
+    public static final int NAMED_OF_USERS = 19;
+
+    /** By {@link #toString}. The references are weak because names also come from requests. */
+    private static final Map<String, WeakReference<Relation>> NAMED = new WeakHashMap<>();
 
     private static final String NOT_EXPORTED = "";
     private static final int FIRST_REACTION = 64;
@@ -125,13 +147,6 @@ public final class Relation implements Comparable<Relation> {
     /** The comment is in the moderation queue, because it awaits a verdict or has a {@link ReportedText}. */
     public static final Relation QUEUE =
             row(17, COMMENT_ID, SINGLETON, NONE, FIRST_CELL, DENSE, INTERNAL, DERIVED, NOT_EXPORTED, "queue entries");
-
-    /** The user has shared the post. */
-    public static final Relation SHARE =
-            row(18, POST, USER, NONE, BY_ELEMENT, DENSE, END_USER, BY_KEY, "share", "shares");
-
-    /** The user has saved the post. */
-    public static final Relation SAVE = row(19, POST, USER, NONE, BY_ELEMENT, DENSE, END_USER, BY_KEY, "save", "saves");
 
     /**
      * The body is an unranked sketch of some of the post's viewers, who are the union of all present sketches
@@ -251,6 +266,8 @@ public final class Relation implements Comparable<Relation> {
     }
 
     private final int id;
+    private final String name;
+    private final String idAndName;
     private final IdType subject;
     private final IdType element;
     private final Payload payload;
@@ -263,6 +280,7 @@ public final class Relation implements Comparable<Relation> {
 
     private Relation(
             int id,
+            String name,
             IdType subject,
             IdType element,
             Payload payload,
@@ -273,6 +291,8 @@ public final class Relation implements Comparable<Relation> {
             String recordType,
             String label) {
         this.id = id;
+        this.name = name;
+        this.idAndName = name.isEmpty() ? Integer.toString(id) : id + ":" + name;
         this.subject = subject;
         this.element = element;
         this.payload = payload;
@@ -301,7 +321,8 @@ public final class Relation implements Comparable<Relation> {
         if (erasure == RETAINED && (subject.isErasable() || element.isErasable())) {
             throw new IllegalStateException("relation " + id + " names a user, post or comment, but is never erased");
         }
-        BY_ID[id] = new Relation(id, subject, element, payload, placement, density, access, erasure, recordType, label);
+        BY_ID[id] =
+                new Relation(id, "", subject, element, payload, placement, density, access, erasure, recordType, label);
         return BY_ID[id];
     }
 
@@ -317,7 +338,67 @@ public final class Relation implements Comparable<Relation> {
         return BY_ID[id];
     }
 
-    /** Returns all relations that this version knows, ordered by id. */
+    /**
+     * Returns the relation with an {@link #id} and a {@link #name}.
+     *
+     * @throws IllegalArgumentException if either is invalid, or if relations with this id have no name
+     */
+    public static Relation of(int id, String name) {
+        if (name.isEmpty()) {
+            return of(id);
+        }
+        if (!hasNames(id)) {
+            throw new IllegalArgumentException("relation: " + id + " with a name (expected: no name)");
+        }
+        return named(name, id == NAMED_OF_POSTS ? POST : USER);
+    }
+
+    /**
+     * Returns a named relation, whose elements are the users who act on a target, for example by following it.
+     *
+     * @param target the type of its subjects: {@link IdType#POST} or {@link IdType#USER}
+     * @throws IllegalArgumentException if the name does not match {@link #NAME}, or the target has another type
+     */
+    public static Relation named(String name, IdType target) {
+        int id = switch (target) {
+            case POST -> NAMED_OF_POSTS;
+            case USER -> NAMED_OF_USERS;
+            default -> throw new IllegalArgumentException("target: " + target + " (expected: a post or a user)");
+        };
+        String key = id + ":" + name;
+        synchronized (NAMED) {
+            WeakReference<Relation> known = NAMED.get(key);
+            Relation relation = known == null ? null : known.get();
+            if (relation == null) {
+                if (!NAME.matcher(name).matches()) {
+                    throw new IllegalArgumentException("relation: not a name (expected: 1 to 32 of the letters a-z)");
+                }
+                relation = new Relation(
+                        id,
+                        name,
+                        target,
+                        USER,
+                        NONE,
+                        BY_ELEMENT,
+                        DENSE,
+                        END_USER,
+                        BY_KEY,
+                        NAMED_RECORD_PREFIX + name,
+                        name);
+                // A put alone would keep the key of a collected instance, and the new entry would disappear with it.
+                NAMED.remove(key);
+                NAMED.put(relation.idAndName, new WeakReference<>(relation));
+            }
+            return relation;
+        }
+    }
+
+    /** Whether several relations share this id, so that an encoding must include the {@link #name}. */
+    public static boolean hasNames(int id) {
+        return id == NAMED_OF_POSTS || id == NAMED_OF_USERS;
+    }
+
+    /** Returns the built-in relations, ordered by id. */
     public static List<Relation> all() {
         return KNOWN;
     }
@@ -338,6 +419,16 @@ public final class Relation implements Comparable<Relation> {
     /** The number that represents this relation on disk and on the wire. */
     public int id() {
         return id;
+    }
+
+    /** The name of a {@linkplain #named named relation}; empty for all others. */
+    public String name() {
+        return name;
+    }
+
+    /** Whether {@link #named} returns this relation. */
+    public boolean isNamed() {
+        return !name.isEmpty();
     }
 
     public IdType subject() {
@@ -418,17 +509,17 @@ public final class Relation implements Comparable<Relation> {
 
     @Override
     public int compareTo(Relation other) {
-        return Integer.compare(id, other.id);
+        return id != other.id ? Integer.compare(id, other.id) : name.compareTo(other.name);
     }
 
-    /** Unlike the identity hash, the id is the same in every run, which keeps the simulator deterministic. */
+    /** Unlike the identity hash, this one is the same in every run, which keeps the simulator deterministic. */
     @Override
     public int hashCode() {
-        return id;
+        return id + (name.hashCode() << Byte.SIZE);
     }
 
     @Override
     public String toString() {
-        return Integer.toString(id);
+        return idAndName;
     }
 }

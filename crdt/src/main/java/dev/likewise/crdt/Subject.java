@@ -46,6 +46,29 @@ public record Subject(Relation relation, String id) implements Comparable<Subjec
         return new Subject(Relation.COMMENT_LIKE, comment);
     }
 
+    /**
+     * Decodes a subject from the id of its relation and its {@link #qualifiedId}.
+     *
+     * @throws IllegalArgumentException if either is invalid
+     */
+    public static Subject decode(int relation, String qualifiedId) {
+        if (!Relation.hasNames(relation)) {
+            return new Subject(Relation.of(relation), Ids.check("subject", qualifiedId));
+        }
+        int colon = qualifiedId.indexOf(':');
+        if (colon < 0) {
+            throw new IllegalArgumentException("subject: lacks the name of its relation (expected: NAME:ID)");
+        }
+        return new Subject(
+                Relation.of(relation, qualifiedId.substring(0, colon)),
+                Ids.check("subject", qualifiedId.substring(colon + 1)));
+    }
+
+    /** Returns the id for encodings. In a named relation, it begins with the name, as in {@code follows:alice}. */
+    public String qualifiedId() {
+        return Relation.hasNames(relation.id()) ? relation.name() + ':' + id : id;
+    }
+
     /** Returns whether the elements are the users who like a post. */
     public boolean isLikesOfPost() {
         return relation == Relation.LIKE;

@@ -19,6 +19,7 @@ import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.LikesFeature;
 import dev.likewise.node.feature.likes.WarmRoute;
 import dev.likewise.node.feature.live.LiveFeature;
+import dev.likewise.node.feature.relations.RelationsFeature;
 import dev.likewise.node.feature.transfer.ImportRoute;
 import dev.likewise.node.feature.trending.GatewayTrending;
 import dev.likewise.node.feature.trending.TrendingFeature;
@@ -57,18 +58,20 @@ final class Features {
         LikeServices likes = local.likes();
         CommentsFeature comments = new CommentsFeature(likes, view.self(), node.idempotencyRecords());
         ViewersFeature viewers = new ViewersFeature(likes, view);
+        RelationsFeature relations = new RelationsFeature(likes);
         List<Feature> features = shared(likes);
         features.addAll(List.of(
                 new LikesFeature(
                         likes,
-                        comments,
-                        viewers,
+                        List.of(comments, relations.extra(), viewers),
                         request -> new WarmRoute.Warmed(request.posts().size(), 1, 0)),
+                relations,
                 comments,
                 viewers,
                 new TrendingFeature(likes, node.hotPosts()),
                 new ChangesFeature(node.events(), view, cell, likes),
-                new ImportRoute(node.writes(), cell, node.reads(), view, services.clock(), services.pool()),
+                new ImportRoute(
+                        node.writes(), cell, node.reads(), view, likes.relations(), services.clock(), services.pool()),
                 new ErasureFeature(node.erasures(), cell),
                 local.siblings(),
                 new GatewayLinks(
@@ -103,9 +106,11 @@ final class Features {
         GatewayComments comments = new GatewayComments(cells, likes);
         GatewayViewers viewers = new GatewayViewers(cells, services);
         GatewayWarming warming = new GatewayWarming(cells, services);
+        RelationsFeature relations = new RelationsFeature(likes);
         List<Feature> features = shared(likes);
         features.addAll(List.of(
-                new LikesFeature(likes, comments, viewers, warming::warm),
+                new LikesFeature(likes, List.of(comments, relations.extra(), viewers), warming::warm),
+                relations,
                 warming,
                 comments,
                 viewers,

@@ -407,7 +407,11 @@ class ErasureAcrossRegionsTest {
         for (Relation relation : List.of(Relation.BLOCKS, Relation.RESTRICTS)) {
             rows.addAll(List.of(key(relation, USER, "u1"), key(relation, "u1", USER)));
         }
-        for (Relation relation : List.of(Relation.SHARE, Relation.SAVE, Relation.reaction(0), Relation.reaction(31))) {
+        for (Relation relation : List.of(
+                Relation.named("shares", Relation.IdType.POST),
+                Relation.named("saves", Relation.IdType.POST),
+                Relation.reaction(0),
+                Relation.reaction(31))) {
             rows.addAll(List.of(key(relation, POST, "u1"), key(relation, "p1", USER)));
         }
         return rows;

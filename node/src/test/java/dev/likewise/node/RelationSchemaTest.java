@@ -75,7 +75,13 @@ class RelationSchemaTest {
 
     /** Omits derived relations, the cluster's own state, and erasure requests, which would erase the other samples. */
     private static Stream<Relation> userData() {
-        return Relation.all().stream()
+        // The node declares none of these, and two share a name.
+        Stream<Relation> named = Stream.of(
+                Relation.named("follow", IdType.USER),
+                Relation.named("follows", IdType.USER),
+                Relation.named("follows", IdType.POST),
+                Relation.named("z".repeat(32), IdType.POST));
+        return Stream.concat(Relation.all().stream(), named)
                 .filter(relation -> relation != Relation.ERASURE && relation.erasure() != Relation.ErasureRule.DERIVED)
                 .filter(relation -> !relation.isClusterLocal() || relation.erasure() != Relation.ErasureRule.RETAINED);
     }

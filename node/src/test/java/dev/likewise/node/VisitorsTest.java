@@ -192,26 +192,26 @@ class VisitorsTest {
         String token = visitor(us);
         String account = account("fay");
         for (String path : List.of("shares/engaging", "saves/engaging", "saves/dropped")) {
-            call(us, "PUT", "/v1/me/" + path, token, Map.of());
+            call(us, "PUT", "/v1/me/relations/" + path, token, Map.of());
         }
         call(us, "PUT", "/v1/me/settings", token, Map.of("hide_counts", true));
-        call(us, "PUT", "/v1/me/shares/engaging", account, Map.of());
-        call(us, "DELETE", "/v1/me/saves/dropped", account, Map.of());
+        call(us, "PUT", "/v1/me/relations/shares/engaging", account, Map.of());
+        call(us, "DELETE", "/v1/me/relations/saves/dropped", account, Map.of());
 
         Response response = adopt(us, "fay", token);
 
         assertThat(response.adopted()).isEqualTo(4);
         assertThat(SessionToken.decode("session", response.session(), "fay").taps())
                 .isEmpty();
-        assertThat(get(us, "/v1/me/saves", account).body().findValuesAsText("post"))
+        assertThat(get(us, "/v1/me/relations/saves", account).body().findValuesAsText("target"))
                 .containsExactly("engaging");
-        assertThat(get(us, "/v1/me/saves", token).body().findValuesAsText("post"))
+        assertThat(get(us, "/v1/me/relations/saves", token).body().findValuesAsText("target"))
                 .isEmpty();
         await().until(() ->
                 get(eu, "/v1/me/settings", account).body().get("hide_counts").asBoolean());
-        await().until(() -> get(us, "/v1/posts/engaging/likes?with=shares", "")
+        await().until(() -> get(us, "/v1/posts/engaging/likes?with=relations", "")
                         .body()
-                        .get("shares")
+                        .at("/relations/shares/count")
                         .asInt()
                 == 1);
         assertThat(adopt(us, "fay", token).adopted()).isZero();

@@ -43,7 +43,7 @@ class WarmingTest {
             assertThat(misses).isGreaterThan(coldMisses);
             assertThat(node.reads().registersInMemory(List.of(RegisterKey.hideCount("p0"))))
                     .doesNotContainNull();
-            assertThat(post(node, "/v1/likes:lookup?with=reactions,comments,shares", "{\"posts\":[\"p0\",\"p1\"]}"))
+            assertThat(post(node, "/v1/likes:lookup?with=reactions,comments,relations", "{\"posts\":[\"p0\",\"p1\"]}"))
                     .contains("\"count\":4", "first", "second");
             assertThat(misses(node)).isEqualTo(misses);
         }

@@ -95,6 +95,16 @@ public final class NodeClient implements AutoCloseable {
         return new CommentClient(caller, who, post);
     }
 
+    /** Returns the declared relations. */
+    public NodeResponse<List<JsonObject>> relations(CallerIdentity who) {
+        return caller.send(who.call("GET", "v1", "relations"), json -> json.list("relations"));
+    }
+
+    /** Returns a client for a named relation. */
+    public RelationClient relation(CallerIdentity who, String name) {
+        return new RelationClient(caller, who, name);
+    }
+
     /** Returns a page of the moderation queue. */
     public NodeResponse<CommentPage> queue(CallerIdentity who, CommentPage.CommentPageRequest pageRequest) {
         return caller.send(pageRequest.in(who.call("GET", "v1", "moderation", "queue")), CommentPage::of);
@@ -162,15 +172,15 @@ public final class NodeClient implements AutoCloseable {
 
     /** Lists the users who like a post, ordered by id. */
     public ListPage likers(CallerIdentity who, String post, Optional<String> cursor, int limit) {
-        return page(who.call("GET", "v1", "posts", post, "likers"), cursor, limit, "likers", "user");
+        return page(caller, who.call("GET", "v1", "posts", post, "likers"), cursor, limit, "likers", "user");
     }
 
     /** Lists the posts that the user likes, newest first. */
     public ListPage likes(CallerIdentity who, Optional<String> cursor, int limit) {
-        return page(who.call("GET", "v1", "me", "likes"), cursor, limit, "likes", "post");
+        return page(caller, who.call("GET", "v1", "me", "likes"), cursor, limit, "likes", "post");
     }
 
-    private ListPage page(HttpCall call, Optional<String> cursor, int limit, String list, String name) {
+    static ListPage page(Caller caller, HttpCall call, Optional<String> cursor, int limit, String list, String name) {
         call.withQuery("limit", Integer.toString(limit));
         cursor.ifPresent(at -> call.withQuery("cursor", at));
         return caller.send(call, json -> ListPage.of(json, list, name)).value();
@@ -180,8 +190,9 @@ public final class NodeClient implements AutoCloseable {
      * One page of a list.
      *
      * @param next cursor of the next page; empty on the last page
+     * @param hidden whether the post's author withholds the list
      */
-    public record ListPage(List<ListItem> entries, Optional<String> next) {
+    public record ListPage(List<ListItem> entries, Optional<String> next, boolean hidden) {
         /**
          * One like in a list.
          *
@@ -195,7 +206,8 @@ public final class NodeClient implements AutoCloseable {
                     json.list(list).stream()
                             .map(entry -> new ListItem(entry.text(name), entry.text("at")))
                             .toList(),
-                    json.optionalText("next_cursor"));
+                    json.optionalText("next_cursor"),
+                    json.optionalFlag("hidden"));
         }
     }
 

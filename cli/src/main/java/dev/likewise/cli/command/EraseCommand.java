@@ -227,7 +227,7 @@ public final class EraseCommand extends ClientCommand {
         return cells.parts().stream().map(part -> part.node().self()).toList();
     }
 
-    /** Calls every cell, because a post has likes in all of them and a user has comments in the first. */
+    /** Calls every cell, because the likers of a post and the followers of a user are in all of them. */
     private static ErasureRequests submit(CellNodes cells, List<Erasure> erasures, boolean dryRun) {
         return cells.parts().stream()
                 .map(part -> submit(part, erasures, dryRun))

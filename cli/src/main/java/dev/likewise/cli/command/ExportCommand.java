@@ -53,7 +53,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description =
-                "Writes all likes with their dates and reactions, the base counts, comments, shares, saves and settings,"
+                "Writes all likes with their dates and reactions, the base counts, comments, named relations and settings,"
                         + " as a file that import reads. Writes continue during the export.",
         footer = {
             "",

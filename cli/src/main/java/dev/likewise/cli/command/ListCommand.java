@@ -53,7 +53,7 @@ public abstract class ListCommand extends ClientCommand {
      * @param list the name of the list in JSON
      * @param name the name of an entry's id in JSON
      */
-    private ListCommand(Shell shell, String list, String name) {
+    ListCommand(Shell shell, String list, String name) {
         super(shell);
         this.list = list;
         this.name = name;
@@ -137,6 +137,9 @@ public abstract class ListCommand extends ClientCommand {
     }
 
     private void print(Output output, ListPage page) {
+        if (page.hidden()) {
+            output.warning("the list is empty because the author of the post hides its counts");
+        }
         if (output.isJson()) {
             output.json(json(page));
         } else if (output.isQuiet()) {

@@ -6,7 +6,6 @@ import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
@@ -531,7 +530,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
 
     /** No id has a control character. */
     private static byte[] rowKey(RegisterKey key) {
-        byte[] ids = Ids.utf8(key.subject().id() + '\0' + key.element());
+        byte[] ids = Ids.utf8(key.subject().qualifiedId() + '\0' + key.element());
         return key.subject().isLikesOfPost()
                 ? join(LIKES, ids)
                 : join(SETTINGS, join((byte) key.subject().relation().id(), ids));
@@ -542,7 +541,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
         String[] ids = new String(rowKey, start, rowKey.length - start, StandardCharsets.UTF_8).split("\0", -1);
         return rowKey[0] == LIKES
                 ? RegisterKey.like(ids[0], ids[1])
-                : new RegisterKey(new Subject(Relation.of(Byte.toUnsignedInt(rowKey[1])), ids[0]), ids[1]);
+                : new RegisterKey(Subject.decode(Byte.toUnsignedInt(rowKey[1]), ids[0]), ids[1]);
     }
 
     private static byte[] unlikeKey(long micros, byte[] likeKey) {

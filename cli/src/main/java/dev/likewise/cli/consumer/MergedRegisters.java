@@ -38,7 +38,7 @@ public final class MergedRegisters implements AutoCloseable {
     public void merge(Change change) {
         RegisterKey register = change.key();
         Subject subject = register.subject();
-        byte[] key = key(REGISTERS, subject.relation().id(), subject.id() + '\0' + register.element());
+        byte[] key = key(REGISTERS, subject.relation().id(), subject.qualifiedId() + '\0' + register.element());
         Optional<byte[]> held = store.get(key);
         if (held.isEmpty() || change.winsOver(Change.decode(held.get()).get(0))) {
             store.put(key, Change.encode(List.of(change)));

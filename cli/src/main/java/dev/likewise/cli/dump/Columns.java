@@ -118,7 +118,7 @@ public final class Columns {
      */
     private static boolean selectsForeignTypes(Filter filter) {
         List<String> types = filter.selected();
-        return !types.isEmpty() && !types.contains("") && types.stream().noneMatch(DumpLine.recordTypes()::contains);
+        return !types.isEmpty() && !types.contains("") && types.stream().noneMatch(DumpLine::isRecordType);
     }
 
     boolean has(Role role) {

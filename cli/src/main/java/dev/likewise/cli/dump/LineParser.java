@@ -90,7 +90,7 @@ final class LineParser {
             }
             return Optional.of(DumpLine.unlike(id(row, Role.POST), user, date(row)));
         }
-        if (!recordType.isEmpty() && !DumpLine.recordTypes().contains(recordType)) {
+        if (!recordType.isEmpty() && !DumpLine.isRecordType(recordType)) {
             throw unknownRecordType(row.nameOf(Role.RECORD_TYPE));
         }
         DumpLine line = new DumpLine(
@@ -109,7 +109,7 @@ final class LineParser {
     /** Other systems also have columns named {@code record_type}, so the remedy explains how to import those. */
     private static Rejection unknownRecordType(String column) {
         return new Rejection(
-                "record_type: unknown (expected: " + String.join(", ", DumpLine.recordTypes()) + ")",
+                "record_type: unknown (expected: " + DumpLine.recordTypes() + ")",
                 "if " + column + " was not written by Likewise, select the likes of posts with --where " + column
                         + "=VALUE; if it does not matter, add --ignore " + column);
     }

@@ -230,13 +230,13 @@ class DumpTest {
 
     @Test
     void filteringAnExportNeverTurnsOtherRecordsIntoLikes() throws IOException {
-        Path export = dump.file("post,user,record_type\n42,ann,\n42,bob,share\n", UTF_8);
+        Path export = dump.file("post,user,record_type\n42,ann,\n42,bob,relation:shares\n", UTF_8);
 
-        dump.where = List.of("record_type=share", "record_type=misspelled");
-        assertThat(dump.lines(export)).extracting(DumpLine::recordType).containsExactly("share");
+        dump.where = List.of("record_type=relation:shares", "record_type=misspelled");
+        assertThat(dump.lines(export)).extracting(DumpLine::recordType).containsExactly("relation:shares");
 
         dump.where = List.of("record_type!=misspelled");
-        assertThat(dump.lines(export)).extracting(DumpLine::recordType).containsExactly("", "share");
+        assertThat(dump.lines(export)).extracting(DumpLine::recordType).containsExactly("", "relation:shares");
     }
 
     @Test

@@ -284,8 +284,8 @@ class ArbitraryIdsTest {
             call(id, "POST " + post + "/likes", "", new Row("", id, id));
             call("path", "PUT /v1/me/likes/" + encoded(id), "", new Row("", id, "path"));
             call("query", "PUT /v1/me/likes?post=" + encoded(id), "", new Row("", id, "query"));
-            call(id, "PUT /v1/me/shares/" + plain, "", new Row("share", plain, id));
-            call(plain, "PUT /v1/me/saves/" + encoded(id), "", new Row("save", id, plain));
+            call(id, "PUT /v1/me/relations/shares/" + plain, "", new Row("relation:shares", plain, id));
+            call(plain, "PUT /v1/me/relations/saves/" + encoded(id), "", new Row("relation:saves", id, plain));
             call(id, "PUT /v1/me/settings", "{\"hide_counts\":true}", new Row("hide_counts", "", id));
             call(id, "PUT /v1/me/hidden-words", "{\"words\":[\"spam\"]}", new Row("hidden_words", "", id));
             call(id, "PUT /v1/me/blocked/" + plain, "", new Row("block", "", id, plain));

@@ -156,7 +156,7 @@ public final class Forum implements AutoCloseable {
         call("olga", "PUT /v1/me/restricted/rex");
         call("ann", "PUT /v1/posts/talk/reactions/love");
         call("ann", "PUT /v1/posts/talk/reactions/wow");
-        call("bob", "PUT /v1/me/saves/talk");
+        call("bob", "PUT /v1/me/relations/saves/talk");
         String first = comment("ann", "talk", "Ann says \"yes\",\r\n\tand \\ 😀", "");
         String reply = comment("bob", "talk", "Bob answers", first);
         comment("cy", "talk", "Cy answers the answer", reply);

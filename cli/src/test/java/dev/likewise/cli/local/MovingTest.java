@@ -96,8 +96,8 @@ class MovingTest {
                 p,dan,DATE,,,31
                 p,,DATE,500000000,,
                 p,bob,DATE,,author,
-                p,ann,DATE,,share,
-                q,ann,DATE,,save,
+                p,ann,DATE,,relation:shares,
+                q,ann,DATE,,relation:saves,
                 q,,DATE,,hide_count,
                 ,cy,DATE,,hide_counts,
                 """.replace("DATE", OLD).replace("\n", ",,\n");
@@ -111,6 +111,30 @@ class MovingTest {
                 .containsExactlyInAnyOrderElementsOf(text.lines().toList());
         assertThat(ok(run(to, "count", "q")).out()).contains("hidden");
         assertThat(run(from, "export", packed.toString()).err()).contains("exists");
+    }
+
+    @Test
+    void followsMoveByNameToAClusterThatDeclaresThem() {
+        Node from = start(config("us").with("relation", "follows"));
+        Node to = start(config("eu").with("relation", "bookmarks", "follows"));
+        String file = dir.resolve("follows.csv").toString();
+        ok(run(from, "relation", "add", "follows", "ann", "--user", "bob"));
+        ok(run(from, "relation", "add", "follows", "ann", "--user", "cy"));
+        ok(run(from, "relation", "remove", "follows", "ann", "--user", "cy"));
+
+        ok(run(from, "export", file));
+        ok(run(to, "import", file, "--strict"));
+
+        assertThat(ok(run(to, "relation", "count", "follows", "ann")).lines()).containsExactly("1");
+        assertThat(ok(run(to, "relation", "count", "follows", "--of", "bob")).lines())
+                .containsExactly("1");
+        assertThat(ok(run(to, "relation", "users", "follows", "ann", "--user", "cy", "-q"))
+                        .lines())
+                .containsExactly("bob");
+        assertThat(ok(run(to, "relation", "targets", "follows", "--user", "bob", "-q"))
+                        .lines())
+                .containsExactly("ann");
+        assertThat(run(start(config("ap")), "import", file).err()).contains("--relation follows:target=user");
     }
 
     @Test

@@ -48,7 +48,7 @@ class TutorialsTest {
 
     @BeforeAll
     static void requirePrograms() {
-        List.of("bash", "curl", "openssl", "python3").forEach(name -> Prerequisites.program(name, name));
+        List.of("bash", "curl", "jq", "openssl", "python3").forEach(name -> Prerequisites.program(name, name));
         Prerequisites.program("mvn", "maven");
     }
 
@@ -67,6 +67,7 @@ class TutorialsTest {
     @ParameterizedTest
     @CsvSource({
         "README.md, Quick start",
+        "docs/how-to/integrate/relations.md, Add follows",
         "docs/how-to/integrate/authentication.md, Sign tokens with a shared secret",
         "docs/how-to/integrate/java.md, Call the API with java.net.http"
     })

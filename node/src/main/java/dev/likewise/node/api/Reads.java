@@ -49,28 +49,48 @@ public interface Reads {
      * gateway is notified only of changes to the topics that it subscribes to, whereas a node is notified of all
      * changes. Never blocks.
      *
-     * @param id the post or the user; empty for {@link Watched#ALL_POSTS}
+     * @param id see {@link Watched#idOf}; empty for {@link Watched#ALL_POSTS}
      * @param subscribe true to subscribe, and false to unsubscribe
      */
     default void follow(Watched topic, String id, boolean subscribe) {}
 
     /** The kinds of topic that can be subscribed to. */
     enum Watched {
-        /** All counts and flags of one post. */
+        /** All counts and flags of one post, except for its named relations. */
         POST,
+        /** One count of a named relation. */
+        NAMED,
         /** The likes of one user, and whether that user hides all counts. */
         USER,
-        /** The likes of all posts. */
+        /** The likes of all posts, and all counts of named relations. */
         ALL_POSTS;
 
         /** Returns the topic that covers the subjects of this relation, or empty if there is none. */
         public static Optional<Watched> of(Relation relation) {
+            if (relation.isNamed()) {
+                return Optional.of(NAMED);
+            }
             if (relation.subject() == Relation.IdType.POST) {
                 return Optional.of(POST);
             }
             return relation.isFlag() && relation.placement() == Relation.Placement.BY_SUBJECT
                     ? Optional.of(USER)
                     : Optional.empty();
+        }
+
+        /** Returns the id of the topic that covers a subject: its post or its user, or the whole subject if it is {@link #NAMED}. */
+        public static String idOf(Subject subject) {
+            return subject.relation().isNamed() ? subject.relation().id() + " " + subject.qualifiedId() : subject.id();
+        }
+
+        /**
+         * Returns the subject of a {@link #NAMED} topic.
+         *
+         * @throws IllegalArgumentException if the id is not a result of {@link #idOf}
+         */
+        public static Subject subjectOf(String id) {
+            int space = Math.max(0, id.indexOf(' '));
+            return Subject.decode(Integer.parseInt(id.substring(0, space)), id.substring(space + 1));
         }
     }
 

@@ -112,16 +112,13 @@ public record Session(List<SessionTap> taps) {
         }
     }
 
-    /** Returns the tap on a post or a comment, or {@code null} if there is none. */
+    /** Returns the tap on any subject, or {@code null} if there is none. */
     public SessionTap tapOn(Subject subject) {
         return taps.isEmpty() ? null : tapOn(hashOf(subject));
     }
 
     /** Returns the hash that identifies a subject in a session. No id contains a zero character. */
     public static long hashOf(Subject subject) {
-        return SubjectHash.of(
-                subject.isLikesOfPost()
-                        ? subject.id()
-                        : subject.id() + '\0' + subject.relation().id());
+        return SubjectHash.of(subject.isLikesOfPost() ? subject.id() : subject.id() + '\0' + subject.relation());
     }
 }

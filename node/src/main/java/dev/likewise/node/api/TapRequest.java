@@ -90,7 +90,9 @@ public record TapRequest(
      * the user sees, which may be known only from the session.
      */
     Optional<RegisterMutator> change() {
-        if (!like || (reaction == NO_REACTION && lastTap == null)) {
+        if (!like
+                || (reaction == NO_REACTION && lastTap == null)
+                || !key.subject().relation().isLike()) {
             return Optional.empty();
         }
         return Optional.of((old, stamp) -> {

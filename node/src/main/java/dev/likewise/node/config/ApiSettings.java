@@ -21,6 +21,7 @@ public record ApiSettings(
         ServingSettings serving,
         LiveSettings live,
         CommentSettings comments,
+        RelationSettings relations,
         ViewerSettings viewers) {
 
     /** The default values: loopback addresses, no authentication and no rate limits. */
@@ -38,6 +39,7 @@ public record ApiSettings(
         values.requireDifferentPorts("admin", "http");
         validateAuth(values);
         validateAdmission(values);
+        relations.validate(values);
         requireProtected(values, "http", ports.http(), auth.needsTokens(), "auth jwt or auth visitor");
         requireProtected(values, "admin", ports.admin(), values.has("admin-token-file"), "admin-token-file");
         ports.redis().ifPresent(redis -> {

@@ -74,7 +74,7 @@ public record CommentSettings(
                 name = "filter-taps",
                 value = "off",
                 pattern = "off|pass|refuse",
-                help = "With pass or refuse, likes, reactions, shares, saves and views are also sent to"
+                help = "With pass or refuse, likes, reactions, named relations and views are also sent to"
                         + " filter-url. The value is the verdict that applies if the filter does not respond in"
                         + " time.")
         String filterTaps) {

@@ -168,6 +168,7 @@ public final class NodeConfig {
         return new GossipSettings(
                 cluster(),
                 placement(),
+                settings.api().relations().shared(),
                 peers(),
                 links.heartbeatMillis(),
                 links.linkTimeoutMillis(),

@@ -144,6 +144,9 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
         if (type == AddressBlock.class) {
             return AddressBlock.parse(text);
         }
+        if (type == RelationDeclaration.class) {
+            return RelationDeclaration.parse(text);
+        }
         if (type == CorsOrigin.class) {
             return CorsOrigin.parse(text);
         }

@@ -2,8 +2,11 @@ package dev.likewise.node.redis;
 
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.feature.likes.Relations;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BinaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,6 +32,8 @@ final class Command {
 
     /** The first bytes of every key and value that Spring's default {@code RedisTemplate} sends. */
     private static final String JAVA_SERIALIZATION = "\u00ac\u00ed";
+
+    private static final Pattern RELATION_KEY = Pattern.compile("~(" + Relation.NAME + "):");
 
     private static final Map<String, Verb> VERBS =
             Stream.of(Verb.values()).collect(Collectors.toMap(Verb::name, verb -> verb));
@@ -184,16 +191,34 @@ final class Command {
         }
     }
 
-    Subject post(int index) {
-        return Subject.post(postId(word(index)));
+    /**
+     * Parses a key, which is a post or {@code ~RELATION:TARGET}. No post has an id of the second form.
+     *
+     * @throws RedisError if the id is invalid or the relation is not declared
+     */
+    Subject subject(int index, Relations relations) {
+        String key = word(index);
+        Matcher named = key.startsWith("~") ? RELATION_KEY.matcher(key) : null;
+        if (named == null || !named.lookingAt()) {
+            return Subject.post(postId(key));
+        }
+        try {
+            return target(relations.require(named.group(1)), key.substring(named.end()));
+        } catch (ServiceException e) {
+            throw RedisError.of(e);
+        }
     }
 
-    /** Returns the register keys for a command of the form {@code VERB post user...}. */
-    List<RegisterKey> likeKeys() {
-        Subject post = post(1);
+    /** @throws RedisError if the word is not a valid id */
+    static Subject target(Relation relation, String word) {
+        return new Subject(relation, id(Ids::checkUnreserved, "target", word));
+    }
+
+    /** Returns the register keys for a command of the form {@code VERB key user...}. */
+    List<RegisterKey> registerKeys(Subject subject) {
         List<RegisterKey> keys = new ArrayList<>(size() - 2);
         for (int i = 2; i < size(); i++) {
-            keys.add(new RegisterKey(post, userId(word(i))));
+            keys.add(new RegisterKey(subject, userId(word(i))));
         }
         return keys;
     }

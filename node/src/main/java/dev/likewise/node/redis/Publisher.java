@@ -8,6 +8,7 @@ import dev.likewise.node.api.Reads.Watched;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.ApiSettings.LiveSettings;
 import dev.likewise.node.feature.likes.LikeReader;
+import dev.likewise.node.feature.likes.Relations;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
@@ -22,8 +23,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Publishes changed counts on the channels {@code likes:POST} once per tick; a tap only marks its post as changed.
- * Unlike the live counts over HTTP, a pattern subscription covers posts that no client has named. Thread-safe.
+ * Publishes changed counts on the channels {@code likes:POST} and {@code RELATION:TARGET} once per tick; a tap only
+ * marks its subject as changed. Unlike the live counts over HTTP, a pattern subscription covers posts that no client has
+ * named. Thread-safe.
  */
 final class Publisher implements CountWatch, AutoCloseable {
     private static final String PREFIX = "likes:";
@@ -41,15 +43,17 @@ final class Publisher implements CountWatch, AutoCloseable {
     final Semaphore patternPermits = new Semaphore(PATTERNS_MAX);
 
     private final LikeReader reader;
-    private final Map<String, Set<Subscriber>> byPost = new ConcurrentHashMap<>();
+    private final Relations relations;
+    private final Map<Subject, Set<Subscriber>> bySubject = new ConcurrentHashMap<>();
     private final Set<Subscriber> byPattern = ConcurrentHashMap.newKeySet();
-    private final Set<String> changed = ConcurrentHashMap.newKeySet();
+    private final Set<Subject> changed = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean overflowed = new AtomicBoolean();
     private final Worker ticker;
     private final Duration tick;
 
-    Publisher(LikeReader reader, LiveSettings settings, Supervisor supervisor) {
+    Publisher(LikeReader reader, Relations relations, LiveSettings settings, Supervisor supervisor) {
         this.reader = reader;
+        this.relations = relations;
         this.ticker = supervisor.worker("redis-publish");
         this.tick = Duration.ofMillis(settings.tickMillis());
     }
@@ -59,19 +63,25 @@ final class Publisher implements CountWatch, AutoCloseable {
     }
 
     /** @throws RedisError if nothing can ever be published on this channel */
-    static String postOf(String channel) {
-        if (!channel.startsWith(PREFIX)) {
-            throw new RedisError("ERR no such channel (expected: " + PREFIX + " and a post)");
+    Subject subjectOf(String channel) {
+        if (channel.startsWith(PREFIX)) {
+            return Subject.post(Command.postId(channel.substring(PREFIX.length())));
         }
-        return Command.postId(channel.substring(PREFIX.length()));
+        String[] parts = channel.split(":", 2);
+        Relation relation = relations
+                .find(parts[0])
+                .filter(found -> parts.length == 2 && relations.hasPublicCount(found))
+                .orElseThrow(() -> new RedisError("ERR no such channel (expected: " + PREFIX
+                        + "POST, or RELATION:TARGET for a declared relation with a public count)"));
+        return Command.target(relation, parts[1]);
     }
 
     /** Subscribes to or unsubscribes from the counts of one channel. */
     void setSubscribed(String channel, Subscriber subscriber, boolean subscribe) {
-        byPost.compute(postOf(channel), (post, known) -> {
+        bySubject.compute(subjectOf(channel), (subject, known) -> {
             Set<Subscriber> all = known == null ? ConcurrentHashMap.newKeySet() : known;
             if (addOrRemove(all, subscriber, subscribe)) {
-                reader.follow(Watched.POST, post, subscribe);
+                reader.follow(subject, subscribe);
             }
             return all.isEmpty() ? null : all;
         });
@@ -91,12 +101,19 @@ final class Publisher implements CountWatch, AutoCloseable {
 
     @Override
     public void changed(Subject subject) {
-        if (subject.relation() != Relation.LIKE && subject.relation() != Relation.HIDES_COUNT) {
-            return;
+        Relation relation = subject.relation();
+        if (relation == Relation.LIKE || (relation.isNamed() && relations.hasPublicCount(relation))) {
+            markChanged(subject);
+        } else if (relation == Relation.HIDES_COUNT) {
+            markChanged(Subject.post(subject.id()));
+            relations.publicSubjectsOf(subject.id()).forEach(this::markChanged);
         }
+    }
+
+    private void markChanged(Subject subject) {
         boolean matched = !byPattern.isEmpty();
-        if (byPost.containsKey(subject.id()) || (matched && changed.size() < CHANGED_POSTS_MAX)) {
-            changed.add(subject.id());
+        if (bySubject.containsKey(subject) || (matched && changed.size() < CHANGED_POSTS_MAX)) {
+            changed.add(subject);
         } else if (matched) {
             overflowed.set(true);
         }
@@ -107,7 +124,7 @@ final class Publisher implements CountWatch, AutoCloseable {
 
     @Override
     public void changedAll() {
-        changed.addAll(byPost.keySet());
+        changed.addAll(bySubject.keySet());
     }
 
     private void publish() {
@@ -118,14 +135,15 @@ final class Publisher implements CountWatch, AutoCloseable {
         }
         List<Count> all = new ArrayList<>();
         Map<Subscriber, List<Count>> messages = new HashMap<>();
-        List<String> posts = List.copyOf(changed);
-        reader.prefetch(posts, Relation.LIKE, Relation.HIDES_COUNT);
-        for (String post : posts) {
-            String text = read(post);
+        List<Subject> subjects = List.copyOf(changed);
+        reader.prefetch(subjects);
+        for (Subject subject : subjects) {
+            String text = read(subject);
             if (text != null) {
-                Count count = new Count(PREFIX + Command.wordOf(post), text);
+                Count count = new Count(
+                        (subject.isLikesOfPost() ? PREFIX : "") + Command.wordOf(subject.qualifiedId()), text);
                 all.add(count);
-                for (Subscriber subscriber : byPost.getOrDefault(post, Set.of())) {
+                for (Subscriber subscriber : bySubject.getOrDefault(subject, Set.of())) {
                     messages.computeIfAbsent(subscriber, first -> new ArrayList<>())
                             .add(count);
                 }
@@ -138,13 +156,13 @@ final class Publisher implements CountWatch, AutoCloseable {
     }
 
     /** Returns the count, or {@code null} if it is hidden or the read fails. The next tick retries a failed read. */
-    private String read(String post) {
+    private String read(Subject subject) {
         // Remove first, so that a change during the read marks the post again.
-        changed.remove(post);
+        changed.remove(subject);
         try {
-            return Queries.countText(Subject.post(post), reader);
+            return Queries.countText(subject, reader);
         } catch (StoreException | ServiceException e) {
-            changed.add(post);
+            changed.add(subject);
             return null;
         }
     }

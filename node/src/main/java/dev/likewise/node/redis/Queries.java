@@ -1,11 +1,11 @@
 package dev.likewise.node.redis;
 
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.config.AuthSettings.LikersVisibility;
 import dev.likewise.node.feature.likes.LikeReader;
+import dev.likewise.node.feature.likes.Relations;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.util.LinkedHashMap;
@@ -33,15 +33,17 @@ final class Queries {
 
     private static final String INVALID_CURSOR = "ERR invalid cursor";
 
-    private record Position(Subject post, String after) {}
+    private record Position(Subject subject, String after) {}
 
     private final LikersVisibility visibility;
     private final Writes writes;
+    private final Relations relations;
 
     /** Scan positions by cursor, oldest first. Clients parse a cursor as a number, so it cannot contain a user id. */
     private final Map<Long, Position> cursors = new LinkedHashMap<>();
 
-    Queries(LikersVisibility visibility, Writes writes) {
+    Queries(LikersVisibility visibility, Writes writes, Relations relations) {
+        this.relations = relations;
         this.writes = writes;
         this.visibility = visibility;
     }
@@ -50,19 +52,19 @@ final class Queries {
     Object reply(Command command, Caller caller, LikeReader reader) {
         try {
             return switch (command.verb()) {
-                case SISMEMBER -> liked(command, reader).get(0);
-                case SMISMEMBER -> liked(command, reader);
-                case SCARD -> count(command.post(1), reader).orElseThrow(Queries::hidden);
-                case GET -> countText(command.post(1), reader);
+                case SISMEMBER -> liked(command, caller, reader).get(0);
+                case SMISMEMBER -> liked(command, caller, reader);
+                case SCARD -> count(subject(command, 1, caller), reader).orElseThrow(Queries::hidden);
+                case GET -> countText(subject(command, 1, caller), reader);
                 case MGET ->
-                    prefetchedPosts(command, reader).stream()
-                            .map(post -> countText(post, reader))
+                    prefetched(command, caller, reader).stream()
+                            .map(subject -> countText(subject, reader))
                             .toList();
                 case EXISTS ->
-                    prefetchedPosts(command, reader).stream()
-                            .filter(post -> exists(post, reader))
+                    prefetched(command, caller, reader).stream()
+                            .filter(subject -> exists(subject, reader))
                             .count();
-                case TYPE -> exists(command.post(1), reader) ? Replies.Status.SET : Replies.Status.NONE;
+                case TYPE -> exists(subject(command, 1, caller), reader) ? Replies.Status.SET : Replies.Status.NONE;
                 case SMEMBERS, SINTER -> intersection(command, caller, reader);
                 case SRANDMEMBER -> randomMembers(command, caller, reader);
                 case SSCAN -> scan(command, caller, reader);
@@ -73,39 +75,60 @@ final class Queries {
         }
     }
 
-    private List<Integer> liked(Command command, LikeReader reader) {
-        List<RegisterKey> keys = command.likeKeys();
+    /** Parses a key, and checks that the caller may read what the command reveals of it. */
+    private Subject subject(Command command, int index, Caller caller) {
+        Subject subject = command.subject(index, relations);
+        boolean isPublic = switch (command.verb()) {
+            case SCARD, GET, MGET, EXISTS, TYPE -> relations.hasPublicCount(subject.relation());
+            default -> relations.hasPublicList(subject.relation());
+        };
+        if (!isPublic) {
+            requireScope(caller, Relations.READ_SCOPE);
+        }
+        return subject;
+    }
+
+    private static void requireScope(Caller caller, String scope) {
+        if (!caller.has(scope)) {
+            throw new RedisError("NOPERM the token lacks the scope " + scope);
+        }
+    }
+
+    private List<Integer> liked(Command command, Caller caller, LikeReader reader) {
+        List<RegisterKey> keys = command.registerKeys(subject(command, 1, caller));
         if (!keys.stream().allMatch(writes.range()::contains)) {
             throw RedisError.misdirected();
         }
         return keys.stream().map(key -> reader.register(key).present() ? 1 : 0).toList();
     }
 
-    private static Optional<Long> count(Subject post, LikeReader reader) {
-        long count = reader.counterEntries(post).count();
-        return reader.isHidden(post.id(), null) ? Optional.empty() : Optional.of(count);
+    private static Optional<Long> count(Subject subject, LikeReader reader) {
+        long count = reader.counterEntries(subject).count();
+        return reader.isHidden(subject, null) ? Optional.empty() : Optional.of(count);
     }
 
     /** A post with a hidden count always exists, because anything else would reveal whether the count is 0. */
-    private static boolean exists(Subject post, LikeReader reader) {
-        return count(post, reader).map(count -> count > 0).orElse(true);
+    private static boolean exists(Subject subject, LikeReader reader) {
+        return count(subject, reader).map(count -> count > 0).orElse(true);
     }
 
-    /** Returns the arguments of a command whose arguments are all posts. */
-    private static List<Subject> posts(Command command) {
-        return IntStream.range(1, command.size()).mapToObj(command::post).toList();
+    /** Returns the arguments of a command whose arguments are all keys. */
+    private List<Subject> subjects(Command command, Caller caller) {
+        return IntStream.range(1, command.size())
+                .mapToObj(index -> subject(command, index, caller))
+                .toList();
     }
 
-    /** Like {@link #posts}, but also lets a gateway fetch their counts in one batch. */
-    private static List<Subject> prefetchedPosts(Command command, LikeReader reader) {
-        List<Subject> posts = posts(command);
-        reader.prefetch(posts.stream().map(Subject::id).toList(), Relation.LIKE, Relation.HIDES_COUNT);
-        return posts;
+    /** Like {@link #subjects}, but also lets a gateway fetch their counts in one batch. */
+    private List<Subject> prefetched(Command command, Caller caller, LikeReader reader) {
+        List<Subject> subjects = subjects(command, caller);
+        reader.prefetch(subjects);
+        return subjects;
     }
 
     /** Returns the count as a string, or {@code null} if it is hidden. */
-    static String countText(Subject post, LikeReader reader) {
-        return count(post, reader).map(Object::toString).orElse(null);
+    static String countText(Subject subject, LikeReader reader) {
+        return count(subject, reader).map(Object::toString).orElse(null);
     }
 
     private static RedisError hidden() {
@@ -117,12 +140,13 @@ final class Queries {
     }
 
     private List<String> likerIds(Position from, int max, Caller caller, LikeReader reader) {
-        if (visibility == LikersVisibility.SCOPE && !caller.has(LikersVisibility.SCOPE_NAME)) {
-            throw new RedisError("NOPERM the token lacks the scope " + LikersVisibility.SCOPE_NAME);
+        if (visibility == LikersVisibility.SCOPE
+                && !(from.subject().relation().isNamed() && caller.has(Relations.READ_SCOPE))) {
+            requireScope(caller, LikersVisibility.SCOPE_NAME);
         }
-        List<PresentElement> found = reader.elementsAfter(from.post(), from.after(), max);
+        List<PresentElement> found = reader.elementsAfter(from.subject(), from.after(), max);
         // A list of likers would reveal their number.
-        if (reader.isHidden(from.post().id(), null)) {
+        if (reader.isHidden(from.subject(), null)) {
             throw hidden();
         }
         return found.stream().map(PresentElement::element).toList();
@@ -131,8 +155,8 @@ final class Queries {
     private Set<String> intersection(Command command, Caller caller, LikeReader reader) {
         Set<String> common = null;
         int remaining = FULL_READ_LIKERS_MAX;
-        for (Subject post : posts(command)) {
-            Set<String> likers = allLikers(post, remaining, caller, reader);
+        for (Subject subject : subjects(command, caller)) {
+            Set<String> likers = allLikers(subject, remaining, caller, reader);
             remaining -= likers.size();
             if (common != null) {
                 likers.retainAll(common);
@@ -146,11 +170,11 @@ final class Queries {
     }
 
     /** Reads in pages, because a cell returns at most one page for each call of a gateway. */
-    private Set<String> allLikers(Subject post, int max, Caller caller, LikeReader reader) {
+    private Set<String> allLikers(Subject subject, int max, Caller caller, LikeReader reader) {
         Set<String> all = new LinkedHashSet<>();
         String after = "";
         while (true) {
-            List<String> page = likerIds(new Position(post, after), LIKERS_MAX, caller, reader);
+            List<String> page = likerIds(new Position(subject, after), LIKERS_MAX, caller, reader);
             page.forEach(id -> all.add(Command.wordOf(id)));
             if (all.size() > max) {
                 throw RedisError.tooLarge("SMEMBERS and SINTER read at most " + FULL_READ_LIKERS_MAX
@@ -171,7 +195,7 @@ final class Queries {
         if (count < -LIKERS_MAX || count > LIKERS_MAX) {
             throw new RedisError("ERR value is out of range, must be between " + -LIKERS_MAX + " and " + LIKERS_MAX);
         }
-        List<String> likers = likers(new Position(command.post(1), ""), LIKERS_MAX, caller, reader);
+        List<String> likers = likers(new Position(subject(command, 1, caller), ""), LIKERS_MAX, caller, reader);
         if (likers.isEmpty()) {
             return command.size() == 3 ? likers : null;
         }
@@ -183,7 +207,7 @@ final class Queries {
     }
 
     private List<Object> scan(Command command, Caller caller, LikeReader reader) {
-        Position from = position(command.post(1), command.integer(2, INVALID_CURSOR));
+        Position from = position(subject(command, 1, caller), command.integer(2, INVALID_CURSOR));
         int size = PAGE_DEFAULT;
         Glob pattern = new Glob("*");
         for (int i = 3; i < command.size(); i += 2) {
@@ -197,15 +221,15 @@ final class Queries {
             }
         }
         List<String> found = likers(from, size + 1, caller, reader);
-        long next = found.size() > size ? cursor(new Position(from.post(), Command.userId(found.get(size - 1)))) : 0;
+        long next = found.size() > size ? cursor(new Position(from.subject(), Command.userId(found.get(size - 1)))) : 0;
         return List.of(
                 Long.toString(next),
                 found.stream().limit(size).filter(pattern::matches).toList());
     }
 
-    private synchronized Position position(Subject post, long cursor) {
-        Position position = cursor == 0 ? new Position(post, "") : cursors.get(cursor);
-        if (position == null || !position.post().equals(post)) {
+    private synchronized Position position(Subject subject, long cursor) {
+        Position position = cursor == 0 ? new Position(subject, "") : cursors.get(cursor);
+        if (position == null || !position.subject().equals(subject)) {
             throw new RedisError(INVALID_CURSOR);
         }
         return position;

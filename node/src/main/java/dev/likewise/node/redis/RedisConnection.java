@@ -312,7 +312,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
             if (transaction == null || NEVER_QUEUED.contains(verb)) {
                 run(command);
             } else {
-                transaction.add(command);
+                transaction.add(command, server.likes.relations());
                 replies.add(Replies.Status.QUEUED);
             }
         } catch (RedisError e) {

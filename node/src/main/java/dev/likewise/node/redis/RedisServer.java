@@ -60,8 +60,9 @@ public final class RedisServer implements Feature {
         this.pushes = pushes;
         this.configured = address;
         queries = new Queries(
-                services.settings().auth().likersVisibility(), services.writes().delegate());
-        publisher = new Publisher(likes.reader(), services.settings().live(), services.supervisor());
+                services.settings().auth().likersVisibility(), services.writes().delegate(), likes.relations());
+        publisher = new Publisher(
+                likes.reader(), likes.relations(), services.settings().live(), services.supervisor());
     }
 
     @Override

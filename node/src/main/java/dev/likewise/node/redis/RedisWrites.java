@@ -8,6 +8,7 @@ import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.WriteWindow;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.feature.likes.LikeServices;
+import dev.likewise.node.feature.likes.Relations;
 import dev.likewise.node.feature.likes.TapCounters;
 import dev.likewise.node.feature.likes.TapCounters.TapStatus;
 import dev.likewise.node.feature.likes.TapCounters.Via;
@@ -31,6 +32,7 @@ final class RedisWrites {
     private static final int TAP_BYTES = 512;
 
     private final Services services;
+    private final Relations relations;
     private final TapCounters counters;
     private final WriteWindow<UserTap> window;
     private final RedisConnection connection;
@@ -51,6 +53,7 @@ final class RedisWrites {
 
     RedisWrites(LikeServices likes, RedisConnection connection) {
         this.services = likes.services();
+        this.relations = likes.relations();
         this.counters = likes.counters();
         this.connection = connection;
         // The window yields so that mailbox capacity remains for taps from HTTP. hasRoom() bounds its size.
@@ -87,7 +90,7 @@ final class RedisWrites {
         unacknowledged.add(write);
         try {
             boolean like = command.verb() == Verb.SADD;
-            for (RegisterKey key : command.likeKeys()) {
+            for (RegisterKey key : command.registerKeys(command.subject(1, relations))) {
                 UserTap tap = new UserTap(like, write);
                 window.add(
                         tap,

@@ -81,7 +81,7 @@ final class Subscriber {
 
     /** Validates all names and reserves capacity for the new ones, so that a command succeeds or fails as a whole. */
     private void reserve(List<String> names, boolean pattern) {
-        names.forEach(pattern ? Glob::new : Publisher::postOf);
+        names.forEach(pattern ? Glob::new : publisher::subjectOf);
         Set<String> added = new HashSet<>(names);
         added.removeAll(names(pattern));
         if (!pattern) {

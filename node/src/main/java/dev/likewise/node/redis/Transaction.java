@@ -1,6 +1,7 @@
 package dev.likewise.node.redis;
 
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.feature.likes.Relations;
 import dev.likewise.node.redis.Command.Verb;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -26,14 +27,14 @@ final class Transaction {
     /**
      * @throws RedisError if the command cannot run, in which case the caller must call {@link #abort()}
      */
-    void add(Command command) {
+    void add(Command command, Relations relations) {
         Verb verb = command.verb();
         if (verb.kind == Command.Kind.SUBSCRIPTION || verb == Verb.HELLO || verb == Verb.AUTH) {
             throw new RedisError("ERR Command not allowed inside a transaction");
         }
         if (command.isWrite()) {
             // Validates the ids now, before any command of the transaction has run.
-            command.likeKeys();
+            command.registerKeys(command.subject(1, relations));
         }
         if (abort != null) {
             return;

@@ -42,6 +42,7 @@ class ConfigurationReferenceTest {
             new Chapter("Visitors without accounts", List.of(VisitorSettings.class)),
             new Chapter("New posts", List.of(NewPostSettings.class)),
             new Chapter("Comments and reactions", List.of(CommentSettings.class)),
+            new Chapter("Relations", List.of(RelationSettings.class)),
             new Chapter("Viewers and trending posts", List.of(ViewerSettings.class)),
             new Chapter("TLS", List.of(TlsSettings.class, GossipTlsSettings.class)),
             new Chapter("Write path", List.of(EngineSettings.class)),

@@ -254,7 +254,7 @@ class AdmissionTest {
     @Test
     void filterDecidesOnEachAdoptedRelation() {
         try (RunningNode node = start(true, true, NewPostSettings.OFF)) {
-            for (String path : List.of("/v1/me/saves/p", "/v1/me/shares/p")) {
+            for (String path : List.of("/v1/me/relations/saves/p", "/v1/me/relations/shares/p")) {
                 node.call("PUT", node.uri(path), "", "Authorization", "Bearer " + VisitorCases.TOKEN);
             }
             hookRequests.clear();
@@ -264,8 +264,8 @@ class AdmissionTest {
             assertThat(hookRequests)
                     .containsExactlyInAnyOrder(
                             "{\"type\":\"tap\",\"post\":\"p\",\"user\":\"ann\"}",
-                            "{\"type\":\"save\",\"post\":\"p\",\"user\":\"ann\"}",
-                            "{\"type\":\"share\",\"post\":\"p\",\"user\":\"ann\"}");
+                            "{\"type\":\"relation\",\"relation\":\"saves\",\"target\":\"p\",\"user\":\"ann\"}",
+                            "{\"type\":\"relation\",\"relation\":\"shares\",\"target\":\"p\",\"user\":\"ann\"}");
         }
     }
 

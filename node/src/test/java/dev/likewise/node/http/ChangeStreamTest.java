@@ -200,7 +200,7 @@ class ChangeStreamTest {
     void countsAndAllRegistersAreStreamedToo() {
         try (EventWatcher counts = follow(EventWatcher.Version.HTTP_1_1, "?of=counts");
                 EventWatcher everything = follow(EventWatcher.Version.HTTP_1_1, "?of=everything")) {
-            running.send("PUT", "/v1/me/shares/p", "u", "");
+            running.send("PUT", "/v1/me/relations/shares/p", "u", "");
             running.like("p", "u");
 
             assertThat(next(counts::next, 1).changes()).containsExactly(Map.of("post", "p", "count", 1L));

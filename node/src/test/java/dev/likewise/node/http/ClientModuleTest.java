@@ -120,6 +120,11 @@ class ClientModuleTest {
     }
 
     @TestFactory
+    Stream<DynamicTest> relationsAreWrittenInOrderAndListed() {
+        return testsOf("relations");
+    }
+
+    @TestFactory
     Stream<DynamicTest> noDraftIsLostAndNoCommentIsDuplicated() {
         return testsOf("comments");
     }

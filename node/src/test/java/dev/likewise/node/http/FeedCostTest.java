@@ -11,7 +11,7 @@ class FeedCostTest {
     @Test
     void feedOfTwentyPostsWithTwoCommentsEachNeedsNoScanOnceItsListsExist() {
         List<String> posts = IntStream.range(0, 20).mapToObj(i -> "p" + i).toList();
-        String feed = "/v1/likes?with=reactions,comments,shares&posts=" + String.join(",", posts);
+        String feed = "/v1/likes?with=reactions,comments,relations&posts=" + String.join(",", posts);
         try (RunningNode running = new RunningNode()) {
             for (String post : posts) {
                 for (int i = 0; i < 3; i++) {

@@ -43,8 +43,8 @@ class InitialSyncRoutesTest {
                 "/v1/moderation/queue",
                 "/v1/changes",
                 "/v1/export",
-                "/v1/me/shares?user=u",
-                "/v1/me/saves?user=u",
+                "/v1/me/relations/shares?user=u",
+                "/v1/me/relations/saves?user=u",
                 "/v1/me/blocked?user=u",
                 "/v1/me/hidden-words?user=u",
                 "/v1/posts/p/likes/stream",
@@ -63,7 +63,15 @@ class InitialSyncRoutesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/v1/ping", "/v1/regions", "/v1/reactions", "/v1/posts/p/vector", "/v1/posts/p/likers/u"})
+    @ValueSource(
+            strings = {
+                "/v1/ping",
+                "/v1/regions",
+                "/v1/relations",
+                "/v1/reactions",
+                "/v1/posts/p/vector",
+                "/v1/posts/p/likers/u"
+            })
     void nodeLocalRoutesAreServed(String path) {
         assertThat(running.get(path).statusCode()).isBetween(200, 204);
     }
@@ -72,7 +80,8 @@ class InitialSyncRoutesTest {
     @Test
     void noCommentOrRelationRouteIsServed() {
         List<ApiCase> cases = Stream.concat(CommentCases.all(), RelationCases.all())
-                .filter(line -> !line.operation().equals("GET /v1/reactions"))
+                .filter(line ->
+                        !List.of("GET /v1/reactions", "GET /v1/relations").contains(line.operation()))
                 .toList();
         for (ApiCase line : ApiCases.firstByOperation(cases).values()) {
             RawClient.ReceivedResponse response = ApiDriver.HTTP_1_1.execute(

@@ -8,6 +8,7 @@ import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
@@ -79,15 +80,19 @@ final class NodeFixtures {
     static void discussed(RunningNode running) {
         running.send("PUT", "/v1/me/likes/p1", "u1", "{\"reaction\":\"❤️\"}");
         running.send("POST", "/v1/posts/p1/comments", "u1", "{\"text\":\"Nice!\"}");
-        running.send("PUT", "/v1/me/shares/p1", "u1", "");
+        running.send("PUT", "/v1/me/relations/shares/p1", "u1", "");
     }
 
-    /** Appends a reaction, a base count and a hidden comment to the log. */
+    /** Appends a reaction, a follow, a base count and a hidden comment to the log. */
     static void everyKindOfRegister(RunningNode running) {
         Stamp stamp = new Stamp(LATER, FakeNode.SELF);
         Body text = Body.of(1, new byte[] {1});
         FakeEvents log = running.node.events;
         log.tap(0, RegisterKey.like("p1", "u1"), CountingRule.tap(LwwRegister.NEVER, 1, 2, Body.NONE, LATER, stamp));
+        log.tap(
+                0,
+                new RegisterKey(new Subject(Relation.named("follows", Relation.IdType.USER), "u2"), "u1"),
+                CountingRule.tap(LwwRegister.NEVER, 1, LATER, stamp));
         log.tap(0, RegisterKey.base("p1"), CountingRule.tap(LwwRegister.NEVER, 7, LATER, stamp));
         log.tap(
                 0,

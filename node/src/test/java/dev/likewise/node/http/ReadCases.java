@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Success cases and route-specific failures of the reads and settings on the public port. */
 final class ReadCases {
     private static final String SESSION = "Likewise-Session";
-    private static final String WITH_ALL = "with=reactions,comments,shares,viewers";
+    private static final String WITH_ALL = "with=reactions,comments,relations,viewers";
     /** The cursors that continue the lists of {@link NodeFixtures#likedByThree} after u1 and after p2. */
     private static final String LIKERS_CURSOR = "AXUxLMuL3dn6PNo";
 
@@ -69,7 +69,7 @@ final class ReadCases {
         ApiCase liked = ApiCase.of("a user's liked posts", "GET", "/v1/me/liked", "/v1/me/liked?posts=p1,p2&user=u1");
         return List.of(
                 mine.named("counts with reactions and shares")
-                        .to("/v1/likes?posts=p1,p2&user=u1&with=reactions,shares")
+                        .to("/v1/likes?posts=p1,p2&user=u1&with=reactions,relations")
                         .after(NodeFixtures::severalReactions),
                 mine.named("a feed").to("/v1/likes?posts=p1,p2&" + WITH_ALL).after(NodeFixtures::discussed),
                 counts.named("a feed of too many posts")
@@ -171,7 +171,7 @@ final class ReadCases {
                         .to("/v1/export?not_before=" + aheadCursor())
                         .refused(503, "not-readable"),
                 export.named("a forged export of saves")
-                        .to("/v1/export?after=" + exportCursor(0, Relation.SAVE.id(), "p\nu"))
+                        .to("/v1/export?after=" + exportCursor(0, Relation.NAMED_OF_POSTS, "saves:p\nu"))
                         .refusedFor("after"),
                 export.named("an export that another node began")
                         .to("/v1/export?after=" + exportCursor(1, 0, ""))

@@ -1,14 +1,11 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.http.openapi.ApiDocument;
-import dev.likewise.node.http.openapi.Operation;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Success cases and route-specific failures of multiple reactions, and of all relations like shares and saves. */
+/** Success cases and route-specific failures of multiple reactions, and of named relations. */
 final class RelationCases {
     private static final String HEART = "/v1/posts/p1/reactions/%E2%9D%A4%EF%B8%8F?user=u1";
-    private static final List<String> POST_LISTS = postLists();
 
     private RelationCases() {}
 
@@ -17,18 +14,9 @@ final class RelationCases {
                         List.of(ApiCase.of("the names of reactions", "GET", "/v1/reactions", "/v1/reactions")),
                         reactions("PUT"),
                         reactions("DELETE"),
-                        POST_LISTS.stream()
-                                .flatMap(path -> postList(path).stream())
-                                .toList())
+                        namedWrites(),
+                        namedReads())
                 .flatMap(List::stream);
-    }
-
-    /** Returns the documented paths that list a user's posts, such as {@code /v1/me/saves}. */
-    private static List<String> postLists() {
-        return ApiDocument.fromSource().operations().stream()
-                .filter(operation -> operation.respondsWithSchema(200, "PostsPage"))
-                .map(Operation::template)
-                .toList();
     }
 
     private static List<ApiCase> reactions(String method) {
@@ -41,21 +29,62 @@ final class RelationCases {
                 call.named("a reaction by the wrong route").refused(409, "conflict"));
     }
 
-    private static List<ApiCase> postList(String path) {
-        ApiCase put = ApiCase.of("a share or save", "PUT", path + "/{post}", path + "/p1?user=u1")
-                .with("X-User-Id", "u1");
-        ApiCase page = ApiCase.of("no shares or saves", "GET", path, path + "?user=u1&limit=1&cursor=")
-                .with("X-User-Id", "u1");
+    private static ApiCase ofShares(String method, String template, String query) {
+        String path = template.replace("{relation}", "shares")
+                .replace("{target}", "p1")
+                .replace("{actor}", "u1");
+        return ApiCase.of("shares", method, template, path + "?user=u1" + query).with("X-User-Id", "u1");
+    }
+
+    private static ApiCase in(String relation, ApiCase call) {
+        return call.named("the relation " + relation).to(call.call().target().replace("shares", relation));
+    }
+
+    private static ApiCase withSession(ApiCase call) {
+        return call.with("Likewise-Session", NodeFixtures.EMPTY_SESSION);
+    }
+
+    private static List<ApiCase> namedWrites() {
+        String template = "/v1/me/relations/{relation}/{target}";
+        ApiCase put = TapCases.withAllHeaders(ofShares("PUT", template, ""));
+        ApiCase delete = put.named("removing a share").by("DELETE");
         return List.of(
-                put,
-                put.named("a share or save with a hidden count").after(NodeFixtures::hidden),
-                put.named("a share or save whose write fails")
+                put.gives(201),
+                delete,
+                put.named("a repeated share").after(RelationCases::twoShares),
+                in("saves", put).gives(201),
+                put.named("a share with a hidden count")
+                        .after(NodeFixtures::hidden)
+                        .gives(201),
+                put.named("a share whose write fails")
                         .after(NodeFixtures::failing)
                         .refused(503, "outcome-unknown"),
-                put.named("removing a share or save").by("DELETE"),
-                page,
-                page.named("the first of two shares or saves")
-                        .after(running -> running.send("PUT", path + "/p1", "u1", ""))
-                        .after(running -> running.send("PUT", path + "/p2", "u1", "")));
+                in("unknown", put).refused(404, "not-found"),
+                in("unknown", delete).refused(404, "not-found"));
+    }
+
+    private static List<ApiCase> namedReads() {
+        String page = "&limit=1&cursor=";
+        Stream<ApiCase> reads = Stream.of(
+                        withSession(ofShares("GET", "/v1/relations/{relation}", "&targets=p1,p2")),
+                        withSession(ofShares("GET", "/v1/relations/{relation}/{target}", "")),
+                        ofShares("GET", "/v1/relations/{relation}/{target}/users", page),
+                        ofShares("GET", "/v1/relations/{relation}/{target}/stream", "")
+                                .with("Last-Event-ID", "1"),
+                        withSession(ofShares("GET", "/v1/me/relations/{relation}", page)),
+                        ofShares("GET", "/v1/users/{actor}/relations/{relation}", page),
+                        ofShares("GET", "/v1/users/{actor}/relations/{relation}/count", ""))
+                .flatMap(call -> Stream.of(
+                        call,
+                        call.named("two shares").after(RelationCases::twoShares),
+                        call.named("hidden shares").after(NodeFixtures::hidden).after(NodeFixtures::hiddenByViewer),
+                        in("unknown", call).refused(404, "not-found")));
+        return Stream.concat(Stream.of(ApiCase.of("the relations", "GET", "/v1/relations", "/v1/relations")), reads)
+                .toList();
+    }
+
+    private static void twoShares(RunningNode running) {
+        running.send("PUT", "/v1/me/relations/shares/p1", "u1", "");
+        running.send("PUT", "/v1/me/relations/shares/p2", "u1", "");
     }
 }

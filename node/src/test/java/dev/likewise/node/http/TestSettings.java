@@ -189,6 +189,7 @@ final class TestSettings {
                 pick(base.serving(), sections),
                 pick(base.live(), sections),
                 pick(base.comments(), sections),
+                pick(base.relations(), sections),
                 pick(base.viewers(), sections));
     }
 

@@ -70,7 +70,7 @@ public final class RedisFuzzer {
     private static void checkArguments(List<String> words) {
         for (String word : words) {
             try {
-                String id = new Command(List.of("GET", word), null).post(1).id();
+                String id = Command.postId(word);
                 assertThat(Command.wordOf(id)).isEqualTo(word);
                 Glob pattern = new Glob(word);
                 // A pattern that matches a word also matches it after a leading wildcard.

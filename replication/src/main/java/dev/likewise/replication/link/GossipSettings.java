@@ -1,13 +1,17 @@
 package dev.likewise.replication.link;
 
 import dev.likewise.crdt.ShardPlacement;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The settings of a node's links.
  *
  * @param cluster the cluster's name; both sides of a link must agree
  * @param placement shards and spread; both sides must agree
+ * @param declarations further settings by name, such as relations; if both sides have one, they must agree
  * @param peers the seed addresses, each {@code host:port}; one address of one node is enough
  * @param heartbeatMillis the interval between reports on a link
  * @param linkTimeoutMillis a link closes after this time without a frame, or without a completed handshake
@@ -17,12 +21,14 @@ import java.util.List;
 public record GossipSettings(
         String cluster,
         ShardPlacement placement,
+        SortedMap<String, String> declarations,
         List<String> peers,
         long heartbeatMillis,
         long linkTimeoutMillis,
         long redialMinMillis,
         long redialMaxMillis) {
     public GossipSettings {
+        declarations = Collections.unmodifiableSortedMap(new TreeMap<>(declarations));
         peers = List.copyOf(peers);
         if (heartbeatMillis < 1 || linkTimeoutMillis <= heartbeatMillis) {
             throw new IllegalArgumentException("link timeout: " + linkTimeoutMillis
@@ -36,6 +42,6 @@ public record GossipSettings(
 
     /** Returns the defaults: a heartbeat every second, a link timeout of 5 s, and a dial backoff of 0.1 to 5 s. */
     public static GossipSettings standard(String cluster, ShardPlacement placement, List<String> peers) {
-        return new GossipSettings(cluster, placement, peers, 1_000, 5_000, 100, 5_000);
+        return new GossipSettings(cluster, placement, new TreeMap<>(), peers, 1_000, 5_000, 100, 5_000);
     }
 }

@@ -5,6 +5,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.RefusalFrame;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -60,6 +61,15 @@ final class Handshake {
         }
         if (peer.equals(self)) {
             return refused(RefusalFrame.Code.SELF, "this is the same replica, " + self);
+        }
+        for (Map.Entry<String, String> own : settings.declarations().entrySet()) {
+            String other = hello.getDeclarationsOrDefault(own.getKey(), own.getValue());
+            if (!other.equals(own.getValue())) {
+                return refused(
+                        RefusalFrame.Code.DECLARATION,
+                        own.getKey() + " is " + other + " on " + peer.fullName() + " but " + own.getValue() + " on "
+                                + self.fullName() + "; declare it identically on all nodes");
+            }
         }
         return Optional.empty();
     }

@@ -122,6 +122,7 @@ final class Links {
                             .setSpread(settings.placement().spread())
                             .setReplica(self.toString())
                             .setRun(run)
+                            .putAllDeclarations(settings.declarations())
                             .setReport(report(now, known)))
                     .build();
         }

@@ -1,12 +1,16 @@
 package dev.likewise.replication.store;
 
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -94,6 +98,27 @@ public interface ShardReader {
      * @param before the last id of the previous call; "" to begin at the end
      */
     List<PresentElement> presentElementsBefore(Subject subject, String before, int limit);
+
+    /** Returns the named relations that have a register, which may be absent or unreadable. Needs one seek for each. */
+    default SortedSet<Relation> namedRelations() {
+        SortedSet<Relation> found = new TreeSet<>();
+        ShardReader reader = skipping(
+                row -> row.key().ifPresent(key -> found.add(key.subject().relation())));
+        try (ShardReadSnapshot snapshot = reader.readSnapshot()) {
+            Relation last = Relation.of(Relation.NAMED_OF_POSTS);
+            while (Relation.hasNames(last.id())) {
+                List<ShardReadSnapshot.KeyedRegister> next =
+                        snapshot.registers(Optional.of(new RegisterKey(new Subject(last, Ids.LAST), Ids.LAST)), 1);
+                if (next.isEmpty()) {
+                    break;
+                }
+                last = next.get(0).key().subject().relation();
+                found.add(last);
+            }
+        }
+        found.removeIf(relation -> !relation.isNamed());
+        return found;
+    }
 
     /** A present element and its register. */
     record PresentElement(String element, LwwRegister register) {}

@@ -3,10 +3,8 @@ package dev.likewise.replication.wire;
 import com.google.protobuf.ByteString;
 import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.proto.ForwardedTapOrBuilder;
 import dev.likewise.replication.proto.ListRow;
@@ -50,12 +48,12 @@ public final class CellFrames {
     public static SubjectName name(Subject subject) {
         return SubjectName.newBuilder()
                 .setRelation(subject.relation().id())
-                .setId(subject.id())
+                .setId(subject.qualifiedId())
                 .build();
     }
 
     public static Subject subject(SubjectName name) {
-        return new Subject(Relation.of(name.getRelation()), Ids.check("subject", name.getId()));
+        return Subject.decode(name.getRelation(), name.getId());
     }
 
     public static ListRow row(ElementRow row) {
@@ -69,8 +67,8 @@ public final class CellFrames {
         return new ElementRow(element, new HybridTimestamp(row.getTime()), subject(row.getSubject()));
     }
 
-    /** Returns the post or comment of a forwarded tap. */
+    /** Returns the subject of a forwarded tap. */
     public static Subject subject(ForwardedTapOrBuilder tap) {
-        return new Subject(Relation.of(tap.getRelation() + 1), Ids.check("subject", tap.getSubject()));
+        return Subject.decode(tap.getRelation() + 1, tap.getSubject());
     }
 }

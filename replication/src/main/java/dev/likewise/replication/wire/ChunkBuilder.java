@@ -83,7 +83,7 @@ public final class ChunkBuilder {
     /** Encodes the chunk. */
     public byte[] build() {
         subjects.keySet().forEach(subject -> {
-            chunk.addSubjectIds(subject.id());
+            chunk.addSubjectIds(subject.qualifiedId());
             chunk.addSubjectRelations(subject.relation().id() - 1);
         });
         omitAllZeroColumns();

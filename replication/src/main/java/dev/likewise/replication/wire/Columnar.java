@@ -4,10 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
@@ -106,7 +104,7 @@ final class Columnar {
         requireLength("subject_relations", relations.size(), ids.size(), true);
         List<Subject> subjects = new ArrayList<>(ids.size());
         for (int i = 0; i < ids.size(); i++) {
-            subjects.add(new Subject(Relation.of(1 + valueAt(relations, i)), Ids.check("subject", ids.get(i))));
+            subjects.add(Subject.decode(1 + valueAt(relations, i), ids.get(i)));
         }
         return subjects;
     }

@@ -136,7 +136,7 @@ public final class DeltaBuilder {
             delta.addEntryNegatives(entry.negative());
         }));
         subjects.keySet().forEach(subject -> {
-            delta.addSubjectIds(subject.id());
+            delta.addSubjectIds(subject.qualifiedId());
             delta.addSubjectRelations(subject.relation().id() - 1);
         });
         omitAllZeroColumns();
@@ -178,7 +178,7 @@ public final class DeltaBuilder {
             return known;
         }
         subjects.put(subject, subjects.size());
-        bytes += utf8Length(subject.id()) + SUBJECT_BYTES;
+        bytes += utf8Length(subject.qualifiedId()) + SUBJECT_BYTES;
         return subjects.size() - 1;
     }
 

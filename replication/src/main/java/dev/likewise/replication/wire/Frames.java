@@ -6,11 +6,9 @@ import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.CounterEntry;
-import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnVector;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
@@ -243,7 +241,7 @@ public final class Frames {
                 .setChain(message.end().chain());
         boolean onlyLikes = message.counterEntries().keySet().stream().allMatch(subject -> subject.isLikesOfPost());
         message.counterEntries().forEach((subject, owned) -> {
-            lane.addSubjectIds(subject.id());
+            lane.addSubjectIds(subject.qualifiedId());
             if (!onlyLikes) {
                 lane.addSubjectRelations(subject.relation().id() - 1);
             }
@@ -277,7 +275,7 @@ public final class Frames {
         NavigableMap<Subject, PnVector> entries = new TreeMap<>();
         for (int i = 0; i < n; i++) {
             int relation = relations == 0 ? 1 : 1 + frame.getSubjectRelations(i);
-            Subject subject = new Subject(Relation.of(relation), Ids.check("subject", frame.getSubjectIds(i)));
+            Subject subject = Subject.decode(relation, frame.getSubjectIds(i));
             subjects.add(subject);
             entries.put(
                     subject,

@@ -7,6 +7,7 @@ import dev.likewise.crdt.ShardPlacement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,7 @@ class PeerDialerTest {
 
     private static PeerDialer dialler(double jitter, long minMillis, long maxMillis, String... peers) {
         GossipSettings settings = new GossipSettings(
-                "likes", new ShardPlacement(1, 1), List.of(peers), 1_000, 5_000, minMillis, maxMillis);
+                "likes", new ShardPlacement(1, 1), new TreeMap<>(), List.of(peers), 1_000, 5_000, minMillis, maxMillis);
         return new PeerDialer(settings, new RandomGenerator() {
             @Override
             public long nextLong() {

@@ -23,9 +23,12 @@ final class CellErasures {
     static final Subject POST = Subject.post("erased");
     static final Erasure OF_POST = new Erasure(ErasureKind.POST, POST.id());
 
-    /** The only likes that erasures concern. Each is sent once, so none may return after its erasure. */
+    /** The only likes and follows that erasures concern. Each is sent once, so none may return after its erasure. */
     static final List<RegisterKey> LIKES = IntStream.range(0, 12)
-            .mapToObj(user -> RegisterKey.like(POST.id(), "e" + user))
+            .boxed()
+            .flatMap(user -> Stream.of(
+                    RegisterKey.like(POST.id(), "e" + user),
+                    new RegisterKey(new Subject(FeatureWorkload.FOLLOWS, "e" + (user + 1)), "e" + user)))
             .toList();
 
     private final World world;
@@ -62,7 +65,7 @@ final class CellErasures {
     /** Returns the action that records the erasure as accepted. */
     private Runnable begin(Erasure erasure) {
         List<RegisterKey> likes = LIKES.stream()
-                .filter(like -> erasure.equals(OF_POST) || erasure.equals(ofUser(like)))
+                .filter(like -> Erasure.namedBy(like).contains(erasure))
                 .toList();
         likes.stream().filter(world.cells.invariants::isPromised).forEach(acknowledged::add);
         likes.forEach(world.cells.invariants::mayBeRemoved);

@@ -648,11 +648,9 @@ final class CellScenarios {
         simulation.erasures.requestAt(first("a"), CellErasures.OF_POST);
         cluster.converge();
 
-        long stayed =
-                CellErasures.LIKES.stream().filter(state("a").held()::contains).count();
         cluster.require(
-                "the cell accepts only the erasures of its own users",
-                stayed > 0 && cluster.counter(Counter.ERASURES) == stayed);
+                "the cell accepts no erasure, because even its own users have followers in the other one",
+                cluster.counter(Counter.ERASURES) == 0);
     }
 
     private void installWithLikesToErase() {

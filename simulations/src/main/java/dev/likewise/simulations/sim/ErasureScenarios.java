@@ -8,10 +8,14 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Reads;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
+import dev.likewise.replication.store.ElementRow;
+import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -55,6 +59,10 @@ final class ErasureScenarios {
                     "a node erases a post, and loses its disk when all but the removal of a reply has replicated",
                     ErasureScenarios::losesReply),
             scenario(
+                    "follows-during-a-partition",
+                    "users follow and unfollow on both sides of a partition; then a user with followers and follows is erased",
+                    ErasureScenarios::follows),
+            scenario(
                     "import-during-an-erasure",
                     "an old dump is imported before the request arrives, while it is open, and after it is complete",
                     ErasureScenarios::imports));
@@ -70,6 +78,55 @@ final class ErasureScenarios {
         new FeatureWorkload(cluster.world).like(cluster.world.node(0), POST.id(), "bob");
         cluster.run(REPLICATION_MILLIS);
         eraseAndLoseWorker(cluster, POST, like);
+    }
+
+    private static void follows(Cluster cluster) {
+        FeatureWorkload users = new FeatureWorkload(cluster.world);
+        Subject ofAnn = new Subject(FeatureWorkload.FOLLOWS, USER.id());
+        Subject ofBob = new Subject(FeatureWorkload.FOLLOWS, "bob");
+        users.relate(cluster.world.node(0), ofAnn, "leaver", true);
+        cluster.run(REPLICATION_MILLIS);
+        cluster.isolate(0);
+        for (SimNode node : List.of(cluster.world.node(0), cluster.world.node(1))) {
+            users.relate(node, ofAnn, "leaver", false);
+            users.relate(node, ofAnn, "bob", true);
+            users.relate(node, ofBob, USER.id(), true);
+            users.relate(node, ofBob, "cy", true);
+        }
+        cluster.run(REPLICATION_MILLIS);
+        cluster.healLinks();
+        cluster.run(WAIT_MILLIS);
+        requireFollowers(cluster, ofAnn, List.of("bob"));
+        requireFollowers(cluster, ofBob, List.of(USER.id(), "cy"));
+        cluster.world.node(2).process().eraser.request(USER);
+        cluster.run(REPLICATION_MILLIS);
+        complete(cluster, USER);
+        requireFollowers(cluster, ofAnn, List.of());
+        requireFollowers(cluster, ofBob, List.of("cy"));
+    }
+
+    /** Checks the count and both lists at every node. Each of the followers follows nobody else. */
+    private static void requireFollowers(Cluster cluster, Subject followed, List<String> followers) {
+        for (int node = 0; node < cluster.world.plan.nodes(); node++) {
+            Reads reads = cluster.world.node(node).process().reads();
+            cluster.require(
+                    followed + " are counted exactly",
+                    reads.counterEntries(followed).count() == followers.size());
+            cluster.require(
+                    followed + " are listed",
+                    reads.elementsAfter(followed, "", followers.size() + 1).stream()
+                            .map(PresentElement::element)
+                            .toList()
+                            .equals(followers));
+            for (String user : followers) {
+                cluster.require(
+                        user + " follows " + followed.id(),
+                        reads.rowsOf(user, followed.relation(), Optional.empty(), 2).stream()
+                                .map(ElementRow::subject)
+                                .toList()
+                                .equals(List.of(followed)));
+            }
+        }
     }
 
     private static void losesDeletion(Cluster cluster) {

@@ -26,19 +26,23 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Users who like, comment, reply, edit, delete, pin and report, moderators, and an operator who imports an old dump and
- * erases some of these users and their posts. The production {@link CommentWrites} decides what they write. The ids are
- * not those of {@link Workload}, whose invariants do not expect erasures.
+ * Users who like, follow, share, comment, reply, edit, delete, pin and report, moderators, and an operator who imports
+ * an old dump and erases some of these users and their posts. The production {@link CommentWrites} decides what they
+ * write. The ids are not those of {@link Workload}, whose invariants do not expect erasures.
  *
  * <p>An id stops writing at a node once that node has the erasure request. Everything that it wrote elsewhere until
  * then must be erased, as must whatever other users have copied from it. Imports never stop.
  */
 final class FeatureWorkload {
+    static final Relation FOLLOWS = Relation.named("follows", Relation.IdType.USER);
+
+    private static final Relation SHARES = Relation.named("shares", Relation.IdType.POST);
     private static final List<String> USERS = List.of("e0", "e1", "e2", "e3");
     private static final List<String> POSTS = List.of("q0", "q1");
     private static final String MODERATOR = "moderator";
     private static final int HELD_PERCENT = 25;
-    private static final int ACTIONS = 80;
+    private static final int ACTIONS = 100;
+    private static final int ADDED_PERCENT = 70;
     private static final int REQUESTS_MAX = 3;
     private static final int COMMENTS_IN_USE = 4;
 
@@ -47,6 +51,8 @@ final class FeatureWorkload {
 
     private enum Action {
         LIKE,
+        FOLLOW,
+        SHARE,
         COMMENT,
         REPLY,
         EDIT,
@@ -59,6 +65,9 @@ final class FeatureWorkload {
     private static final List<Action> ACTION_MIX = List.of(
             Action.LIKE,
             Action.LIKE,
+            Action.FOLLOW,
+            Action.FOLLOW,
+            Action.SHARE,
             Action.COMMENT,
             Action.REPLY,
             Action.REPLY,
@@ -115,6 +124,8 @@ final class FeatureWorkload {
                 : CommentStatus.VISIBLE;
         switch (action) {
             case LIKE -> like(node, post, user);
+            case FOLLOW -> relate(node, new Subject(FOLLOWS, random.pick(USERS)), user, random.chance(ADDED_PERCENT));
+            case SHARE -> relate(node, new Subject(SHARES, post), user, random.chance(ADDED_PERCENT));
             case COMMENT -> comment(node, post, user, admitted);
             case REPLY -> reply(node, recent, user, admitted);
             case EDIT -> edit(node, recent, admitted);
@@ -127,6 +138,16 @@ final class FeatureWorkload {
 
     void like(SimNode node, String post, String user) {
         write(node, post, user, List.of(RegisterUpdate.put(RegisterKey.like(post, user), Body.NONE)));
+    }
+
+    /** Adds a user to a subject of a named relation, or removes them. */
+    void relate(SimNode node, Subject subject, String user, boolean present) {
+        RegisterKey key = new RegisterKey(subject, user);
+        if (Erasure.namedBy(key).stream().noneMatch(erasure -> world.erasures.knows(node, erasure))) {
+            writeInTurn(
+                    node.process(),
+                    List.of(List.of(RegisterUpdate.set(key, present).toWrite(TapRequest.Age.now()))));
+        }
     }
 
     RegisterKey comment(SimNode node, String post, String user, CommentStatus status) {

@@ -65,7 +65,7 @@ final class SimEraser {
     void request(Erasure erasure, Optional<UserRange> stated, Runnable accepted) {
         world.trace.log(
                 process.node.index, () -> "is asked to erase " + erasure.kind().label() + " " + erasure.id());
-        if (!isForThisCell(erasure, stated)) {
+        if (!isForThisCell(stated)) {
             return;
         }
         if (!world.erasing) {
@@ -77,15 +77,15 @@ final class SimEraser {
         List<PendingWrite> writes = new ArrayList<>();
         rounds().request(List.of(erasure), context(), writes::add);
         process.write(writes, succeeded -> {
-            if (succeeded && isForThisCell(erasure, stated)) {
+            if (succeeded && isForThisCell(stated)) {
                 accepted.run();
             }
         });
     }
 
-    private boolean isForThisCell(Erasure erasure, Optional<UserRange> stated) {
+    private boolean isForThisCell(Optional<UserRange> stated) {
         UserRange own = process.cell.range();
-        return erasure.isForCell(own, world.mutation.statedRange(stated, own));
+        return Erasure.isForCell(own, world.mutation.statedRange(stated, own));
     }
 
     /** Returns the members that the current round is waiting for. */

@@ -66,6 +66,7 @@ final class SimProcess implements LinkDriver {
         GossipSettings settings = new GossipSettings(
                 "sim",
                 world.plan.placement(),
+                new TreeMap<>(),
                 node.configuredPeers(),
                 links.heartbeatMillis(),
                 links.timeoutMillis(),

@@ -45,6 +45,15 @@ enum StabilityMutation implements Mutation {
                     .toList();
         }
     },
+    /** An erasure knows only the built-in relations. */
+    NAMED_RELATIONS_NOT_ERASED(Detector.scenario("follows-during-a-partition")) {
+        @Override
+        public List<PendingWrite> erasureWrites(List<PendingWrite> correct) {
+            return correct.stream()
+                    .filter(write -> !write.key().subject().relation().isNamed())
+                    .toList();
+        }
+    },
     /** An erasure writes its proof only when it removes the request. */
     PROOF_NOT_AWAITED(Detector.disasters()) {
         @Override

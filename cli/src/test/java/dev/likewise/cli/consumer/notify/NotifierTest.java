@@ -258,7 +258,11 @@ class NotifierTest {
         stage.like("p2", "bob", "");
         stage.write(new RegisterKey(Subject.likesOfComment("c1"), "bob"), 1, "ann", stage.now());
         stage.write(RegisterKey.like("p1", "imported"), 1, "ann", stage.now().minus(ofHours(25)));
-        stage.write(new RegisterKey(new Subject(Relation.SHARE, "p1"), "bob"), 1, "ann", stage.now());
+        stage.write(
+                new RegisterKey(new Subject(Relation.named("shares", Relation.IdType.POST), "p1"), "bob"),
+                1,
+                "ann",
+                stage.now());
         baseCount(50_000);
         stage.pass(ofHours(1));
 

@@ -207,7 +207,7 @@ final class CellSubscriptions {
         for (int i = 0; i < subjects.size(); i++) {
             Subject subject = subjects.get(i);
             Watched topic = Watched.of(subject.relation()).orElse(Watched.POST);
-            Subscribers topicSubscribers = subscribers.get(new Interest(topic, subject.id()));
+            Subscribers topicSubscribers = subscribers.get(new Interest(topic, Watched.idOf(subject)));
             BooleanSupplier isPushed = () -> topicSubscribers != null && topicSubscribers.count > 0 && !source.ended;
             parts.put(range, subject, pushed.get(i).pushedWhile(isPushed));
         }

@@ -119,6 +119,7 @@ final class RemoteLists {
         RowsCall.Builder rows = RowsCall.newBuilder()
                 .setElement(element)
                 .setRelation(relation.id())
+                .setRelationName(relation.name())
                 .setMax(max);
         after.map(CellFrames::row).ifPresent(rows::setAfter);
         long position = UserRange.positionOf(new RegisterKey(new Subject(relation, element), element));

@@ -23,7 +23,7 @@ public final class ForwardedTaps {
      */
     public static ForwardedTap.Builder encode(TapRequest tap, String keyName) {
         ForwardedTap.Builder sent = ForwardedTap.newBuilder()
-                .setSubject(tap.key().subject().id())
+                .setSubject(tap.key().subject().qualifiedId())
                 .setRelation(tap.key().subject().relation().id() - 1)
                 .setLike(tap.like())
                 .setStrict(tap.strict())

@@ -321,7 +321,7 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
         CallReply.Builder reply = CallReply.newBuilder();
         reads.rowsOf(
                         call.getElement(),
-                        Relation.of(call.getRelation()),
+                        Relation.of(call.getRelation(), call.getRelationName()),
                         after,
                         Math.min(ROWS_MAX, Math.max(1, call.getMax())))
                 .forEach(row -> reply.addRows(CellFrames.row(row)));

@@ -201,9 +201,14 @@ public final class GatewayLinks implements Feature, CountWatch {
         private final AtomicBoolean flushScheduled = new AtomicBoolean();
         private final Queue<Lease> unsent = new ConcurrentLinkedQueue<>();
         private final Map<Watched, Set<String>> subscriptions = Map.of(
-                Watched.POST, ConcurrentHashMap.newKeySet(),
-                Watched.USER, ConcurrentHashMap.newKeySet(),
-                Watched.ALL_POSTS, ConcurrentHashMap.newKeySet());
+                Watched.POST,
+                ConcurrentHashMap.newKeySet(),
+                Watched.NAMED,
+                ConcurrentHashMap.newKeySet(),
+                Watched.USER,
+                ConcurrentHashMap.newKeySet(),
+                Watched.ALL_POSTS,
+                ConcurrentHashMap.newKeySet());
 
         /** Subjects to push as soon as a read thread is free. */
         private final Set<Subject> due = ConcurrentHashMap.newKeySet();
@@ -347,6 +352,7 @@ public final class GatewayLinks implements Feature, CountWatch {
                             RegisterKey.hideCount(id).subject());
                 case USER ->
                     List.of(RegisterKey.hideAllCounts(Ids.check("user", id)).subject());
+                case NAMED -> List.of(Watched.subjectOf(id));
                 case ALL_POSTS -> List.of();
             };
         }
@@ -372,10 +378,10 @@ public final class GatewayLinks implements Feature, CountWatch {
         private boolean isSubscribedTo(Subject subject) {
             Relation relation = subject.relation();
             return Watched.of(relation)
-                            .filter(topic -> subscriptions.get(topic).contains(subject.id()))
+                            .filter(topic -> subscriptions.get(topic).contains(Watched.idOf(subject)))
                             .isPresent()
                     || (!subscriptions.get(Watched.ALL_POSTS).isEmpty()
-                            && (relation == Relation.LIKE || relation == Relation.HIDES_COUNT));
+                            && (relation == Relation.LIKE || relation == Relation.HIDES_COUNT || relation.isNamed()));
         }
 
         void changed(RegisterKey key, boolean present) {

@@ -1,10 +1,8 @@
 package dev.likewise.node.cells.link;
 
 import dev.likewise.crdt.CounterEntry;
-import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.proto.Parts;
@@ -32,8 +30,9 @@ public final class PartFrames {
         String previous = "";
         for (Subject subject : subjects) {
             names.addRelations(subject.relation().id());
-            ids.append(subject.id().equals(previous) ? "" : subject.id()).append(ID_END);
-            previous = subject.id();
+            String id = subject.qualifiedId();
+            ids.append(id.equals(previous) ? "" : id).append(ID_END);
+            previous = id;
         }
         return names.setIds(ids.toString()).build();
     }
@@ -52,9 +51,9 @@ public final class PartFrames {
                 throw new IllegalArgumentException("subjects: fewer ids than relations (expected: the same number)");
             }
             if (id == null || end > start) {
-                id = Ids.check("subject", ids.substring(start, end));
+                id = ids.substring(start, end);
             }
-            subjects.add(new Subject(Relation.of(names.getRelations(i)), id));
+            subjects.add(Subject.decode(names.getRelations(i), id));
             start = end + 1;
         }
         if (start < ids.length()) {

@@ -11,6 +11,7 @@ import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Relation.IdType;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.json.JsonException;
@@ -21,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * One line of {@code GET /v1/changes} or {@code GET /v1/export}: a register without its credits. Of two changes with
@@ -112,7 +114,8 @@ public record Change(
         if (!id.isEmpty()) {
             json.writeStringField("event_id", id);
         }
-        boolean isLike = key.subject().relation() == Relation.LIKE;
+        Relation relation = key.subject().relation();
+        boolean isLike = relation == Relation.LIKE;
         if (isLike) {
             json.writeStringField("post", key.subject().id());
             if (key.isBase()) {
@@ -120,12 +123,17 @@ public record Change(
             } else {
                 json.writeStringField("user", key.element());
             }
+        } else if (relation.isNamed()) {
+            json.writeStringField("relation", relation.name());
+            json.writeStringField("target_type", relation.subject() == IdType.USER ? "user" : "post");
+            json.writeStringField("target", key.subject().id());
+            json.writeStringField("user", key.element());
         } else {
-            json.writeNumberField("relation", key.subject().relation().id());
+            json.writeNumberField("relation_id", relation.id());
             json.writeStringField("subject", key.subject().id());
             json.writeStringField("element", key.element());
         }
-        json.writeBooleanField(isLike ? "liked" : "present", present());
+        json.writeBooleanField(isLike ? "liked" : relation.isNamed() ? "active" : "present", present());
         if (kind != 0) {
             json.writeNumberField(isLike ? "reaction_kind" : "kind", kind);
         }
@@ -173,6 +181,8 @@ public record Change(
         String author = "";
         String version = "";
         Relation relation = Relation.LIKE;
+        String relationName = "";
+        IdType targetType = IdType.OPAQUE;
         int shard = -1;
         int base = 1;
         int kind = 0;
@@ -184,11 +194,13 @@ public record Change(
             json.nextToken();
             switch (name) {
                 case "event_id" -> id = json.getText();
-                case "relation" -> relation = Relation.of(json.getIntValue());
-                case "post", "subject" -> subject = json.getText();
+                case "relation" -> relationName = json.getText();
+                case "target_type" -> targetType = IdType.valueOf(json.getText().toUpperCase(Locale.ROOT));
+                case "relation_id" -> relation = Relation.of(json.getIntValue());
+                case "post", "target", "subject" -> subject = json.getText();
                 case "user", "element" -> element = json.getText();
                 case "base_count" -> base = json.getIntValue();
-                case "liked", "present" -> present = json.getBooleanValue();
+                case "liked", "active", "present" -> present = json.getBooleanValue();
                 case "reaction_kind", "kind" -> kind = json.getIntValue();
                 case "rank" -> rank = Long.parseLong(json.getText());
                 case "body" -> body = json.getBinaryValue();
@@ -198,6 +210,9 @@ public record Change(
                 case "shard" -> shard = json.getIntValue();
                 default -> json.skipChildren();
             }
+        }
+        if (!relationName.isEmpty()) {
+            relation = Relation.named(relationName, targetType);
         }
         require(shard >= 0 && base >= 0 && base <= LwwRegister.WEIGHT_MAX && kind >= 0 && kind < LwwRegister.KINDS);
         return new Change(

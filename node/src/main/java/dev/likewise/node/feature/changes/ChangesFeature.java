@@ -416,8 +416,8 @@ public final class ChangesFeature implements Feature {
         /** Separates the ids with a newline, which no id can contain. */
         byte[] toBytes() {
             byte[] position = changes.toBytes();
-            byte[] ids = Ids.utf8(
-                    after.map(key -> key.subject().id() + "\n" + key.element()).orElse(""));
+            byte[] ids = Ids.utf8(after.map(key -> key.subject().qualifiedId() + "\n" + key.element())
+                    .orElse(""));
             return ByteBuffer.allocate(position.length + Character.BYTES + 1 + ids.length)
                     .put(position)
                     .putChar((char) shard)
@@ -439,8 +439,7 @@ public final class ChangesFeature implements Feature {
             ExportCursor start = new ExportCursor(changes, shard, Optional.empty());
             return relation == 0
                     ? start
-                    : start.after(new RegisterKey(
-                            new Subject(Relation.of(relation), Ids.check(AFTER, ids[0])), Ids.check(AFTER, ids[1])));
+                    : start.after(new RegisterKey(Subject.decode(relation, ids[0]), Ids.check(AFTER, ids[1])));
         }
     }
 }

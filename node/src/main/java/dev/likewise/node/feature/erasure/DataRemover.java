@@ -52,6 +52,9 @@ final class DataRemover {
 
     private long removals;
 
+    /** Read on first use, because most passes have nothing to erase. */
+    private List<Relation> named;
+
     // The state of the current call of removeData.
     private boolean removesPaths;
     private boolean foundCopies;
@@ -82,12 +85,28 @@ final class DataRemover {
         removesPaths = paths;
         foundCopies = false;
         keptPaths = false;
+        removeNamed(erasure);
         if (erasure.kind() == ErasureKind.USER) {
             removeUser(erasure.id());
         } else {
             removePost(erasure.id());
         }
         return foundCopies ? Remainder.COPIES : keptPaths ? Remainder.PATHS : Remainder.NOTHING;
+    }
+
+    private void removeNamed(Erasure erasure) {
+        if (named == null) {
+            named = store.namedRelations();
+        }
+        for (Relation relation : named) {
+            Subject subject = new Subject(relation, erasure.id());
+            if (Erasure.namedBy(subject).contains(erasure)) {
+                store.forEachKey(subject, this::remove);
+            }
+            if (erasure.kind() == ErasureKind.USER) {
+                store.forEachRow(erasure.id(), relation, this::remove);
+            }
+        }
     }
 
     private void removeUser(String user) {

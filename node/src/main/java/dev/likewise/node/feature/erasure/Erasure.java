@@ -57,20 +57,15 @@ public record Erasure(ErasureKind kind, String id) {
     }
 
     /**
-     * Returns whether a cell may accept this erasure. A caller that states a range calls every cell, and misses none if
+     * Returns whether a cell may accept an erasure. A caller that states a range calls every cell, and misses none if
      * all its ranges are current. Any other caller takes the response for the whole erasure, so the cell must have all
-     * the data.
+     * the users, because the likers of a post and the followers of a user are in every cell.
      *
      * @param own the users that the cell owns
      * @param stated the users that the caller expects it to own
      */
-    public boolean isForCell(UserRange own, Optional<UserRange> stated) {
-        return stated.map(own::equals).orElseGet(() -> isWithin(own));
-    }
-
-    /** A post has likes in every cell, and a user has data in their own cell and in the first. */
-    private boolean isWithin(UserRange range) {
-        return kind == ErasureKind.POST ? range.isAll() : range.contains(0) && range.contains(UserRange.positionOf(id));
+    public static boolean isForCell(UserRange own, Optional<UserRange> stated) {
+        return own.equals(stated.orElse(UserRange.ALL));
     }
 
     /** Returns the kind, a hyphen, and the first 128 bits of the id's SHA-256. A proof can confirm a guessed id. */

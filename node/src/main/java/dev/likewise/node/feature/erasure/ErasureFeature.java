@@ -62,11 +62,11 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
             throw ServiceException.field(USERS, "users, posts: both are empty (expected: at least one id)");
         }
         boolean dryRun = fields.flag(DRY_RUN, false);
-        requireRightCell(fields, all);
+        requireRightCell(fields);
         CompletionStage<?> result = dryRun ? erasures.status(all) : erasures.erase(all);
         result.whenComplete((response, failure) -> responder.guard(() -> {
             // The cell may have split while the request was waiting.
-            requireRightCell(fields, all);
+            requireRightCell(fields);
             respond(responder, result, dryRun ? ErrorCode.NOT_READABLE : ErrorCode.NOT_WRITABLE);
         }));
     }
@@ -83,13 +83,13 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
         }
     }
 
-    private void requireRightCell(JsonFields fields, List<Erasure> all) {
+    private void requireRightCell(JsonFields fields) {
         cell.outsideInstallation().ifPresent(reason -> {
             throw cell.misdirected("the erasure would be incomplete: " + reason);
         });
         UserRange own = cell.range();
         Optional<UserRange> stated = statedRange(fields);
-        if (!all.stream().allMatch(erasure -> erasure.isForCell(own, stated))) {
+        if (!Erasure.isForCell(own, stated)) {
             throw cell.misdirected("this cell has only the users " + own + ", so the erasure would be incomplete: run"
                     + " 'likewise erase', or send the request to every cell with the current range_from and range_to"
                     + " of that cell (see GET /v1/admin/cells)");

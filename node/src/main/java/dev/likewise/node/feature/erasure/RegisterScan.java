@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Visits the present registers of this node's cell, a page at a time, so that a visitor may write. A scan that returns
@@ -41,6 +42,15 @@ record RegisterScan(NodeStore store, ShardPlacement placement, UserRange range) 
                 .map(held -> held.present()
                         && DerivedEntry.authorOf(key, held.kind(), held.body()).equals(Optional.of(user)))
                 .orElse(true);
+    }
+
+    /** Returns the named relations in the store, which includes those that this node does not declare. */
+    List<Relation> namedRelations() {
+        return IntStream.range(0, placement.shards())
+                .mapToObj(store::shard)
+                .flatMap(shard -> shard.namedRelations().stream())
+                .distinct()
+                .toList();
     }
 
     /** Checks all 32 reaction relations with a single seek, because they sort last. Most users have no rows in them. */

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * Decides whether an end user may write, based on the post's policy, the limits on {@linkplain NewPosts new posts} and
@@ -102,11 +101,13 @@ public final class Admission {
      */
     public static SortedMap<String, String> sharedSettings(ApiSettings settings) {
         CommentSettings comments = settings.comments();
-        return new TreeMap<>(Map.of(
+        SortedMap<String, String> shared = settings.relations().shared();
+        shared.putAll(Map.of(
                 "filter-url", comments.filterUrl().isPresent() ? "set" : "unset",
                 "filter-taps", comments.filterTaps(),
                 "new-post-pattern", settings.rates().newPosts().idPattern().orElse("unset"),
                 "reactions", comments.reactions()));
+        return shared;
     }
 
     /** Returns whether likes wait for the filter hook, in which case a later unlike could overtake one. */
@@ -204,25 +205,30 @@ public final class Admission {
                 : admitted;
         if (key.subject().relation().subject() == Relation.IdType.POST) {
             newPosts.admit(request, List.of(key.subject().id()), requester, filtered);
-        } else if (isAddition) {
+        } else if (isAddition && key.comment().isPresent()) {
             // The route has checked that the comment exists.
             filtered.run();
         } else {
-            newPosts.admitRemoval(request, key.subject(), requester, filtered);
+            newPosts.admitSubject(request, key.subject(), requester, filtered);
         }
     }
 
-    /** What the filter hook receives for a write. It has either a post or a comment. */
+    /** What the filter hook receives for a write. It has a post, a comment, or a relation with its target. */
     private record FilterRequest(
             String type,
             @Omit String post,
             @Omit String comment,
+            @Omit String relation,
+            @Omit String target,
             String user,
             @Omit String reaction) {}
 
     private FilterRequest describeTap(RegisterKey key, int reaction) {
         String id = key.subject().id();
         Relation relation = key.subject().relation();
+        if (relation.isNamed()) {
+            return new FilterRequest("relation", "", "", relation.name(), id, key.element(), "");
+        }
         boolean isPost = relation.subject() == Relation.IdType.POST;
         return new FilterRequest(
                 relation.isLike() || relation.isReaction()
@@ -230,6 +236,8 @@ public final class Admission {
                         : relation.recordType().orElse(relation.label()),
                 isPost ? id : "",
                 isPost ? "" : id,
+                "",
+                "",
                 key.element(),
                 reaction == TapRequest.NO_REACTION ? "" : reactions.name(reaction));
     }

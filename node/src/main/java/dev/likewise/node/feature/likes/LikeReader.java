@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -151,12 +152,19 @@ public final class LikeReader {
         reads.prefetch(posts, relations);
     }
 
+    /** Prefetches counts and the flags that can hide them. */
+    public void prefetch(List<Subject> subjects) {
+        subjects.stream()
+                .collect(Collectors.groupingBy(Subject::relation, Collectors.mapping(Subject::id, Collectors.toList())))
+                .forEach((relation, ids) -> prefetch(ids, relation, Relation.HIDES_COUNT));
+    }
+
     /**
      * See {@link Reads#prefetchRegisters}.
      *
      * @param user {@code null} for an anonymous read, which has no registers
      */
-    void prefetchRegisters(List<String> posts, String user, Relation... relations) {
+    public void prefetchRegisters(List<String> posts, String user, Relation... relations) {
         if (user != null) {
             reads.prefetchRegisters(posts, user, relations);
         }
@@ -165,6 +173,16 @@ public final class LikeReader {
     /** See {@link Reads#follow}. */
     public void follow(Reads.Watched topic, String id, boolean subscribe) {
         reads.follow(topic, id, subscribe);
+    }
+
+    /** Like {@link #follow(Reads.Watched, String, boolean)}, for a count and the flag that can hide it. */
+    public void follow(Subject subject, boolean subscribe) {
+        if (subject.relation().isNamed()) {
+            follow(Reads.Watched.NAMED, Reads.Watched.idOf(subject), subscribe);
+        }
+        if (subject.relation().subject() == Relation.IdType.POST) {
+            follow(Reads.Watched.POST, subject.id(), subscribe);
+        }
     }
 
     /** See {@link Reads#counterEntries}. */
@@ -228,11 +246,6 @@ public final class LikeReader {
         }
         return Stream.concat(named.stream(), elementsAfter(post, VisitorTokens.LAST_ID, max - named.size()).stream())
                 .toList();
-    }
-
-    /** Returns a page of a user's likes; see {@link Reads#rowsOf}. */
-    List<ElementRow> likesOf(String user, Optional<ElementRow> after, int max) {
-        return rowsOf(user, Relation.LIKE, after, max);
     }
 
     /** Returns the first likers of a post. They are cached, so that reading a popular post's count needs no scan. */
@@ -314,9 +327,11 @@ public final class LikeReader {
         return hidden;
     }
 
-    /** Like {@link #isHidden}, for a viewer who is known not to hide all counts. */
-    boolean isHiddenByAuthor(String post, String viewer) {
-        return register(RegisterKey.hideCount(post)).present() && !isAuthor(post, viewer);
+    /** Like {@link #isHidden(Subject, String)}, but ignores the viewer's own choice to hide all counts. */
+    public boolean isHiddenByAuthor(Subject subject, String viewer) {
+        return subject.relation().subject() == Relation.IdType.POST
+                && register(RegisterKey.hideCount(subject.id())).present()
+                && !isAuthor(subject.id(), viewer);
     }
 
     /** Returns whether a viewer has chosen to hide all counts; false for an anonymous viewer ({@code null}). */
@@ -328,11 +343,11 @@ public final class LikeReader {
         return viewer != null && author(post).equals(Optional.of(viewer));
     }
 
-    /** Like {@link #isHidden(String, String)}, for the count that includes a user's like of a post or a comment. */
-    boolean isHidden(RegisterKey like) {
-        return like.subject().isLikesOfPost()
-                ? isHidden(like.subject().id(), like.element())
-                : hidesAllCounts(like.element());
+    /** Like {@link #isHidden(String, String)}, for any count. An author hides all counts of a post together. */
+    public boolean isHidden(Subject subject, String viewer) {
+        return subject.relation().subject() == Relation.IdType.POST
+                ? isHidden(subject.id(), viewer)
+                : hidesAllCounts(viewer);
     }
 
     void writeMetrics(MetricWriter out) {

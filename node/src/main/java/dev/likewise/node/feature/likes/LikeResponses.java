@@ -4,6 +4,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
@@ -51,7 +52,7 @@ public final class LikeResponses {
     private static final HeaderBlock FRESHNESS_UNKNOWN = NO_STORE.and(VARY);
 
     /** The headers of data that rarely changes. */
-    static final HeaderBlock RARELY_CHANGING = JSON.and("Cache-Control", "public, max-age=30");
+    public static final HeaderBlock RARELY_CHANGING = JSON.and("Cache-Control", "public, max-age=30");
 
     private static final HeaderBlock NO_BODY = HeaderBlock.of("Cache-Control", "no-store");
 
@@ -60,6 +61,7 @@ public final class LikeResponses {
     private static final byte[] APPROX = JsonBytes.ascii("\",\"approx\":");
     private static final byte[] HIDDEN = JsonBytes.ascii("\"hidden\":true");
     private static final byte[] LIKED = JsonBytes.ascii(",\"liked\":");
+    private static final byte[] ACTIVE = JsonBytes.ascii(",\"active\":");
     private static final byte[] BY_SESSION = JsonBytes.ascii(",\"by_session\":true");
 
     private static final byte[] POST = JsonBytes.ascii("\"post\":");
@@ -107,7 +109,10 @@ public final class LikeResponses {
     public static JsonBytes tap(JsonBytes json, TapResponse response, Reactions reactions) {
         TapOutcome outcome = response.outcome();
         subjectAndUser(json, response.key());
-        liked(json, outcome.liked()).raw(CHANGED).bool(outcome.kind().isChange());
+        json.raw(response.key().subject().relation().isNamed() ? ACTIVE : LIKED)
+                .bool(outcome.liked())
+                .raw(CHANGED)
+                .bool(outcome.kind().isChange());
         if (outcome.kind() == TapOutcome.TapEffect.SUPERSEDED) {
             json.raw(SUPERSEDED);
         }
@@ -131,12 +136,19 @@ public final class LikeResponses {
         return strings(json.plain(",\"behind\":"), List.copyOf(freshness.behind()));
     }
 
-    /** Appends {@code "post":…,"user":…}, or {@code "comment":…,"user":…} for the like of a comment. */
+    /** Appends {@code "post":…}, {@code "comment":…} or {@code "relation":…,"target":…}. */
+    public static JsonBytes subject(JsonBytes json, Subject subject) {
+        if (subject.relation().isNamed()) {
+            json.plain("\"relation\":").string(subject.relation().name()).plain(",\"target\":");
+        } else {
+            json.raw(subject.isLikesOfPost() ? POST : COMMENT);
+        }
+        return json.string(subject.id());
+    }
+
+    /** Appends the {@link #subject} and {@code ,"user":…}. */
     static JsonBytes subjectAndUser(JsonBytes json, RegisterKey key) {
-        return json.raw(key.subject().isLikesOfPost() ? POST : COMMENT)
-                .string(key.subject().id())
-                .raw(USER)
-                .string(key.element());
+        return subject(json, key.subject()).raw(USER).string(key.element());
     }
 
     /** Appends {@code "count":…,"display":…,"approx":…}. */
@@ -152,7 +164,7 @@ public final class LikeResponses {
     }
 
     /** Like {@link #count(JsonBytes, long)}, but appends {@code "hidden":true} instead if the count is hidden. */
-    static JsonBytes count(JsonBytes json, long count, boolean hidden) {
+    public static JsonBytes count(JsonBytes json, long count, boolean hidden) {
         return hidden ? json.raw(HIDDEN) : count(json, count);
     }
 

@@ -8,6 +8,7 @@ import dev.likewise.node.cells.gateway.ResumableReads;
 import dev.likewise.node.cells.link.GatewayWrites;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
+import dev.likewise.node.http.server.Route;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -20,6 +21,7 @@ public final class LikeServices {
     private final Services services;
     private final LikeReader reader;
     private final Reactions reactions;
+    private final Relations relations;
     private final Admission admission;
     private final IdempotencyKeys keys;
     private final TapExecutor executor;
@@ -38,6 +40,7 @@ public final class LikeServices {
         reader = new LikeReader(
                 services.reads(), readRunner, services.supervisor().unreadableRows());
         reactions = new Reactions(services.settings().comments().reactionNames());
+        relations = new Relations(services.settings().relations());
         admission = new Admission(services, reader, reactions);
         keys = new IdempotencyKeys(records, services.nanos());
         executor = executors.apply(this);
@@ -97,6 +100,10 @@ public final class LikeServices {
         return reactions;
     }
 
+    public Relations relations() {
+        return relations;
+    }
+
     public Admission admission() {
         return admission;
     }
@@ -115,6 +122,11 @@ public final class LikeServices {
 
     public TapCounters counters() {
         return counters;
+    }
+
+    /** Wraps a read of the caller's own data, so that it runs in their cell and sees their writes. */
+    public Route onHomeNode(Route read) {
+        return services.forOwnUsers(executor.withReadYourWrites(read));
     }
 
     IdempotencyKeys keys() {

@@ -1,47 +1,41 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.crdt.Relation;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.telemetry.MetricWriter;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
-/** The routing table for likes, reactions, shares, saves and their settings. */
+/** The routing table for likes, reactions and their settings. */
 public final class LikesFeature implements Feature {
     /** The maximum number of posts in one request. */
     public static final int POSTS_MAX = 200;
 
     private final LikeServices likes;
     private final Services services;
-    private final EngagementRoutes engagement;
+    private final ReactionRoutes reactions;
     private final CountRoutes counts;
     private final BatchRoute batches;
     private final SettingsRoutes settings;
     private final WarmRoute warm;
 
     /**
-     * @param comments provides {@code with=comments}
-     * @param viewers provides {@code with=viewers}
+     * @param extras what other features add to a count on request
      * @param warmNodes warms the nodes that hold the data; may block
      */
     public LikesFeature(
-            LikeServices likes,
-            PostExtra comments,
-            PostExtra viewers,
-            Function<WarmRoute.WarmRequest, WarmRoute.Warmed> warmNodes) {
+            LikeServices likes, List<PostExtra> extras, Function<WarmRoute.WarmRequest, WarmRoute.Warmed> warmNodes) {
         this.likes = likes;
         this.services = likes.services();
-        engagement = new EngagementRoutes(likes);
+        reactions = new ReactionRoutes(likes);
         counts = new CountRoutes(
-                likes, List.of(engagement.reactionsExtra(), comments, engagement.sharesExtra(), viewers));
+                likes, Stream.concat(Stream.of(reactions), extras.stream()).toList());
         batches = new BatchRoute(likes, services.settings().serving().batchesMax());
         settings = new SettingsRoutes(likes);
         warm = new WarmRoute(services, counts, warmNodes);
@@ -52,38 +46,27 @@ public final class LikesFeature implements Feature {
     public List<RouteSpec> routes() {
         ListRoutes lists = new ListRoutes(likes);
         InspectRoutes inspect = new InspectRoutes(likes);
-        Route save = engagement.myPost(Relation.SAVE, "saved");
-        UnaryOperator<Route> onHomeNode =
-                read -> services.forOwnUsers(likes.executor().withReadYourWrites(read));
+
         return List.of(
                 TapRoute.spec(HttpMethod.POST, "/v1/posts/{post}/likes", likes),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/posts/{post}/likes", likes),
-                services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/likes", onHomeNode.apply(counts::count))),
-                services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/likers", onHomeNode.apply(lists::likers))),
-                services.afterInitialSync(RouteSpec.get("/v1/likes", onHomeNode.apply(counts::page))),
-                services.afterInitialSync(RouteSpec.query("/v1/likes:lookup", onHomeNode.apply(counts::lookup))),
+                services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/likes", likes.onHomeNode(counts::count))),
+                services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/likers", likes.onHomeNode(lists::likers))),
+                services.afterInitialSync(RouteSpec.get("/v1/likes", likes.onHomeNode(counts::page))),
+                services.afterInitialSync(RouteSpec.query("/v1/likes:lookup", likes.onHomeNode(counts::lookup))),
                 RouteSpec.changeWithLines(HttpMethod.POST, "/v1/likes:batch", batches),
-                services.afterInitialSync(RouteSpec.get("/v1/me/liked", onHomeNode.apply(counts::liked))),
-                services.afterInitialSync(RouteSpec.get("/v1/me/likes", onHomeNode.apply(lists::myLikes))),
+                services.afterInitialSync(RouteSpec.get("/v1/me/liked", likes.onHomeNode(counts::liked))),
+                services.afterInitialSync(RouteSpec.get("/v1/me/likes", likes.onHomeNode(lists::myLikes))),
                 TapRoute.spec(HttpMethod.PUT, "/v1/me/likes", likes),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes", likes),
-                services.afterInitialSync(RouteSpec.get("/v1/me/likes/{post}", onHomeNode.apply(counts::myLike))),
+                services.afterInitialSync(RouteSpec.get("/v1/me/likes/{post}", likes.onHomeNode(counts::myLike))),
                 TapRoute.spec(HttpMethod.PUT, "/v1/me/likes/{post}", likes),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes/{post}", likes),
-                RouteSpec.get("/v1/reactions", engagement::reactionNames),
+                RouteSpec.get("/v1/reactions", reactions::reactionNames),
                 services.afterInitialSync(
-                        RouteSpec.change(HttpMethod.PUT, "/v1/posts/{post}/reactions/{reaction}", engagement::react)),
-                services.afterInitialSync(RouteSpec.change(
-                        HttpMethod.DELETE, "/v1/posts/{post}/reactions/{reaction}", engagement::react)),
+                        RouteSpec.change(HttpMethod.PUT, "/v1/posts/{post}/reactions/{reaction}", reactions::react)),
                 services.afterInitialSync(
-                        RouteSpec.get("/v1/me/shares", services.forOwnUsers(lists.myPosts(Relation.SHARE)))),
-                services.afterInitialSync(RouteSpec.change(HttpMethod.PUT, "/v1/me/shares/{post}", engagement::share)),
-                services.afterInitialSync(
-                        RouteSpec.change(HttpMethod.DELETE, "/v1/me/shares/{post}", engagement::share)),
-                services.afterInitialSync(
-                        RouteSpec.get("/v1/me/saves", services.forOwnUsers(lists.myPosts(Relation.SAVE)))),
-                services.afterInitialSync(RouteSpec.change(HttpMethod.PUT, "/v1/me/saves/{post}", save)),
-                services.afterInitialSync(RouteSpec.change(HttpMethod.DELETE, "/v1/me/saves/{post}", save)),
+                        RouteSpec.change(HttpMethod.DELETE, "/v1/posts/{post}/reactions/{reaction}", reactions::react)),
                 RouteSpec.get("/v1/posts/{post}/vector", inspect::vector),
                 RouteSpec.get("/v1/posts/{post}/likers/{user}", inspect::register),
                 services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/settings", settings::getPostSettings)),

@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -81,29 +83,32 @@ final class NewPosts {
     void admit(Request request, List<String> posts, Requester requester, Runnable admitted) {
         List<String> unknown = enabled ? reader.inMemory(memory -> unknownAmong(posts, memory)) : List.of();
         if (unknown == null) {
-            lookUp(request, posts, requester, admitted);
+            lookUp(
+                    requester,
+                    from -> {
+                        from.prefetch(posts, EVIDENCE);
+                        return unknownAmong(posts, from);
+                    },
+                    (found, failure) -> {
+                        admitNew(request, failure == null ? found : assumeUnknown(posts, failure));
+                        posts.forEach(post -> knownPosts.put(post, true));
+                        admitted.run();
+                    });
         } else {
             admitNew(request, unknown);
             admitted.run();
         }
     }
 
-    private void lookUp(Request request, List<String> posts, Requester requester, Runnable admitted) {
-        CompletableFuture<List<String>> lookup = reader.offer(requester.chargedTo(), requester.executor(), from -> {
-                    from.prefetch(posts, EVIDENCE);
-                    return unknownAmong(posts, from);
-                })
+    /** Runs a read with a timeout, and passes its result or its failure to {@code next} on the requester's executor. */
+    private <T> void lookUp(Requester requester, Function<LikeReader, T> read, BiConsumer<T, Throwable> next) {
+        CompletableFuture<T> lookup = reader.offer(requester.chargedTo(), requester.executor(), read)
                 // If too many reads are waiting, the lookup is dropped, and then times out.
                 .orElseGet(CompletableFuture::new);
         Deadline.after(LOOKUP_TIMEOUT, nanos)
                 .limit(lookup)
                 .whenCompleteAsync(
-                        (unknown, failure) -> requester.guard(() -> {
-                            admitNew(request, failure == null ? unknown : assumeUnknown(posts, failure));
-                            posts.forEach(post -> knownPosts.put(post, true));
-                            admitted.run();
-                        }),
-                        requester.executor());
+                        (result, failure) -> requester.guard(() -> next.accept(result, failure)), requester.executor());
     }
 
     private List<String> unknownAmong(List<String> posts, LikeReader from) {
@@ -180,16 +185,16 @@ final class NewPosts {
     }
 
     /**
-     * Admits the removal of a register under a comment, which need not exist. The removal leaves a tombstone, so it
-     * counts as a new post unless the subject has been counted before.
+     * Admits a write to a subject that is not a post and need not exist, such as a user's followers. Even a removal leaves
+     * a tombstone, so the write counts as a new post unless the subject is known to have been counted before.
      */
-    void admitRemoval(Request request, Subject subject, Requester requester, Runnable admitted) {
+    void admitSubject(Request request, Subject subject, Requester requester, Runnable admitted) {
         if (!enabled) {
             admitted.run();
             return;
         }
-        reader.run(requester, from -> {
-            if (from.counterEntries(subject).isEmpty()) {
+        lookUp(requester, from -> from.counterEntries(subject).isEmpty(), (isNew, failure) -> {
+            if (failure != null || isNew) {
                 charge(request, List.of(subject.id()));
             }
             admitted.run();

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Writes registers other than likes, such as settings, comments and saves. From the mailbox on, these writes take the
+ * Writes registers other than likes, such as settings and comments. From the mailbox on, these writes take the
  * same path as a tap, but they are not forwarded to a home node. Thread-safe; never blocks.
  */
 public final class RegisterWriter {

@@ -66,6 +66,7 @@ public final class TapRoute implements Route {
     private final TapAges ages;
     private final TapCounters counters;
     private final Reactions reactions;
+    private final Relations relations;
     private final boolean like;
 
     /**
@@ -73,6 +74,7 @@ public final class TapRoute implements Route {
      */
     public TapRoute(LikeServices likes, boolean like) {
         this.reactions = likes.reactions();
+        this.relations = likes.relations();
         this.credentials = likes.services().credentials();
         this.taps = likes.taps();
         this.ages = likes.ages();
@@ -110,7 +112,8 @@ public final class TapRoute implements Route {
                         age(request),
                         idempotencyKey(request))
                 .withReaction(reaction(request));
-        HttpCallback callback = new HttpCallback(tap, session, responder, counters, reactions, request.hidesCounts());
+        boolean hidesCounts = request.hidesCounts() || !relations.hasPublicCount(subject.relation());
+        HttpCallback callback = new HttpCallback(tap, session, responder, counters, reactions, hidesCounts);
         return () -> callback.guard(() -> taps.submit(request, tap, callback));
     }
 

@@ -1,5 +1,5 @@
 /**
- * Likes, and the reactions, shares, saves and settings that go with them. Most other features build on this package.
+ * Likes, and the reactions and settings that go with them. Most other features build on this package.
  *
  * <p>Start at {@code LikesFeature}, which lists the routes, and at {@code LikeServices}, which creates the services
  * behind them. A user's like or unlike is called a <i>tap</i>. Taps and reads take these paths:

@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.live;
 
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Sink;
@@ -37,7 +38,7 @@ final class EventStream implements StreamedBody, LiveClient.Protocol {
             out.end();
             return;
         }
-        initialCounts.forEach(count -> client.watch(count.post(), false, count.with(), count));
+        initialCounts.forEach(count -> client.watch(count.subject(), false, count.with(), count));
     }
 
     @Override
@@ -52,7 +53,7 @@ final class EventStream implements StreamedBody, LiveClient.Protocol {
 
     /** A stream sends nothing for a hidden count. */
     @Override
-    public byte[] encodeHidden(String post, Boolean liked) {
+    public byte[] encodeHidden(Subject subject, Boolean liked) {
         return NOTHING;
     }
 

@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.live;
 
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.budget.Budget.Lease;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.feature.likes.LikeReader;
@@ -29,7 +30,7 @@ final class LiveClient {
     private final Lease lease;
     private final Sink out;
     private final Protocol protocol;
-    private final Map<String, Subscription> watched = new HashMap<>();
+    private final Map<Subject, Subscription> watched = new HashMap<>();
     private final Set<Subscription> pending = new LinkedHashSet<>();
 
     /** The wire protocol of a client: server-sent events or WebSocket. */
@@ -42,7 +43,7 @@ final class LiveClient {
         byte[] encodeCount(LiveCount count, Boolean liked);
 
         /** Returns the message for a hidden count, which is empty if nothing should be sent. */
-        byte[] encodeHidden(String post, Boolean liked);
+        byte[] encodeHidden(Subject subject, Boolean liked);
 
         /** Sends a heartbeat. */
         void heartbeat();
@@ -102,13 +103,13 @@ final class LiveClient {
         return watched.size();
     }
 
-    boolean watches(String post) {
-        return watched.containsKey(post);
+    boolean watches(Subject subject) {
+        return watched.containsKey(subject);
     }
 
     /** Charges additional posts to the budget. Call this before {@link #watch}, with the number of new posts. */
-    Optional<Rejection> reserve(int posts) {
-        return lease.transferTo(request.chargedTo()).or(() -> lease.grow(posts));
+    Optional<Rejection> reserve(int subjects) {
+        return lease.transferTo(request.chargedTo()).or(() -> lease.grow(subjects));
     }
 
     /**
@@ -117,12 +118,12 @@ final class LiveClient {
      * @param byDisplay whether to send a count only when its display form changes
      * @param initial the count to send immediately, or {@code null} to wait for the next tick
      */
-    void watch(String post, boolean byDisplay, Set<String> with, LiveCount initial) {
-        Subscription subscription = watched.get(post);
+    void watch(Subject subject, boolean byDisplay, Set<String> with, LiveCount initial) {
+        Subscription subscription = watched.get(subject);
         if (subscription == null || !subscription.with.equals(with)) {
-            remove(post);
-            subscription = new Subscription(hub.watch(post, with, cohort, this), with);
-            watched.put(post, subscription);
+            remove(subject);
+            subscription = new Subscription(hub.watch(subject, with, cohort, this), with);
+            watched.put(subject, subscription);
         }
         subscription.byDisplay = byDisplay;
         subscription.lastSent = null;
@@ -137,7 +138,7 @@ final class LiveClient {
 
     /** Sends the result of a post's initial read, unless a tick has already delivered a count. */
     void onInitialCount(LiveCount known) {
-        Subscription subscription = watched.get(known.post());
+        Subscription subscription = watched.get(known.subject());
         if (subscription != null && subscription.latest == null && subscription.project(known) != null) {
             subscription.latest = subscription.project(known);
             send(subscription);
@@ -150,7 +151,7 @@ final class LiveClient {
      * @param countIsCurrent whether the topic already has that count; if not, the like is sent with the next count
      */
     void ownLikeChanged(LiveTopic topic, boolean liked, boolean countIsCurrent) {
-        Subscription subscription = watched.get(topic.post());
+        Subscription subscription = watched.get(topic.subject());
         if (subscription == null) {
             return;
         }
@@ -162,13 +163,13 @@ final class LiveClient {
     }
 
     /** Unsubscribes from a post. */
-    void unwatch(String post) {
-        remove(post);
+    void unwatch(Subject subject) {
+        remove(subject);
         lease.resize(watched.size());
     }
 
-    private void remove(String post) {
-        Subscription subscription = watched.remove(post);
+    private void remove(Subject subject) {
+        Subscription subscription = watched.remove(subject);
         if (subscription != null) {
             pending.remove(subscription);
             hub.leave(subscription.topic, cohort, this);
@@ -186,7 +187,7 @@ final class LiveClient {
 
     /** Records that a post may have changed. Nothing is sent until {@link #push}. */
     void changed(LiveTopic topic) {
-        Subscription subscription = watched.get(topic.post());
+        Subscription subscription = watched.get(topic.subject());
         // A count without this client's extras was read before it subscribed. The next tick reads it again.
         LiveCount latest = subscription == null ? null : subscription.project(topic.latest());
         if (latest != null) {
@@ -230,7 +231,7 @@ final class LiveClient {
      * Returns whether the last count sent is still current. Repeating a stale one would make it jump back after a tap.
      */
     private boolean isLastSentCurrent(Subscription subscription) {
-        LiveCount now = LiveCount.inMemory(hub.likes(), subscription.topic.post(), subscription.with);
+        LiveCount now = LiveCount.inMemory(hub.likes(), subscription.topic.subject(), subscription.with);
         return now == null || subscription.matchesLastSent(now);
     }
 
@@ -238,7 +239,7 @@ final class LiveClient {
     private void write(Subscription subscription) {
         out.write(
                 subscription.sentHidden
-                        ? protocol.encodeHidden(subscription.topic.post(), subscription.liked)
+                        ? protocol.encodeHidden(subscription.topic.subject(), subscription.liked)
                         : protocol.encodeCount(subscription.lastSent, subscription.liked));
         subscription.liked = null;
     }
@@ -253,7 +254,7 @@ final class LiveClient {
             sendIfChanged(subscription, subscription.latest.hidden());
             return;
         }
-        Boolean hidden = reader.inMemory(memory -> memory.isHidden(subscription.topic.post(), user));
+        Boolean hidden = reader.inMemory(memory -> memory.isHidden(subscription.topic.subject(), user));
         if (hidden == null) {
             checkHidden(subscription);
         } else {
@@ -270,10 +271,10 @@ final class LiveClient {
             subscription.recheckHidden = true;
             return;
         }
-        String post = subscription.topic.post();
+        Subject subject = subscription.topic.subject();
         String user = request.caller().user();
         Optional<CompletableFuture<Boolean>> check =
-                reader.offer(request.chargedTo(), loop, from -> from.isHidden(post, user));
+                reader.offer(request.chargedTo(), loop, from -> from.isHidden(subject, user));
         subscription.checkingHidden = check.isPresent();
         // Fails closed: if the read fails, the count is treated as hidden.
         check.ifPresentOrElse(
@@ -284,7 +285,7 @@ final class LiveClient {
 
     private void onHiddenChecked(Subscription subscription, boolean isHidden) {
         subscription.checkingHidden = false;
-        if (watched.get(subscription.topic.post()) != subscription) {
+        if (watched.get(subscription.topic.subject()) != subscription) {
             return;
         }
         if (subscription.recheckHidden) {

@@ -18,14 +18,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
- * A snapshot of a post's count. Each wire format is encoded once and shared by all clients, as a plain array that needs
+ * A snapshot of the likes of a post, or of a count in a named relation, which has no extras. Each wire format is encoded once and shared by all clients, as a plain array that needs
  * no reference counting. Thread-safe.
  */
 final class LiveCount {
     private static final byte[] ID = JsonBytes.ascii("id: ");
-    private static final byte[] EVENT = JsonBytes.ascii("\nevent: count\ndata: {\"post\":");
+    private static final byte[] EVENT = JsonBytes.ascii("\nevent: count\ndata: {");
     private static final byte[] EVENT_END = JsonBytes.ascii("}\n\n");
-    private static final byte[] MESSAGE = JsonBytes.ascii("{\"type\":\"count\",\"post\":");
+    private static final byte[] MESSAGE = JsonBytes.ascii("{\"type\":\"count\",");
     private static final int TYPICAL_BYTES = 128;
 
     private static final byte[] COMMENT_COUNT = JsonBytes.ascii(",\"comment_count\":");
@@ -39,7 +39,7 @@ final class LiveCount {
     private static final ReactionTally NO_REACTIONS = new ReactionTally(List.of(), List.of());
 
     private final Reactions names;
-    private final String post;
+    private final Subject subject;
     private final long count;
     private final boolean hidden;
     private final Set<String> with;
@@ -59,14 +59,14 @@ final class LiveCount {
      */
     private LiveCount(
             Reactions names,
-            String post,
+            Subject subject,
             long count,
             boolean hidden,
             Set<String> with,
             long comments,
             ReactionTally reactions) {
         this.names = names;
-        this.post = post;
+        this.subject = subject;
         this.count = count;
         this.hidden = hidden;
         this.with = with;
@@ -75,9 +75,10 @@ final class LiveCount {
         this.projections = with.isEmpty() ? Map.of() : new ConcurrentHashMap<>();
     }
 
-    /** Reads the current count of a post with the given extras. */
-    static LiveCount read(LikeServices likes, LikeReader reader, String post, Set<String> with) {
-        long count = reader.counterEntries(Subject.post(post)).count();
+    /** Reads the current count with the given extras. */
+    static LiveCount read(LikeServices likes, LikeReader reader, Subject subject, Set<String> with) {
+        long count = reader.counterEntries(subject).count();
+        String post = subject.id();
         long comments = with.contains(COMMENTS)
                 ? reader.counterEntries(Subject.comments(post)).count(CommentStatus.VISIBLE.kind())
                 : 0;
@@ -85,24 +86,27 @@ final class LiveCount {
         ReactionTally reactions = with.contains(REACTIONS)
                 ? names.read(reader, post, PostPolicy.of(reader, post), null, Session.EMPTY)
                 : NO_REACTIONS;
-        return new LiveCount(names, post, count, reader.isHidden(post, null), with, comments, reactions);
+        return new LiveCount(names, subject, count, reader.isHidden(subject, null), with, comments, reactions);
     }
 
-    /** Like {@link #read}, for several posts, whose values a gateway fetches together. */
-    static List<LiveCount> readAll(LikeServices likes, LikeReader reader, List<String> posts, Set<String> with) {
-        reader.prefetch(posts, Relation.LIKE, Relation.HIDES_COUNT);
+    /** Like {@link #read}, for several subjects, whose values a gateway fetches together. */
+    static List<LiveCount> readAll(LikeServices likes, LikeReader reader, List<Subject> subjects, Set<String> with) {
+        reader.prefetch(subjects);
+        List<String> posts = subjects.stream().map(Subject::id).toList();
         if (with.contains(COMMENTS)) {
             reader.prefetch(posts, Relation.COMMENT);
         }
         if (with.contains(REACTIONS)) {
             reader.prefetch(posts, Relation.COMMENT_SETTINGS);
         }
-        return posts.stream().map(post -> read(likes, reader, post, with)).toList();
+        return subjects.stream()
+                .map(subject -> read(likes, reader, subject, with))
+                .toList();
     }
 
     /** Like {@link #read}, but returns {@code null} if that would need the disk. Never blocks. */
-    static LiveCount inMemory(LikeServices likes, String post, Set<String> with) {
-        return likes.reader().inMemory(memory -> read(likes, memory, post, with));
+    static LiveCount inMemory(LikeServices likes, Subject subject, Set<String> with) {
+        return likes.reader().inMemory(memory -> read(likes, memory, subject, with));
     }
 
     /** Returns this count with only the given extras, or {@code null} if it was read without one of them. */
@@ -112,12 +116,12 @@ final class LiveCount {
         }
         return with.containsAll(wanted)
                 ? projections.computeIfAbsent(
-                        wanted, first -> new LiveCount(names, post, count, hidden, wanted, comments, reactions))
+                        wanted, first -> new LiveCount(names, subject, count, hidden, wanted, comments, reactions))
                 : null;
     }
 
-    String post() {
-        return post;
+    Subject subject() {
+        return subject;
     }
 
     Set<String> with() {
@@ -134,8 +138,9 @@ final class LiveCount {
      */
     byte[] event() {
         if (event == null) {
-            JsonBytes text = new JsonBytes(TYPICAL_BYTES + post.length());
-            text.raw(ID).number(count).raw(EVENT).string(post).raw(',');
+            JsonBytes text = new JsonBytes(TYPICAL_BYTES + subject.id().length());
+            LikeResponses.subject(text.raw(ID).number(count).raw(EVENT), subject)
+                    .raw(',');
             event = appendNumbers(text).raw(EVENT_END).toBytes();
         }
         return event;
@@ -155,8 +160,8 @@ final class LiveCount {
     }
 
     private JsonBytes json() {
-        JsonBytes text = new JsonBytes(TYPICAL_BYTES + post.length());
-        return appendNumbers(text.raw(MESSAGE).string(post).raw(','));
+        JsonBytes text = new JsonBytes(TYPICAL_BYTES + subject.id().length());
+        return appendNumbers(LikeResponses.subject(text.raw(MESSAGE), subject).raw(','));
     }
 
     private JsonBytes appendNumbers(JsonBytes text) {
@@ -195,6 +200,7 @@ final class LiveCount {
     /** Returns whether {@link #read} uses this relation for the given extras. */
     static boolean dependsOn(Relation relation, Set<String> with) {
         return relation == Relation.LIKE
+                || relation.isNamed()
                 || relation == Relation.HIDES_COUNT
                 || (with.contains(COMMENTS) && relation == Relation.COMMENT)
                 || (with.contains(REACTIONS) && (relation == Relation.COMMENT_SETTINGS || relation.isReaction()));

@@ -1,9 +1,12 @@
 package dev.likewise.node.feature.live;
 
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.LikesFeature;
+import dev.likewise.node.feature.likes.Relations;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.HeaderBlock;
@@ -20,7 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The routes that push counts: two streams of server-sent events, and the WebSocket. */
+/** The routes that push counts: streams of server-sent events, and the WebSocket. */
 public final class LiveFeature implements Feature {
     private static final HeaderBlock EVENTS = HeaderBlock.of(
             "Content-Type", "text/event-stream",
@@ -74,16 +77,29 @@ public final class LiveFeature implements Feature {
         return Stream.of(
                         RouteSpec.get("/v1/posts/{post}/likes/stream", Media.EVENTS, onePost),
                         RouteSpec.get("/v1/likes/stream", Media.EVENTS, manyPosts),
+                        RouteSpec.get("/v1/relations/{relation}/{target}/stream", Media.EVENTS, this::streamTarget),
                         RouteSpec.get("/v1/live", Media.NONE, new SocketRoute()))
                 .map(spec -> services.afterInitialSync(spec))
                 .toList();
     }
 
+    private void streamTarget(Request request, Responder responder) {
+        Relation relation = hub.likes().relations().requireLive(request.pathText(Relations.FIELD));
+        stream(request, responder, List.of(new Subject(relation, request.pathId("target"))), Set.of());
+    }
+
     private void stream(Request request, Responder responder, List<String> posts) {
-        Set<String> with = request.query().words("with", LiveCount.EXTRAS);
-        ServiceException.throwIfPresent(hub.subscriptions().check(request.chargedTo(), posts.size()));
+        stream(
+                request,
+                responder,
+                posts.stream().map(Subject::post).toList(),
+                request.query().words("with", LiveCount.EXTRAS));
+    }
+
+    private void stream(Request request, Responder responder, List<Subject> subjects, Set<String> with) {
+        ServiceException.throwIfPresent(hub.subscriptions().check(request.chargedTo(), subjects.size()));
         hub.likes().reader().run(responder, reader -> {
-            List<LiveCount> first = LiveCount.readAll(hub.likes(), reader, posts, with);
+            List<LiveCount> first = LiveCount.readAll(hub.likes(), reader, subjects, with);
             responder.respond(Response.stream(EVENTS, new EventStream(hub, request, first)));
         });
     }

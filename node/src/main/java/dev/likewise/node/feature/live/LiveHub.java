@@ -63,7 +63,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     private final Services services;
     private final LiveSettings settings;
     private final LiveCounters counters;
-    private final Map<String, LiveTopic> topics = new ConcurrentHashMap<>();
+    private final Map<Subject, LiveTopic> topics = new ConcurrentHashMap<>();
     /** The cohorts of each event loop, one per slot. */
     private final Map<ScheduledExecutorService, List<Cohort>> cohorts = new ConcurrentHashMap<>();
 
@@ -113,8 +113,18 @@ public final class LiveHub implements CountWatch, AutoCloseable {
 
     @Override
     public void changed(Subject subject) {
-        LiveTopic topic = topics.get(subject.id());
-        if (topic == null || !topic.dependsOn(subject.relation())) {
+        Relation relation = subject.relation();
+        changed(
+                topics.get(relation == Relation.LIKE || relation.isNamed() ? subject : Subject.post(subject.id())),
+                relation);
+        if (relation == Relation.HIDES_COUNT) {
+            likes.relations().publicSubjectsOf(subject.id()).forEach(hidden -> changed(topics.get(hidden), relation));
+        }
+    }
+
+    /** @param topic {@code null} if nobody watches it */
+    private void changed(LiveTopic topic, Relation relation) {
+        if (topic == null || !topic.dependsOn(relation)) {
             return;
         }
         // Mark a woken topic too, so that the next tick retries if the immediate read fails.
@@ -130,7 +140,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     @Override
     public void changed(RegisterKey key, boolean present) {
         Set<LiveSocket> own = sockets.get(key.element());
-        LiveTopic topic = own == null ? null : topics.get(key.subject().id());
+        LiveTopic topic = own == null ? null : topics.get(key.subject());
         if (topic != null && key.subject().relation() == Relation.LIKE) {
             own.forEach(socket -> ownLikes.add(new OwnLike(socket, topic, present)));
             scheduleImmediatePush();
@@ -218,10 +228,10 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     /**
      * Subscribes a client to a post, starting with its cohort's next slot. Must be called on the client's event loop.
      */
-    LiveTopic watch(String post, Set<String> with, Cohort cohort, LiveClient client) {
-        LiveTopic topic = topics.compute(post, (id, existing) -> {
+    LiveTopic watch(Subject subject, Set<String> with, Cohort cohort, LiveClient client) {
+        LiveTopic topic = topics.compute(subject, (id, existing) -> {
             if (existing == null) {
-                likes.reader().follow(Watched.POST, id, true);
+                likes.reader().follow(id, true);
             }
             LiveTopic current = existing == null ? new LiveTopic(id) : existing;
             current.watchers.incrementAndGet();
@@ -236,11 +246,11 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     /** Reverses {@link #watch}. Must be called on the client's event loop. */
     void leave(LiveTopic topic, Cohort cohort, LiveClient client) {
         topic.clients.computeIfPresent(cohort, (at, all) -> all.remove(client) && all.isEmpty() ? null : all);
-        topics.computeIfPresent(topic.post(), (id, existing) -> {
+        topics.computeIfPresent(topic.subject(), (id, existing) -> {
             if (existing.watchers.decrementAndGet() > 0) {
                 return existing;
             }
-            likes.reader().follow(Watched.POST, id, false);
+            likes.reader().follow(id, false);
             return null;
         });
     }
@@ -295,10 +305,10 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     /** Reads a topic's count. Returns false if the read failed. */
     private boolean refresh(LiveTopic topic) {
         try {
-            topic.update(LiveCount.read(likes, likes.reader(), topic.post(), topic.with));
+            topic.update(LiveCount.read(likes, likes.reader(), topic.subject(), topic.with));
             return true;
         } catch (StoreException | ServiceException e) {
-            LOG.debug("Could not read the count of {}; retrying on the next tick", topic.post(), e);
+            LOG.debug("Could not read the count of {}; retrying on the next tick", topic.subject(), e);
             return false;
         }
     }
@@ -309,9 +319,9 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         ticker.close();
     }
 
-    /** A post with at least one subscriber. */
+    /** A post, or a target of a named relation, with at least one subscriber. */
     static final class LiveTopic {
-        private final String post;
+        private final Subject subject;
         /** Each set is accessed only by its cohort's event loop. */
         private final Map<Cohort, Set<LiveClient>> clients = new ConcurrentHashMap<>();
 
@@ -326,12 +336,12 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         /** The {@link System#nanoTime} from which the post is idle. Modified only by the group commit. */
         private volatile long idleAt = System.nanoTime();
 
-        LiveTopic(String post) {
-            this.post = post;
+        LiveTopic(Subject subject) {
+            this.subject = subject;
         }
 
-        String post() {
-            return post;
+        Subject subject() {
+            return subject;
         }
 
         private void addExtras(Set<String> more) {

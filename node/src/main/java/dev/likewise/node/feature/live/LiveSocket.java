@@ -1,6 +1,8 @@
 package dev.likewise.node.feature.live;
 
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
@@ -11,6 +13,7 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.feature.likes.IdempotencyKeys;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.Reactions;
+import dev.likewise.node.feature.likes.Relations;
 import dev.likewise.node.feature.likes.SessionToken;
 import dev.likewise.node.feature.likes.TapAges;
 import dev.likewise.node.feature.likes.TapCallback;
@@ -49,8 +52,8 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     /** The members that each message type may have; see {@code docs/live.schema.json}. */
     private static final Map<String, Set<String>> MEMBERS = Map.of(
             "auth", Set.of("type", "token"),
-            "subscribe", Set.of("type", "posts", "on", "with"),
-            "unsubscribe", Set.of("type", "posts"),
+            "subscribe", Set.of("type", "posts", Relations.FIELD, "targets", "on", "with"),
+            "unsubscribe", Set.of("type", "posts", Relations.FIELD, "targets"),
             "like", Set.of("type", "post", "id", Reactions.FIELD, TapAges.AGE_FIELD, TapAges.TIME_FIELD),
             "unlike", Set.of("type", "post", "id", TapAges.AGE_FIELD, TapAges.TIME_FIELD),
             "session", Set.of("type", "session"));
@@ -201,24 +204,31 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
             case "auth" -> authenticate(message.text("token"));
             case "subscribe" ->
                 subscribe(
-                        postsOf(message),
+                        subjectsOf(message),
                         message.oneOf("on", "count", "count", "display").equals("display"),
                         extrasOf(message));
-            case "unsubscribe" -> postsOf(message).forEach(client::unwatch);
+            case "unsubscribe" -> subjectsOf(message).forEach(client::unwatch);
             case "session" ->
                 session = SessionToken.decode("session", message.text("session"), credentials.requireUser(request));
             default -> tap(message, type.equals("like"));
         }
     }
 
-    private List<String> postsOf(JsonFields message) {
-        message.require("posts");
-        return message.ids("posts", postsMax());
+    /** A message has either posts, or a relation and its targets. */
+    private List<Subject> subjectsOf(JsonFields message) {
+        boolean named = message.has(Relations.FIELD);
+        String ids = named ? "targets" : "posts";
+        message.requireOnly(Set.of("type", ids, "on", named ? Relations.FIELD : "with"));
+        message.require(ids);
+        Relation relation = named ? likes.relations().requireLive(message.text(Relations.FIELD)) : Relation.LIKE;
+        return message.ids(ids, postsMax()).stream()
+                .map(id -> new Subject(relation, id))
+                .toList();
     }
 
     private Set<String> extrasOf(JsonFields message) {
         if (!message.has("with")) {
-            return defaultExtras;
+            return message.has(Relations.FIELD) ? Set.of() : defaultExtras;
         }
         List<String> with = message.ids("with", Integer.MAX_VALUE);
         if (!LiveCount.EXTRAS.containsAll(with)) {
@@ -269,20 +279,22 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         }
     }
 
-    private void subscribe(List<String> posts, boolean byDisplay, Set<String> with) {
-        long added =
-                posts.stream().distinct().filter(post -> !client.watches(post)).count();
+    private void subscribe(List<Subject> subjects, boolean byDisplay, Set<String> with) {
+        long added = subjects.stream()
+                .distinct()
+                .filter(subject -> !client.watches(subject))
+                .count();
         if (client.size() + added > postsMax()) {
             throw ServiceException.field(
                     "posts", "posts: too many on this socket (expected: at most " + postsMax() + " in total)");
         }
         ServiceException.throwIfPresent(client.reserve((int) added));
-        List<String> unread = new ArrayList<>();
-        for (String post : posts) {
-            LiveCount known = LiveCount.inMemory(likes, post, with);
-            client.watch(post, byDisplay, with, known);
+        List<Subject> unread = new ArrayList<>();
+        for (Subject subject : subjects) {
+            LiveCount known = LiveCount.inMemory(likes, subject, with);
+            client.watch(subject, byDisplay, with, known);
             if (known == null) {
-                unread.add(post);
+                unread.add(subject);
             }
         }
         socket.flush();
@@ -352,8 +364,8 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     }
 
     @Override
-    public byte[] encodeHidden(String post, Boolean liked) {
-        return SocketMessages.hidden(post, liked);
+    public byte[] encodeHidden(Subject subject, Boolean liked) {
+        return SocketMessages.hidden(subject, liked);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.likewise.node.feature.live;
 
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ServerView;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.ApiSettings.LiveSettings;
@@ -18,7 +19,7 @@ import java.util.Optional;
  * See {@code docs/live.schema.json}.
  */
 final class SocketMessages {
-    private static final byte[] COUNT = JsonBytes.ascii("{\"type\":\"count\",\"post\":");
+    private static final byte[] COUNT = JsonBytes.ascii("{\"type\":\"count\",");
     private static final byte[] HIDDEN = JsonBytes.ascii(",\"hidden\":true");
     private static final byte[] ACK = JsonBytes.ascii("{\"type\":\"ack\",\"id\":");
     private static final byte[] REPLAYED = JsonBytes.ascii(",\"replayed\":true");
@@ -61,9 +62,9 @@ final class SocketMessages {
      *
      * @param liked whether the user likes the post, or {@code null} if that has not changed
      */
-    static byte[] hidden(String post, Boolean liked) {
+    static byte[] hidden(Subject subject, Boolean liked) {
         JsonBytes json = new JsonBytes(TYPICAL_BYTES);
-        json.raw(COUNT).string(post).raw(HIDDEN);
+        LikeResponses.subject(json.raw(COUNT), subject).raw(HIDDEN);
         if (liked != null) {
             LikeResponses.liked(json, liked);
         }

@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -103,9 +102,14 @@ public record DumpLine(
         }
     }
 
-    /** Returns the non-empty values of {@link #recordType}, in alphabetical order. */
-    public static Set<String> recordTypes() {
-        return RecordType.labels();
+    /** Describes the non-empty values of {@link #recordType}, for an error message. */
+    public static String recordTypes() {
+        return String.join(", ", RecordType.labels());
+    }
+
+    /** Returns whether this is a non-empty value of {@link #recordType}. */
+    public static boolean isRecordType(String label) {
+        return RecordType.exists(label);
     }
 
     /** Returns a line that removes a like, unless the like is newer. */
@@ -122,7 +126,7 @@ public record DumpLine(
      * @throws IllegalArgumentException if a field is invalid; the message is meant for the user
      */
     public DumpLine {
-        RecordType named = recordType.isEmpty() ? null : RecordType.named(recordType);
+        RecordType named = recordType.isEmpty() ? null : RecordType.named(recordType, post);
         if (baseCount < NO_BASE || baseCount > LwwRegister.WEIGHT_MAX) {
             throw new IllegalArgumentException(
                     "base_count: " + baseCount + " (expected: 0 to " + LwwRegister.WEIGHT_MAX + ")");
@@ -214,7 +218,7 @@ public record DumpLine(
     }
 
     boolean isAboutComment() {
-        return !recordType.isEmpty() && RecordType.named(recordType).isAboutComment();
+        return !recordType.isEmpty() && RecordType.named(recordType, post).isAboutComment();
     }
 
     /**
@@ -229,6 +233,12 @@ public record DumpLine(
     /** Returns an upper bound on the number of bytes that {@link #encode} produces for this line. */
     public int bytesMax() {
         return 1_000 + 6 * (recordKey.length() + recordValue.length());
+    }
+
+    Relation relation() {
+        return recordType.isEmpty()
+                ? Relation.LIKE
+                : RecordType.named(recordType, post).relation();
     }
 
     public boolean isBase() {
@@ -251,7 +261,7 @@ public record DumpLine(
     /** Returns the write that imports this line. */
     public BackdatedWrite toWrite() {
         if (!recordType.isEmpty()) {
-            return RecordType.named(recordType).toWrite(this);
+            return RecordType.named(recordType, post).toWrite(this);
         }
         RegisterKey key = isBase() ? RegisterKey.base(post) : RegisterKey.like(post, user);
         return new BackdatedWrite(

@@ -1,6 +1,7 @@
 package dev.likewise.node.feature.transfer;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.ErrorCode;
@@ -9,6 +10,7 @@ import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Writes;
+import dev.likewise.node.feature.likes.Relations;
 import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.Query;
@@ -31,7 +33,8 @@ import java.util.Set;
  * {@code POST /v1/admin/import} (ADR 0027). Responds once the added lines are durable. The node keeps no state between
  * requests, so a client can safely retry any of them.
  */
-public record ImportRoute(Writes writes, OwnCell cell, Reads reads, NodeView view, Clock clock, ReadPool pool)
+public record ImportRoute(
+        Writes writes, OwnCell cell, Reads reads, NodeView view, Relations relations, Clock clock, ReadPool pool)
         implements Feature, Route {
     private static final String DRY_RUN = "dry_run";
     private static final String DUMPED = "dumped_us";
@@ -57,6 +60,7 @@ public record ImportRoute(Writes writes, OwnCell cell, Reads reads, NodeView vie
         byte[] body = request.body();
         pool.runBulk(responder, () -> {
             List<DumpLine> lines = decode(body);
+            requireDeclared(lines);
             requireOwnCell(lines);
             Importer importer = new Importer(lines, dumpedMicros, reads, view::shards, clock.millis());
             if (!dryRun) {
@@ -66,6 +70,21 @@ public record ImportRoute(Writes writes, OwnCell cell, Reads reads, NodeView vie
                     importer.outcomes().stream().map(ImportOutcome::label).toList();
             responder.respond(Response.uncached(HttpResponseStatus.OK, Map.of("outcomes", labels)));
         });
+    }
+
+    /** Rejects lines that no route could read afterward, such as those with a misspelled relation. */
+    private void requireDeclared(List<DumpLine> lines) {
+        for (DumpLine line : lines) {
+            Relation relation = line.relation();
+            if (relation.isNamed() && !relations.isDeclared(relation)) {
+                String target = line.post().isEmpty() ? "user" : "post";
+                throw new ServiceException(
+                        ErrorCode.BAD_REQUEST,
+                        "record_type: the relation " + relation.name() + " is not declared with " + target
+                                + "s as targets (expected: a node with --relation " + relation.name() + ":target="
+                                + target + ")");
+            }
+        }
     }
 
     /** Rejects lines that belong to another cell. A dry run needs this too, or it would report them as missing. */

@@ -13,12 +13,12 @@ import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.transfer.DumpValues.CommentValue;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
-import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -64,6 +64,7 @@ final class RecordType {
     }
 
     private static final Map<String, RecordType> BY_LABEL = table();
+    private static final Pattern NAMED = Pattern.compile(Relation.NAMED_RECORD_PREFIX + Relation.NAME);
 
     private final String label;
     private final Relation relation;
@@ -84,6 +85,10 @@ final class RecordType {
     }
 
     private static RecordType derivedFrom(Relation relation) {
+        if (relation.isNamed() && relation.subject() == Relation.IdType.USER) {
+            // As in every other line, the user is the one who has acted.
+            return new RecordType(relation.recordType().orElseThrow(), relation, Field.KEY, Field.USER, Relation.FLAG);
+        }
         Field subject = fieldFor(relation.subject());
         Field element = fieldFor(relation.element());
         return new RecordType(
@@ -121,24 +126,40 @@ final class RecordType {
         return label;
     }
 
-    static Set<String> labels() {
-        return Collections.unmodifiableSet(BY_LABEL.keySet());
+    /** Returns the valid labels, of which the last stands for all named relations. */
+    static List<String> labels() {
+        return Stream.concat(BY_LABEL.keySet().stream(), Stream.of(Relation.NAMED_RECORD_PREFIX + "NAME"))
+                .toList();
+    }
+
+    static boolean exists(String label) {
+        return BY_LABEL.containsKey(label) || NAMED.matcher(label).matches();
     }
 
     /**
+     * @param post the line's post; a named relation is about users if this is empty
      * @throws IllegalArgumentException if no record type has this label
      */
-    static RecordType named(String label) {
-        RecordType type = BY_LABEL.get(label);
-        if (type == null) {
-            throw new IllegalArgumentException(
-                    "record_type: unknown (expected: " + String.join(", ", BY_LABEL.keySet()) + ")");
+    static RecordType named(String label, String post) {
+        if (!exists(label)) {
+            throw new IllegalArgumentException("record_type: unknown (expected: " + String.join(", ", labels()) + ")");
         }
-        return type;
+        if (BY_LABEL.containsKey(label)) {
+            return BY_LABEL.get(label);
+        }
+        String name = label.substring(Relation.NAMED_RECORD_PREFIX.length());
+        return derivedFrom(Relation.named(name, post.isEmpty() ? Relation.IdType.USER : Relation.IdType.POST));
+    }
+
+    Relation relation() {
+        return relation;
     }
 
     /** Returns the record type of a subject's registers; empty for the likes of a post and for unexported relations. */
     static Optional<RecordType> of(Subject subject) {
+        if (subject.relation().isNamed()) {
+            return Optional.of(derivedFrom(subject.relation()));
+        }
         if (subject.relation() == Relation.ERASURE) {
             return Stream.of(ERASED, ERASE_USER, ERASE_POST)
                     .filter(type -> type.fixedSubject.equals(subject.id()))

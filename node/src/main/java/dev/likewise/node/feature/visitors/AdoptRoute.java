@@ -14,6 +14,7 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.WriteErrors;
+import dev.likewise.node.config.RelationDeclaration;
 import dev.likewise.node.feature.likes.Admission;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeResponses;
@@ -43,6 +44,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * {@code POST /v1/me/adopt}: moves a visitor's registers of every {@linkplain Relation#isAdoptable adoptable} relation
@@ -197,7 +199,8 @@ final class AdoptRoute implements Route {
         }
 
         private void planMoves(List<String> listedPosts) {
-            List<ElementRow> rows = Relation.all().stream()
+            Stream<Relation> named = likes.relations().declarations().stream().map(RelationDeclaration::relation);
+            List<ElementRow> rows = Stream.concat(Relation.all().stream(), named)
                     .filter(relation -> relation.isAdoptable() && !relation.isFlag())
                     .flatMap(relation -> reader.rowsOf(visitor, relation, Optional.empty(), ROWS_MAX + 1).stream())
                     .sorted(Comparator.comparing(ElementRow::time).reversed())

@@ -24,6 +24,7 @@ public record Caller(String user, Set<String> scopes, boolean trusted, long unti
             "views:write",
             "posts:write",
             "moderate",
+            "relations:read",
             "events:read",
             "events:everything",
             "live:gateway");

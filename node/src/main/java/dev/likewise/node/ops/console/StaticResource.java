@@ -51,6 +51,7 @@ public final class StaticResource implements Route {
             "reactions.js",
             "reads.js",
             "regions.js",
+            "relations.js",
             "shared.js",
             "taps.js",
             "theme.js",

@@ -33,7 +33,9 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -142,9 +144,17 @@ final class AuditRun {
         }
     }
 
-    /** Checks everything a post has besides its likes: comments, their replies and likes, reactions and shares. */
+    /** Checks everything a post has besides its likes: comments, their replies and likes, reactions and relations. */
     private void restOfPost(String post) {
-        Relation.all().stream()
+        SortedSet<Relation> relations = new TreeSet<>(Relation.all());
+        for (int shard : node.placement().shardsOf(Subject.post(post))) {
+            try {
+                relations.addAll(node.store().get().shard(shard).namedRelations());
+            } catch (StoreException e) {
+                unreadable(shard, Optional.empty(), e.getMessage());
+            }
+        }
+        relations.stream()
                 .filter(relation -> relation.subject() == Relation.IdType.POST && relation != Relation.LIKE)
                 .forEach(relation -> subject(new Subject(relation, post)));
     }

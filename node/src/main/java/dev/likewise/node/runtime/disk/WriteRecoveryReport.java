@@ -179,7 +179,7 @@ final class WriteRecoveryReport implements AutoCloseable {
     private void describe(LostWrites.LostWrite tap, String outcome) throws IOException {
         out.writeStringField("outcome", outcome);
         out.writeNumberField("relation", tap.key().subject().relation().id());
-        out.writeStringField("subject", tap.key().subject().id());
+        out.writeStringField("subject", tap.key().subject().qualifiedId());
         out.writeStringField("element", tap.key().element());
         out.writeBooleanField("present", tap.present());
         out.writeStringField("version", tap.stamp().toString());

@@ -1,6 +1,7 @@
 package dev.likewise.node.runtime.store;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
@@ -93,11 +94,24 @@ final class Keys {
 
     /** The prefix of all keys of one relation among the registers or the counters of one shard. */
     static ByteWriter relation(ByteWriter out, int shard, Relation relation) {
-        return shard(out, shard).u8(relation.id());
+        return relation(shard(out, shard), relation);
+    }
+
+    /** A relation is its id, followed by its zero-terminated name if several relations share that id. */
+    private static ByteWriter relation(ByteWriter out, Relation relation) {
+        out.u8(relation.id());
+        return Relation.hasNames(relation.id())
+                ? out.raw(Ids.utf8(relation.name())).u8(0)
+                : out;
+    }
+
+    private static Relation relation(ByteReader in) {
+        int id = in.u8();
+        return Relation.of(id, Relation.hasNames(id) ? in.terminatedId() : "");
     }
 
     private static ByteWriter subject(ByteWriter out, Subject subject) {
-        return out.u8(subject.relation().id()).id(subject.id()).u8(0);
+        return relation(out, subject.relation()).id(subject.id()).u8(0);
     }
 
     /** {@code elements}: element, relation, inverted time, subject. */
@@ -118,20 +132,20 @@ final class Keys {
 
     /** The prefix of all keys of one member's list. */
     static ByteWriter elementList(ByteWriter out, String element, Relation relation) {
-        return out.id(element).u8(0).u8(relation.id());
+        return relation(out.id(element).u8(0), relation);
     }
 
     /** Decodes a key of {@code elements}. */
     static ElementRow elementRow(byte[] key) {
         ByteReader in = new ByteReader(key);
         String element = in.terminatedId();
-        Relation relation = Relation.of(in.u8());
+        Relation relation = relation(in);
         HybridTimestamp time = new HybridTimestamp(~in.u64());
         if (!in.hasTerminatedId()) {
             return new ElementRow(element, time, new Subject(relation, in.lastId()));
         }
         Subject subject = new Subject(relation, in.terminatedId());
-        Subject source = new Subject(Relation.of(in.u8()), in.terminatedId());
+        Subject source = new Subject(relation(in), in.terminatedId());
         return new ElementRow(element, time, subject, new RegisterKey(source, in.lastId()));
     }
 
@@ -214,7 +228,7 @@ final class Keys {
     }
 
     private static Subject subject(ByteReader in) {
-        return new Subject(Relation.of(in.u8()), in.terminatedId());
+        return new Subject(relation(in), in.terminatedId());
     }
 
     /**

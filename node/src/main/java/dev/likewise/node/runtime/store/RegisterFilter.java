@@ -122,7 +122,7 @@ final class RegisterFilter {
     /** Strings cache their hash code, so a page hashes its user only once. A collision costs only a lookup. */
     private static long hash(RegisterKey key) {
         long subject = ((long) key.subject().id().hashCode() << Byte.SIZE)
-                | key.subject().relation().id();
+                ^ key.subject().relation().hashCode();
         return SubjectHash.mix(SubjectHash.mix(subject) + key.element().hashCode());
     }
 

@@ -138,12 +138,12 @@ class ColdPagesTest {
 
         List<CompletableFuture<HttpResponse<String>>> waiting = Stream.of(
                         page(0),
-                        page(1) + "&with=comments,reactions,shares,viewers",
+                        page(1) + "&with=comments,reactions,relations,viewers",
                         "/v1/posts/p/likes",
                         "/v1/posts/p/likers",
                         "/v1/me/liked?posts=p",
                         "/v1/me/likes",
-                        "/v1/me/saves",
+                        "/v1/me/relations/saves",
                         "/v1/me/settings")
                 .map(path -> new Client(gateway.httpAddress(), usersOfB.next()).send("GET", path, ""))
                 .toList();
@@ -217,14 +217,14 @@ class ColdPagesTest {
     void extrasAreFetchedForAllPostsAtOnce() {
         Gateway gateway = cells.gateway(config().with("count-cache", "1min"));
         Client user = Client.of(gateway, "b", 0);
-        user.ok("PUT", "/v1/me/saves/p0-3", "");
+        user.ok("PUT", "/v1/me/relations/saves/p0-3", "");
         user.ok("PUT", "/v1/posts/p1-3/comment-settings", "{\"several_reactions\":true}");
 
         assertThat(callsOf(
                         gateway,
-                        () -> assertThat(user.ok("GET", page(0) + "&with=shares", "")
+                        () -> assertThat(user.ok("GET", page(0) + "&with=relations", "")
                                         .body())
-                                .containsOnlyOnce("\"saved\":true")))
+                                .containsOnlyOnce("\"active\":true")))
                 .isEqualTo(2);
         // The second round is for the post that allows several reactions.
         assertThat(callsOf(gateway, () -> user.get(page(1) + "&with=reactions")))

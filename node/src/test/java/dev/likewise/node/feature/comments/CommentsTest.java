@@ -273,7 +273,7 @@ class CommentsTest extends SingleNodeFixture {
 
     @Test
     void previewShowsFirstCommentsImmediatelyAndOmitsDeletedOnes() {
-        String feed = "/v1/likes?with=comments,reactions,shares&posts=" + post;
+        String feed = "/v1/likes?with=comments,reactions,relations&posts=" + post;
         String first = alice.comment(post, "first");
         assertThat(textsIn(reader.get(feed).at("/posts/" + post))).containsExactly("first");
         alice.comment(post, "second");

@@ -8,14 +8,14 @@ import dev.likewise.node.feature.comments.Site.UserClient;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests reactions, shares and saves on one node. */
+/** Tests reactions on one node. */
 class ReactionsTest extends SingleNodeFixture {
     private Response react(UserClient person, String reaction) {
         return person.call("PUT", "/v1/me/likes/" + post, Map.of("reaction", reaction));
     }
 
     private JsonNode read(UserClient person) {
-        return person.get("/v1/posts/" + post + "/likes?with=reactions,shares");
+        return person.get("/v1/posts/" + post + "/likes?with=reactions");
     }
 
     @Test
@@ -66,9 +66,8 @@ class ReactionsTest extends SingleNodeFixture {
                 .is(200);
 
         assertThat(react(alice, "😂").is(201).has("reactions")).isFalse();
-        assertThat(alice.call("PUT", "/v1/me/shares/" + post).is(200).has("shares"))
-                .isFalse();
-        assertThat(read(alice).fieldNames()).toIterable().contains("mine").doesNotContain("reactions", "shares");
+
+        assertThat(read(alice).fieldNames()).toIterable().contains("mine").doesNotContain("reactions");
         assertThat(read(author).get("reactions").toString()).isEqualTo("{\"😂\":1}");
     }
 
@@ -87,20 +86,5 @@ class ReactionsTest extends SingleNodeFixture {
         assertThat(both.get("reactions").toString()).isEqualTo("{\"👍\":1,\"😂\":2}");
         assertThat(both.get("mine").toString()).isEqualTo("[\"👍\",\"😂\"]");
         assertThat(alice.call("DELETE", laugh).is(200).get("mine").toString()).isEqualTo("[\"👍\"]");
-    }
-
-    @Test
-    void sharesAreCountedAndSavesArePrivate() {
-        author.call("PUT", "/v1/me/shares/" + post).is(200);
-        author.call("PUT", "/v1/me/shares/" + post).is(200);
-        author.call("PUT", "/v1/me/saves/" + post).is(200);
-
-        assertThat(read(reader).get("shares").asLong()).isEqualTo(1);
-        assertThat(read(bob).get("saved").asBoolean()).isFalse();
-        assertThat(read(author).get("saved").asBoolean()).isTrue();
-        assertThat(author.get("/v1/me/saves").at("/posts/0/post").asText()).isEqualTo(post);
-        author.call("DELETE", "/v1/me/saves/" + post).is(200);
-        assertThat(author.get("/v1/me/saves").get("posts")).isEmpty();
-        assertThat(author.get("/v1/me/shares").get("posts")).hasSize(1);
     }
 }

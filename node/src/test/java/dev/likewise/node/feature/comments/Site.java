@@ -31,26 +31,26 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 
 /** A test site: real nodes that verify tokens, and its users. */
-final class Site implements AutoCloseable {
+public final class Site implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 
-    final TestCluster cluster;
+    public final TestCluster cluster;
     private final Path tokens;
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    Site(Path dir) throws IOException {
+    public Site(Path dir) throws IOException {
         cluster = new TestCluster(dir);
         Path secret = Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
         tokens = Files.writeString(dir.resolve("tokens.properties"), "auth=jwt\njwt-secret-file=" + secret);
     }
 
-    Node start(String region) {
+    public Node start(String region) {
         return start(region, region + "-1", config -> config);
     }
 
-    Node start(String region, String name, UnaryOperator<NodeConfig> more) {
+    public Node start(String region, String name, UnaryOperator<NodeConfig> more) {
         NodeConfig config =
                 cluster.config(region, name).with("bootstrap", "true").with("config", tokens.toString());
         for (String rate : List.of("rate-user", "rate-address", "rate-comments", "rate-comments-address")) {
@@ -61,15 +61,15 @@ final class Site implements AutoCloseable {
         return node;
     }
 
-    static void partition(Node node, String region) {
+    public static void partition(Node node, String region) {
         node.faults().orElseThrow().putLinkFault(region, PARTITION);
     }
 
-    static void heal(Node node, String region) {
+    public static void heal(Node node, String region) {
         node.faults().orElseThrow().healLink(region);
     }
 
-    static void eventually(ThrowingRunnable assertion) {
+    public static void eventually(ThrowingRunnable assertion) {
         Awaitility.await().pollInterval(Duration.ofMillis(20)).untilAsserted(assertion);
     }
 
@@ -84,12 +84,12 @@ final class Site implements AutoCloseable {
     }
 
     /** @param user empty for an anonymous reader */
-    UserClient as(Node node, String user, String... scopes) {
+    public UserClient as(Node node, String user, String... scopes) {
         return new UserClient(node, user.isEmpty() ? "" : TestTokens.longLived(user, String.join(" ", scopes)));
     }
 
     /** Creates a post with an author. */
-    String post(Node node, String author) {
+    public String post(Node node, String author) {
         String post = "p-" + UUID.randomUUID();
         as(node, "app", "posts:write")
                 .call("PUT", "/v1/posts/" + post + "/settings", Map.of("author", author, "hide_count", false))
@@ -102,23 +102,23 @@ final class Site implements AutoCloseable {
         cluster.close();
     }
 
-    record Response(int status, JsonNode json, HttpResponse<String> response) {
-        JsonNode is(int expected) {
+    public record Response(int status, JsonNode json, HttpResponse<String> response) {
+        public JsonNode is(int expected) {
             assertThat(status).as(response.body()).isEqualTo(expected);
             return json;
         }
 
-        void isProblem(int expected, String slug) {
+        public void isProblem(int expected, String slug) {
             assertThat(is(expected).path("type").asText()).isEqualTo("/problems/" + slug);
         }
 
-        String session() {
+        public String session() {
             return response.headers().firstValue("Likewise-Session").orElseThrow();
         }
     }
 
     /** A client for one user on one node. */
-    final class UserClient {
+    public final class UserClient {
         private final Node node;
         private final String token;
 
@@ -155,15 +155,15 @@ final class Site implements AutoCloseable {
                     });
         }
 
-        Response call(String method, String path, Map<String, ?> body, String... headers) {
+        public Response call(String method, String path, Map<String, ?> body, String... headers) {
             return send(method, path, body, headers).join();
         }
 
-        Response call(String method, String path) {
+        public Response call(String method, String path) {
             return call(method, path, Map.of());
         }
 
-        JsonNode get(String path, String... headers) {
+        public JsonNode get(String path, String... headers) {
             return call("GET", path, Map.of(), headers).is(200);
         }
 

@@ -3,6 +3,9 @@ package dev.likewise.node.feature.erasure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
@@ -117,12 +120,21 @@ class ErasureInCellsTest {
                         .body())
                 .contains("\"state\":\"unknown\"");
 
-        assertThat(erase(a, userOf("a")).statusCode()).isEqualTo(200);
+        // The user's followers are in every cell.
+        assertMisdirected(erase(a, userOf("a")));
+        Subject followers = new Subject(
+                Relation.named("follows", Relation.IdType.USER),
+                TestCells.usersOf(a.cell().map(), "a").findFirst().orElseThrow());
+        String follower =
+                TestCells.usersOf(a.cell().map(), "b").skip(1).findFirst().orElseThrow();
+        TestCluster.write(b, new RegisterKey(followers, follower), true).get();
         for (Node node : List.of(a, b)) {
+            assertThat(erase(node, userOf("a") + within(node.cell().range())).statusCode())
+                    .isEqualTo(200);
             assertThat(erase(node, userOf("b") + within(node.cell().range())).statusCode())
                     .isEqualTo(200);
         }
-        await().until(() -> likes() == 18);
+        await().until(() -> likes() == 18 && b.reads().counterEntries(followers).count() == 0);
     }
 
     /** The region {@code ap} sorts first, and its absence also keeps the split from completing. */

@@ -2,6 +2,7 @@ package dev.likewise.node.feature.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.Subject;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -10,7 +11,7 @@ class LiveTopicTest {
     private static final long TICK = 100;
 
     private static long[] atOnce(long... changes) {
-        LiveHub.LiveTopic topic = new LiveHub.LiveTopic("p");
+        LiveHub.LiveTopic topic = new LiveHub.LiveTopic(Subject.post("p"));
         long start = System.nanoTime();
         return LongStream.of(changes)
                 .filter(at -> topic.recordChange(start + at, TICK))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.likewise.crdt.Relation;
 import java.io.File;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -14,8 +15,11 @@ class RecordTypeTest {
         JsonNode schemas =
                 new YAMLMapper().readTree(new File("../docs/openapi.yaml")).at("/components/schemas");
 
-        assertThat(schemas.findPath("record_type").path("enum"))
-                .map(JsonNode::asText)
+        String pattern = schemas.findPath("record_type").path("pattern").asText();
+
+        assertThat(pattern.replace(Relation.NAME.pattern(), "NAME")
+                        .replaceAll("[()^$]", "")
+                        .split("\\|"))
                 .containsExactlyInAnyOrderElementsOf(RecordType.labels());
     }
 }

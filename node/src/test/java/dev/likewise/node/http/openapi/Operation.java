@@ -116,12 +116,6 @@ public final class Operation {
         return response(String.valueOf(status)).equals("/components/responses/" + name);
     }
 
-    public boolean respondsWithSchema(int status, String name) {
-        return node().at("/responses/" + status + "/content/application~1json/schema/$ref")
-                .asText()
-                .equals("#/components/schemas/" + name);
-    }
-
     /** Returns whether responses other than problems have a body. */
     public boolean hasContent() {
         return statuses().stream()

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -169,8 +170,8 @@ class PeerLinksTest {
 
     @Test
     void anotherClusterIsRefused() {
-        GossipSettings other =
-                new GossipSettings("other", TestNode.PLACEMENT, List.of(), 20, TestNode.TIMEOUT_MILLIS, 5, 50);
+        GossipSettings other = new GossipSettings(
+                "other", TestNode.PLACEMENT, new TreeMap<>(), List.of(), 20, TestNode.TIMEOUT_MILLIS, 5, 50);
         try (TestNode eu = TestNode.start("eu/eu-1/a");
                 TestNode us = TestNode.start("us/us-1/b", other, TestNode.settings(), eu.address)) {
             await().untilAsserted(() -> assertThat(us.links.status())

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
@@ -49,11 +50,12 @@ final class TestNode implements AutoCloseable, ShardInbox {
     static final int TIMEOUT_MILLIS = 600_000;
 
     /** Short heartbeat and redial intervals keep the tests fast. */
-    static final GossipSettings HASTY = new GossipSettings("test", PLACEMENT, List.of(), 20, TIMEOUT_MILLIS, 5, 50);
+    static final GossipSettings HASTY =
+            new GossipSettings("test", PLACEMENT, new TreeMap<>(), List.of(), 20, TIMEOUT_MILLIS, 5, 50);
 
     /** The redial backoff lasts for weeks. */
-    static final GossipSettings NO_REDIALS =
-            new GossipSettings("test", PLACEMENT, List.of(), 20, TIMEOUT_MILLIS, Integer.MAX_VALUE, Integer.MAX_VALUE);
+    static final GossipSettings NO_REDIALS = new GossipSettings(
+            "test", PLACEMENT, new TreeMap<>(), List.of(), 20, TIMEOUT_MILLIS, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     final ReplicaId self;
     final List<Input> inputs = new CopyOnWriteArrayList<>();
@@ -106,6 +108,7 @@ final class TestNode implements AutoCloseable, ShardInbox {
         GossipSettings dialling = new GossipSettings(
                 gossip.cluster(),
                 gossip.placement(),
+                new TreeMap<>(),
                 List.of(peers),
                 gossip.heartbeatMillis(),
                 gossip.linkTimeoutMillis(),

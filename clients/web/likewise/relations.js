@@ -1,0 +1,73 @@
+// Named relations, such as follows and saves. likewise.js loads this module on the first call of `relation`.
+
+import { RequestError, Requests } from './compose.js';
+import { internalsOf, Toggle } from './shared.js';
+
+const encode = encodeURIComponent;
+
+/** One relation, as the client's user sees it. Each method resolves to a response body or rejects with a RequestError. */
+export class Relation {
+  #internals;
+  #requests;
+  #name;
+  #writes = new Map(); // by target, while a write is pending: {toggle, settled}
+
+  constructor(client, name) {
+    this.#internals = internalsOf(client);
+    this.#requests = new Requests(client, '');
+    this.#name = encode(name);
+  }
+
+  add(target) {
+    return this.#write(String(target), true);
+  }
+
+  remove(target) {
+    return this.#write(String(target), false);
+  }
+
+  get(target) {
+    return this.#read(`/v1/relations/${this.#name}/${encode(target)}`, 'target');
+  }
+
+  users(target, page) {
+    return this.#read(`/v1/relations/${this.#name}/${encode(target)}/users`, 'users', page);
+  }
+
+  targets({ user, ...page } = {}) {
+    return this.#read(`/v1/${user === undefined ? 'me' : `users/${encode(user)}`}/relations/${this.#name}`, 'targets', page);
+  }
+
+  countTargets(user) {
+    return this.#read(`/v1/users/${encode(user)}/relations/${this.#name}/count`);
+  }
+
+  #read(path, expects, { limit, cursor } = {}) {
+    const query = String(new URLSearchParams({ ...(limit && { limit }), ...(cursor && { cursor }) }));
+    return this.#requests.call('GET', query ? `${path}?${query}` : path, { expects });
+  }
+
+  /** Overlapping writes to a target are sent in turn, and all settle with the outcome of the last one. */
+  #write(target, isActive) {
+    if (!this.#writes.has(target)) {
+      const write = {};
+      write.settled = new Promise((resolve, reject) => {
+        let settle;
+        write.toggle = new Toggle(this.#internals, null, `/v1/me/relations/${this.#name}/${encode(target)}`, {
+          isValid: ({ active }) => typeof active === 'boolean',
+          accepted: (body) => { settle = () => resolve(body); },
+          refused: (problem) => { settle = () => reject(new RequestError(problem)); },
+          changed: () => {
+            if (write.toggle.tap) return;
+            this.#writes.delete(target);
+            settle();
+          },
+        });
+      });
+      this.#writes.set(target, write);
+    }
+    const { toggle, settled } = this.#writes.get(target);
+    toggle.set(isActive);
+    return settled;
+  }
+}

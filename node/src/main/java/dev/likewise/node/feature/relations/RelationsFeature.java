@@ -1,0 +1,87 @@
+package dev.likewise.node.feature.relations;
+
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.feature.likes.LikeResponses;
+import dev.likewise.node.feature.likes.LikeServices;
+import dev.likewise.node.feature.likes.PostExtra;
+import dev.likewise.node.feature.likes.Relations;
+import dev.likewise.node.feature.likes.TapRoute;
+import dev.likewise.node.host.Feature;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Route;
+import dev.likewise.node.http.server.RouteSpec;
+import io.netty.handler.codec.http.HttpMethod;
+import java.util.List;
+import java.util.Set;
+
+/** The routing table for named relations. Their writes take the path of a like, and so have the same guarantees. */
+public final class RelationsFeature implements Feature {
+    static final String TARGET = "target";
+
+    private final LikeServices likes;
+    private final RelationCounts counts;
+
+    private record Declaration(String name, String target, boolean publicCount, boolean publicList) {}
+
+    private record Declarations(List<Declaration> relations) {}
+
+    public RelationsFeature(LikeServices likes) {
+        this.likes = likes;
+        this.counts = new RelationCounts(likes);
+    }
+
+    /** Returns the provider of {@code with=relations}. */
+    public PostExtra extra() {
+        return counts;
+    }
+
+    /** Returns the routes in the order of the documentation. */
+    @Override
+    public List<RouteSpec> routes() {
+        RelationLists lists = new RelationLists(likes);
+        return List.of(
+                RouteSpec.get("/v1/relations", this::declarations),
+                write(HttpMethod.PUT),
+                write(HttpMethod.DELETE),
+                read("/v1/relations/{relation}", counts::ofTargets),
+                read("/v1/relations/{relation}/{target}", counts::ofTarget),
+                read("/v1/relations/{relation}/{target}/users", lists::users),
+                read("/v1/me/relations/{relation}", lists::targets),
+                read("/v1/users/{actor}/relations/{relation}", lists::targets),
+                read("/v1/users/{actor}/relations/{relation}/count", lists::countTargets));
+    }
+
+    /** A route whose path names a relation. */
+    private interface RelationRoute {
+        void handle(Relation relation, Request request, Responder responder);
+    }
+
+    private Route resolving(RelationRoute route) {
+        return (request, responder) ->
+                route.handle(likes.relations().require(request.pathText(Relations.FIELD)), request, responder);
+    }
+
+    private RouteSpec read(String template, RelationRoute route) {
+        return likes.services().afterInitialSync(RouteSpec.get(template, likes.onHomeNode(resolving(route))));
+    }
+
+    private RouteSpec write(HttpMethod method) {
+        TapRoute taps = new TapRoute(likes, method.equals(HttpMethod.PUT));
+        RouteSpec spec = RouteSpec.change(
+                method, "/v1/me/relations/{relation}/{target}", resolving((relation, request, responder) -> {
+                    request.query().requireOnly(Set.of("user"), "PUT adds the target, and DELETE removes it");
+                    taps.prepare(request, responder, new Subject(relation, request.pathId(TARGET)))
+                            .run();
+                }));
+        return likes.services().afterInitialSync(spec);
+    }
+
+    private void declarations(Request request, Responder responder) {
+        List<Declaration> all = likes.relations().declarations().stream()
+                .map(each -> new Declaration(each.name(), each.target(), each.publicCount(), each.publicList()))
+                .toList();
+        responder.respond(LikeResponses.ok(LikeResponses.RARELY_CHANGING, new Declarations(all)));
+    }
+}

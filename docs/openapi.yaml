@@ -13,7 +13,8 @@ info:
     **Authentication.** With the setting `auth jwt` or `auth visitor`, send a bearer token; public reads need none. With
     `auth none`, as in `likewise dev`, name the user in `X-User-Id`. Scopes are then not checked, and a request with a
     foreign `Host` or `Origin` receives a 403. The admin port requires the token from `admin-token-file`, if that is
-    set.
+    set. With `private-reads`, every operation on the public port requires a token, unless it is marked
+    `x-exempt-from-private-reads`.
 
     **Errors** are problem details (RFC 9457). The `default` response of an operation covers the statuses that any
     request can receive: 400, 401, 404, 405, 406, 408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
@@ -358,10 +359,12 @@ paths:
     get:
       operationId: live
       tags: [Live counts]
+      x-exempt-from-private-reads: true
       summary: Open a WebSocket for live counts and likes
       description: >-
         The subprotocol is `likewise.v1`, and `/live.schema.json` defines its messages. See
-        `docs/reference/live-counts.md`.
+        `docs/reference/live-counts.md`. With `private-reads`, the handshake needs no token, but the socket sends
+        nothing until it has one.
       parameters:
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
@@ -1208,6 +1211,7 @@ paths:
     get:
       operationId: reactionNames
       tags: [Reactions]
+      x-exempt-from-private-reads: true
       summary: List the available reactions
       description: The first reaction is the plain like.
       responses:
@@ -1270,6 +1274,7 @@ paths:
     get:
       operationId: relations
       tags: [Relations]
+      x-exempt-from-private-reads: true
       summary: List the declared relations
       description: >-
         `shares` and `saves` always exist, and the setting `relation` adds others.
@@ -2204,6 +2209,7 @@ paths:
     get:
       operationId: regions
       tags: [Discovery]
+      x-exempt-from-private-reads: true
       summary: List the regions and their addresses
       description: >-
         `state` is `up` if this node has a link to the region. While `never_seen` lists a member, likes may be missing
@@ -2226,6 +2232,7 @@ paths:
     get:
       operationId: ping
       tags: [Discovery]
+      x-exempt-from-private-reads: true
       summary: Measure the latency to a node
       description: Clients use this empty response to find the nearest node.
       responses:
@@ -2241,6 +2248,7 @@ paths:
     get:
       operationId: description
       tags: [Discovery]
+      x-exempt-from-private-reads: true
       summary: Get the OpenAPI document
       description: Also available on a node's admin port.
       parameters:
@@ -2285,6 +2293,7 @@ paths:
     get:
       operationId: liveSchema
       tags: [Discovery]
+      x-exempt-from-private-reads: true
       summary: Get the JSON Schema of the WebSocket messages
       parameters:
         - name: If-None-Match
@@ -2330,6 +2339,7 @@ paths:
     get:
       operationId: clientModule
       tags: [Discovery]
+      x-exempt-from-private-reads: true
       summary: Get the browser client
       description: An ECMAScript module. See `docs/reference/web-client.md`.
       parameters:
@@ -2374,6 +2384,7 @@ paths:
     get:
       operationId: clientPart
       tags: [Discovery]
+      x-exempt-from-private-reads: true
       summary: Get a module of the browser client
       description: "`likewise.js` imports these modules, so pages do not need to name them."
       parameters:

@@ -27,6 +27,7 @@ export class Reader {
   #live;
   #timer = null;
   #nextPollAt = 0; // the earliest time of the next poll
+  #isPrivate = false; // the nodes have `private-reads`, so anonymous polls are useless
   #closed = false;
 
   constructor(options, { posts, regions, transport, live }) {
@@ -88,7 +89,7 @@ export class Reader {
     if (globalThis.document?.hidden) return; // reads resume when the page becomes visible
     const due = this.#readable().filter(({ dueAt }) => dueAt <= this.#options.now()).sort((a, b) => a.dueAt - b.dueAt);
     const needsLookup = (post) => !post.isLikeKnown || post.hidden || post.hiddenFromOthers || post.isAheadOfRegion
-      || isUnsafeInPath(post.id);
+      || isUnsafeInPath(post.id) || this.#isPrivate;
     const sizeOf = ({ id }) => encodeURIComponent(id).length + 1; // including a comma
     const batchMax = this.#posts.extras.has('comments') ? BATCH_WITH_COMMENTS_MAX : BATCH_MAX;
     for (const batch of inBatches(due.filter(needsLookup), sizeOf, QUERY_CHARS_MAX, batchMax)) this.#lookUp(batch);
@@ -150,7 +151,11 @@ export class Reader {
   #poll(post) {
     const init = { asUser: false, cache: 'no-cache', isValid: isCount };
     const path = `/v1/posts/${encodeURIComponent(post.id)}/likes${extrasParameter([post], '?')}`;
-    this.#awaitRead([post], this.#transport.request('GET', path, init), (_, body, before) => {
+    const request = this.#transport.request('GET', path, init).then((response) => {
+      this.#isPrivate ||= response.status === 401;
+      return response;
+    });
+    this.#awaitRead([post], request, (_, body, before) => {
       if (body.hidden) {
         post.hiddenFromOthers = true;
         post.isLikeKnown = false;

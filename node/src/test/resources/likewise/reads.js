@@ -44,6 +44,19 @@ export const tests = {
     equal(lists.flat().length, 510, 'posts');
   },
 
+  async pollsWithTokenOnceAnonymousReadIsRejected() {
+    const { clock, net, client } = world({ token: 't1' });
+    net.rules.push((request) => (isPoll(request) || isRead(request)) && !request.headers.Authorization && problem(401, 'unauthorized'));
+    const states = watching(client, 'p');
+    await clock.advance(100);
+    for (const count of [5, 6]) {
+      net.counts.p = count;
+      await clock.advance(2 * POLL);
+      equal(states.p.count, count, 'count');
+    }
+    equal(net.requests.filter(isPoll).length, 1, 'anonymous polls');
+  },
+
   async pollsAnonymouslyAndLetsBrowserSendEtag() {
     const { clock, net, client } = world();
     const states = watching(client, 'p');

@@ -56,6 +56,10 @@ public record ApiSettings(
         values.require(keys || !jwt, "auth", "with jwt-secret-file or jwt-jwks-file");
         values.require(!keys || jwt, "auth", "jwt, because a JWT key file is set");
         values.require(
+                !auth.privateReads() || auth.mode().equals("jwt"),
+                "auth",
+                "jwt alone, because private-reads is set and every other mode gives anyone an identity");
+        values.require(
                 values.has("jwt-audience") || !values.has("jwt-jwks-file"),
                 "jwt-jwks-file",
                 "with jwt-audience, because an identity provider signs the tokens of other applications with the"

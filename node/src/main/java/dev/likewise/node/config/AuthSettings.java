@@ -20,6 +20,13 @@ public record AuthSettings(
         String mode,
 
         @Setting(
+                name = AuthSettings.PRIVATE_READS,
+                value = "false",
+                help = "Require a token for every read of likes, comments and other data, including live counts."
+                        + " Requires auth jwt without visitors. Set it on all gateways, and then on all nodes.")
+        boolean privateReads,
+
+        @Setting(
                 name = "likers-visibility",
                 value = "users",
                 pattern = "everyone|users|scope",
@@ -39,6 +46,8 @@ public record AuthSettings(
         JwtSettings jwtSettings,
 
         VisitorSettings visitorSettings) {
+
+    public static final String PRIVATE_READS = "private-reads";
 
     /** The default, {@code auth none}. */
     public static final AuthSettings NONE = SettingValues.defaults(AuthSettings.class);

@@ -163,7 +163,10 @@ public final class FeatureHost implements AutoCloseable {
                         new Router(Stream.concat(routes(Feature::routes), routes(Feature::gatewayRoutes))
                                 .toList()),
                         rates.gate(auth.credentials()::isKnownBackEnd).and(browserGate(settings, services.cors())),
-                        rates.users(auth.credentials()),
+                        rates.users(
+                                settings.auth().privateReads()
+                                        ? auth.credentials().rejectingAnonymous()
+                                        : auth.credentials()),
                         services.cors(),
                         settings.limits(),
                         services.pool(),

@@ -63,7 +63,12 @@ public record Services(
     /** Makes a route unavailable until the initial sync is complete, because counts would start from 0 before that. */
     public RouteSpec afterInitialSync(RouteSpec spec) {
         return new RouteSpec(
-                spec.method(), spec.template(), spec.media(), spec.body(), new AfterInitialSync(view, spec.route()));
+                spec.method(),
+                spec.template(),
+                spec.media(),
+                spec.body(),
+                new AfterInitialSync(view, spec.route()),
+                spec.exempt());
     }
 
     /**

@@ -266,6 +266,21 @@ class NodeConfigTest {
     }
 
     @Test
+    void privateReadsRejectModesThatGiveAnyoneAnIdentity() throws IOException {
+        Path file = Files.writeString(dir.resolve("jwt.properties"), "auth=jwt\njwt-secret-file=secret");
+        NodeConfig none = NodeConfig.of("c", "eu", "eu-1", dir);
+        NodeConfig jwt = none.with("config", file.toString());
+
+        assertThat(jwt.with("private-reads", "true").api().auth().privateReads())
+                .isTrue();
+        for (NodeConfig open : List.of(none, none.with("auth", "visitor"), jwt.with("auth", "jwt,visitor"))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> open.with("private-reads", "true"))
+                    .withMessageContaining("expected: jwt alone, because private-reads is set");
+        }
+    }
+
+    @Test
     void visitorKeyFileIsRequiredOnlyWithPeers() {
         NodeConfig blog =
                 NodeConfig.of("c", "eu", "eu-1", dir).with("auth", "visitor").with("http", "0.0.0.0:8080");

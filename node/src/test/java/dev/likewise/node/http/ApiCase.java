@@ -98,6 +98,13 @@ record ApiCase(String name, Supplier<RunningNode> node, Consumer<RunningNode> gi
         return withCall(new Call(call.admin, call.method, call.template, call.target, headers, call.body));
     }
 
+    ApiCase without(String header) {
+        List<Entry<String, String>> headers = call.headers.stream()
+                .filter(field -> !field.getKey().equals(header))
+                .toList();
+        return withCall(new Call(call.admin, call.method, call.template, call.target, headers, call.body));
+    }
+
     /** Sets the body and its media type. */
     ApiCase sending(String media, String body) {
         Call sending = new Call(call.admin, call.method, call.template, call.target, call.headers, body);

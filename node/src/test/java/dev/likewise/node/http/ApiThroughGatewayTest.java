@@ -278,6 +278,9 @@ class ApiThroughGatewayTest {
     class PipeliningViaGateway extends PipeliningTest {}
 
     @Nested
+    class PrivateReadsViaGateway extends PrivateReadsTest {}
+
+    @Nested
     class RateLimitViaGateway extends RateLimitTest {}
 
     @Nested

@@ -108,6 +108,7 @@ final class TestSettings {
         return with(
                 new AuthSettings(
                         auth.mode(),
+                        auth.privateReads(),
                         auth.likersVisibility(),
                         Optional.empty(),
                         auth.jwtSettings(),
@@ -120,6 +121,7 @@ final class TestSettings {
     static AuthSettings auth(Optional<JwtSettings> jwt, LikersVisibility likers, Optional<Path> adminTokenFile) {
         return new AuthSettings(
                 jwt.isPresent() ? "jwt" : "none",
+                false,
                 likers,
                 adminTokenFile,
                 jwt.orElse(AuthSettings.NONE.jwtSettings()),
@@ -130,6 +132,7 @@ final class TestSettings {
     static AuthSettings authWithVisitors(Optional<JwtSettings> jwt, Path keyFile, int workBits) {
         return new AuthSettings(
                 jwt.isPresent() ? "jwt,visitor" : "none,visitor",
+                false,
                 LikersVisibility.USERS,
                 Optional.empty(),
                 jwt.orElse(AuthSettings.NONE.jwtSettings()),

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -74,6 +75,11 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
 
     /** Receives the messages that a node sends unprompted. Runs on the link's event loop. */
     interface Listener {
+        /** Returns why a node with this status must not be used, in which case the link is closed. */
+        default Optional<String> refusal(CellNodeStatus status) {
+            return Optional.empty();
+        }
+
         /** Called when the node has sent its status. */
         void statusReceived(CellLink link);
 
@@ -299,6 +305,11 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
         Replies message = Replies.parseFrom(frame.content().nioBuffer());
         lastMessageNanos = System.nanoTime();
         if (message.hasStatus()) {
+            Optional<String> refusal = listener.refusal(message.getStatus());
+            if (refusal.isPresent()) {
+                close(refusal.get());
+                return;
+            }
             updateState(message.getStatus());
         }
         boolean hasReads = false;

@@ -7,12 +7,14 @@ import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.cells.link.InternalRoutes;
+import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
+import dev.likewise.replication.proto.CellNodeStatus;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
@@ -24,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -60,6 +63,7 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
     }
 
     private final String region;
+    private final boolean privateReads;
     private final LinkPool links;
     private final CellMapTracker mapTracker;
 
@@ -83,12 +87,26 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
     /**
      * @throws IOException if a file that is named in the settings cannot be used
      */
-    Cells(GatewayConfig config, int threads, BiConsumer<CellLink, Push> pushes, Supervisor supervisor)
+    Cells(
+            GatewayConfig config,
+            boolean privateReads,
+            int threads,
+            BiConsumer<CellLink, Push> pushes,
+            Supervisor supervisor)
             throws IOException {
         this.pushes = pushes;
         region = config.region();
+        this.privateReads = privateReads;
         links = new LinkPool(config, threads, this, supervisor);
         mapTracker = new CellMapTracker(config.urlsByCell(), links);
+    }
+
+    /** A gateway that lacks {@code private-reads} would publish what the node protects. The opposite is harmless. */
+    @Override
+    public Optional<String> refusal(CellNodeStatus status) {
+        return !privateReads && Boolean.parseBoolean(status.getAdmissionRulesOrDefault(AuthSettings.PRIVATE_READS, ""))
+                ? Optional.of("the node has private-reads (expected: private-reads on this gateway too)")
+                : Optional.empty();
     }
 
     /** Returns the latest map, which is {@link CellMap#EMPTY} until a cell has one. */

@@ -8,6 +8,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings;
+import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.host.Services;
@@ -97,7 +98,7 @@ public final class Admission {
 
     /**
      * Returns the settings on which a gateway and its nodes must agree, because each of them admits some kinds of
-     * write. Only the presence of {@code filter-url} is compared, since each region may have its own filter.
+     * request. Only the presence of {@code filter-url} is compared, since each region may have its own filter.
      */
     public static SortedMap<String, String> sharedSettings(ApiSettings settings) {
         CommentSettings comments = settings.comments();
@@ -107,6 +108,7 @@ public final class Admission {
                 "filter-taps", comments.filterTaps(),
                 "new-post-pattern", settings.rates().newPosts().idPattern().orElse("unset"),
                 "reactions", comments.reactions()));
+        shared.put(AuthSettings.PRIVATE_READS, Boolean.toString(settings.auth().privateReads()));
         return shared;
     }
 

@@ -62,7 +62,7 @@ public final class LikesFeature implements Feature {
                 services.afterInitialSync(RouteSpec.get("/v1/me/likes/{post}", likes.onHomeNode(counts::myLike))),
                 TapRoute.spec(HttpMethod.PUT, "/v1/me/likes/{post}", likes),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes/{post}", likes),
-                RouteSpec.get("/v1/reactions", reactions::reactionNames),
+                RouteSpec.get("/v1/reactions", reactions::reactionNames).exemptFromPrivateReads(),
                 services.afterInitialSync(
                         RouteSpec.change(HttpMethod.PUT, "/v1/posts/{post}/reactions/{reaction}", reactions::react)),
                 services.afterInitialSync(
@@ -75,8 +75,8 @@ public final class LikesFeature implements Feature {
                 services.afterInitialSync(
                         RouteSpec.get("/v1/me/settings", services.forOwnUsers(settings::getUserSettings))),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/me/settings", settings::putUserSettings),
-                RouteSpec.get("/v1/regions", inspect::regions),
-                RouteSpec.get("/v1/ping", Media.NONE, LikesFeature::ping));
+                RouteSpec.get("/v1/regions", inspect::regions).exemptFromPrivateReads(),
+                RouteSpec.get("/v1/ping", Media.NONE, LikesFeature::ping).exemptFromPrivateReads());
     }
 
     private static void ping(Request request, Responder responder) {

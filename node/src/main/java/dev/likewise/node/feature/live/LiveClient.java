@@ -45,7 +45,7 @@ final class LiveClient {
         /** Returns the message for a hidden count, which is empty if nothing should be sent. */
         byte[] encodeHidden(Subject subject, Boolean liked);
 
-        /** Sends a heartbeat. */
+        /** Sends a heartbeat, or ends the connection if its token is no longer valid. */
         void heartbeat();
 
         /** Ends the stream or socket, because its subscriptions have been given to another client. */
@@ -237,6 +237,12 @@ final class LiveClient {
 
     /** Writes the last sent state, with any change of the viewer's like. */
     private void write(Subscription subscription) {
+        if (hub.services().settings().auth().privateReads()
+                && request.caller().whyInvalid(hub.services().clock().millis()).isPresent()) {
+            // Deferred, because ending the connection removes the subscriptions that the caller is iterating over.
+            loop.execute(protocol::heartbeat);
+            return;
+        }
         out.write(
                 subscription.sentHidden
                         ? protocol.encodeHidden(subscription.topic.subject(), subscription.liked)

@@ -78,7 +78,8 @@ public final class LiveFeature implements Feature {
                         RouteSpec.get("/v1/posts/{post}/likes/stream", Media.EVENTS, onePost),
                         RouteSpec.get("/v1/likes/stream", Media.EVENTS, manyPosts),
                         RouteSpec.get("/v1/relations/{relation}/{target}/stream", Media.EVENTS, this::streamTarget),
-                        RouteSpec.get("/v1/live", Media.NONE, new SocketRoute()))
+                        // A browser can send its token only after the handshake.
+                        RouteSpec.get("/v1/live", Media.NONE, new SocketRoute()).exemptFromPrivateReads())
                 .map(spec -> services.afterInitialSync(spec))
                 .toList();
     }

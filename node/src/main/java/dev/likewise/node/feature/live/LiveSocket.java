@@ -115,8 +115,11 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         socket = opened;
         hub.counters().addSockets(1);
         client = new LiveClient(hub, request, socket, this);
-        tokenMissing = !anonymous && credentials.areMissing(request);
-        if (tokenMissing) {
+        boolean mayOmitToken = anonymous && !services.settings().auth().privateReads();
+        tokenMissing = !mayOmitToken && credentials.areMissing(request);
+        if (tokenMissing && anonymous) {
+            socket.close(WebSocket.UNAUTHORIZED, "reads are private (expected: a token instead of likewise.anonymous)");
+        } else if (tokenMissing) {
             CompletableFuture.delayedExecutor(AUTH_SECONDS, TimeUnit.SECONDS, socket.loop())
                     .execute(this::requireToken);
         } else {

@@ -42,7 +42,7 @@ public final class RelationsFeature implements Feature {
     public List<RouteSpec> routes() {
         RelationLists lists = new RelationLists(likes);
         return List.of(
-                RouteSpec.get("/v1/relations", this::declarations),
+                RouteSpec.get("/v1/relations", this::declarations).exemptFromPrivateReads(),
                 write(HttpMethod.PUT),
                 write(HttpMethod.DELETE),
                 read("/v1/relations/{relation}", counts::ofTargets),

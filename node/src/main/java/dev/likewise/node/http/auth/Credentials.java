@@ -37,6 +37,20 @@ public interface Credentials extends Authenticator {
                                 "visitors are not enabled on this node (expected: a node with auth visitor, or auth jwt,visitor)"));
     }
 
+    /**
+     * Returns the authenticator for {@code private-reads}, which rejects anonymous callers unless the route is
+     * {@linkplain dev.likewise.node.http.server.RouteSpec#exemptFromPrivateReads exempt}. It covers writes too, because
+     * their responses contain counts.
+     */
+    default Authenticator rejectingAnonymous() {
+        return (request, requester, next) -> {
+            if (!request.spec().exempt() && areMissing(request)) {
+                throw missing();
+            }
+            identify(request, requester, next);
+        };
+    }
+
     /** Whether the request lacks the credentials that this node requires. */
     boolean areMissing(Request request);
 

@@ -178,6 +178,7 @@ public final class Dispatcher {
         }
         RouteSpec spec = head.method().equals(HttpMethod.OPTIONS)
                 ? new RouteSpec(head.method(), "/", Media.NONE, RouteSpec.BodyMode.IGNORED, this::options)
+                        .exemptFromPrivateReads()
                 : match.resource().spec(head.method());
         Request request = new Request(head, target, spec, match, connection.client(), connection.readAfter(), server);
         gate.check(request);

@@ -9,8 +9,9 @@ import io.netty.handler.codec.http.HttpMethod;
  * @param template a path whose segments are literals or names in braces
  * @param media the media type of a successful response
  * @param body the kind of request body
+ * @param exempt see {@link #exemptFromPrivateReads}
  */
-public record RouteSpec(HttpMethod method, String template, Media media, BodyMode body, Route route) {
+public record RouteSpec(HttpMethod method, String template, Media media, BodyMode body, Route route, boolean exempt) {
     /** The kinds of request bodies. */
     public enum BodyMode {
         /** The body is skipped. A read has no use for one. */
@@ -44,6 +45,18 @@ public record RouteSpec(HttpMethod method, String template, Media media, BodyMod
         if (!template.startsWith("/")) {
             throw new IllegalArgumentException("template: '" + template + "' (expected: a path)");
         }
+    }
+
+    public RouteSpec(HttpMethod method, String template, Media media, BodyMode body, Route route) {
+        this(method, template, media, body, route, false);
+    }
+
+    /**
+     * Returns a copy that accepts requests without a token even under {@code private-reads}. The route must reveal
+     * nothing about posts or users, or else authenticate its client itself.
+     */
+    public RouteSpec exemptFromPrivateReads() {
+        return new RouteSpec(method, template, media, body, route, true);
     }
 
     /** A GET that responds with JSON. */

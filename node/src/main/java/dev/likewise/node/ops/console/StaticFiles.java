@@ -15,7 +15,7 @@ public final class StaticFiles implements Feature {
     private final Optional<Mount> mount;
 
     private StaticFiles(List<RouteSpec> routes, List<RouteSpec> adminRoutes, Optional<Mount> mount) {
-        this.routes = routes;
+        this.routes = routes.stream().map(RouteSpec::exemptFromPrivateReads).toList();
         this.adminRoutes = adminRoutes;
         this.mount = mount;
     }

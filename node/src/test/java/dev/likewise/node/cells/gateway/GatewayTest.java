@@ -11,6 +11,8 @@ import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.http.RawClient;
+import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.redis.RedisSocket;
 import dev.likewise.node.security.TestAuthority;
@@ -30,11 +32,13 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -391,6 +395,41 @@ class GatewayTest {
                 .singleElement()
                 .asString()
                 .startsWith("new-post-pattern is post-[0-9]+ here but unset at http://");
+    }
+
+    private Map<String, String> privateReads() throws Exception {
+        Path secret = Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
+        return Map.of("auth", "jwt", "jwt-secret-file", secret.toString(), "private-reads", "true");
+    }
+
+    @Test
+    void gatewayWithoutPrivateReadsRefusesANodeThatHasThem() throws Exception {
+        Map<String, String> settings = privateReads();
+        cells.cell("a", config -> config.with(settings), "us");
+        Gateway same = cells.gateway(cells.config("us").with(settings));
+        Gateway lax = cells.start(cells.config("us"));
+
+        assertThat(same.status().isHealthy()).isTrue();
+        Awaitility.await()
+                .untilAsserted(() ->
+                        assertThat(lax.status().toString()).contains("expected: private-reads on this gateway too"));
+        try (RawClient client = new RawClient(lax.http().httpAddress())) {
+            assertThat(client.request("GET", "/v1/posts/p/likes").response().status())
+                    .isEqualTo(503);
+        }
+    }
+
+    @Test
+    void gatewayCanEnablePrivateReadsBeforeItsNodes() throws Exception {
+        Map<String, String> settings = privateReads();
+        cells.cell("a", "us");
+
+        Gateway ready = cells.gateway(cells.config("us").with(settings));
+
+        assertThat(ready.status().settingMismatches())
+                .singleElement()
+                .asString()
+                .startsWith("private-reads is true here but false at http://");
     }
 
     @Test

@@ -40,7 +40,7 @@ class PartialCountsTest {
 
     @Test
     void subjectThatIsNotAdmittedUsesAFreshPartButRemovesAStaleOne() throws Exception {
-        try (Cells cells = new Cells(GatewayConfig.of("us"), 1, (link, push) -> {}, new Supervisor())) {
+        try (Cells cells = new Cells(GatewayConfig.of("us"), false, 1, (link, push) -> {}, new Supervisor())) {
             PartialCounts parts = new PartialCounts(cells, 1_000);
             CellLink link = new CellLink("http://127.0.0.1:1", 1_000, cells);
             long later = TimeUnit.SECONDS.toNanos(2);
@@ -58,7 +58,7 @@ class PartialCountsTest {
 
     @Test
     void readDoesNotRequestAPartThatHasArrivedSinceItMissedTheCache() throws Exception {
-        try (Cells cells = new Cells(GatewayConfig.of("us"), 1, (link, push) -> {}, new Supervisor())) {
+        try (Cells cells = new Cells(GatewayConfig.of("us"), false, 1, (link, push) -> {}, new Supervisor())) {
             PartialCounts parts = new PartialCounts(cells, TimeUnit.HOURS.toMillis(1));
             Total total = new Total(POST);
             parts.fill(total, MAP, System.nanoTime(), subject -> true);
@@ -75,7 +75,7 @@ class PartialCountsTest {
 
     @Test
     void staleReplyDoesNotOverwriteNewerPart() throws Exception {
-        try (Cells cells = new Cells(GatewayConfig.of("us"), 1, (link, push) -> {}, new Supervisor())) {
+        try (Cells cells = new Cells(GatewayConfig.of("us"), false, 1, (link, push) -> {}, new Supervisor())) {
             PartialCounts parts = new PartialCounts(cells, 1_000);
             CellLink link = new CellLink("http://127.0.0.1:1", 1_000, cells);
             CellLink other = new CellLink("http://127.0.0.1:2", 1_000, cells);

@@ -52,6 +52,11 @@ public final class Operation {
         return node().path("x-also-on-admin-port").asBoolean();
     }
 
+    /** Returns whether the operation accepts a request without a token even under {@code private-reads}. */
+    public boolean isExemptFromPrivateReads() {
+        return node().path("x-exempt-from-private-reads").asBoolean();
+    }
+
     /** Returns whether the operation never requires authentication. */
     public boolean isOpen() {
         return node().has("security") && node().get("security").isEmpty();

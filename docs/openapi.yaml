@@ -2034,7 +2034,9 @@ paths:
       operationId: blockUser
       tags: [Moderation]
       summary: Block a user
-      description: A blocked user cannot comment on the caller's posts.
+      description: >-
+        Hides the user from the caller everywhere, and from everybody under the caller's posts. The user's requests
+        still succeed, so that they do not reveal the block. See `docs/how-to/integrate/blocks.md`.
       responses:
         "204":
           description: The change is durable.
@@ -4513,9 +4515,10 @@ components:
       description: >-
         Everybody sees a `visible` comment, and only these are counted. Only its author sees a `pending` or `filtered`
         comment. Its author and the post's author see a `restricted` comment. A `deleted` comment has no text and no
-        author, and is listed only as a marker for its replies.
+        author, and is listed only as a marker for its replies. Only its author sees a `blocked` comment, for whom it
+        is counted and has the status `visible`.
       type: string
-      enum: [visible, pending, filtered, restricted, deleted]
+      enum: [visible, pending, filtered, restricted, deleted, blocked]
     CommentCount:
       description: The number of visible top-level comments; in a page of replies, the number of visible replies.
       type: integer

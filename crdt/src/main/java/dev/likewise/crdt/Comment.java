@@ -55,7 +55,9 @@ public record Comment(
         /** Visible to its author and to the post's author, who may approve it unless it is locked. */
         RESTRICTED,
         /** Permanently invisible. */
-        DELETED;
+        DELETED,
+        /** Visible only to its author, to whom it is presented as {@link #VISIBLE} (ADR 0053). */
+        BLOCKED;
 
         private static final CommentStatus[] ALL = values();
 
@@ -76,6 +78,11 @@ public record Comment(
         /** Whether a verdict with this status {@linkplain Comment#locked locks} the comment by default. */
         public boolean canBeLocked() {
             return this == RESTRICTED || this == FILTERED;
+        }
+
+        /** Returns the status that the comment's author sees. */
+        public CommentStatus apparent() {
+            return this == BLOCKED ? VISIBLE : this;
         }
 
         /** Returns the name used in the API. */
@@ -183,7 +190,10 @@ public record Comment(
         return (old, stamp) -> undeleted(old)
                 .filter(current -> current.author.equals(author))
                 .map(held -> {
-                    CommentStatus status = held.status == CommentStatus.VISIBLE ? statusIfNew : held.status;
+                    CommentStatus status =
+                            held.status.apparent() == CommentStatus.VISIBLE && statusIfNew != CommentStatus.VISIBLE
+                                    ? statusIfNew
+                                    : held.status;
                     // Reports identify an edit by this time, so it must change with every edit.
                     long edited = Math.max(held.editedMillis + 1, stamp.time().millis());
                     return new Comment(status, author, text, held.replyTo, edited, held.locked)

@@ -132,7 +132,7 @@ public final class Relation implements Comparable<Relation> {
     public static final Relation HIDDEN_WORDS =
             row(13, USER, SINGLETON, BODY, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "hidden_words", "hidden words");
 
-    /** The element cannot comment on the subject's posts. */
+    /** The element is hidden from the subject, and from everybody under the subject's posts (ADR 0053). */
     public static final Relation BLOCKS =
             row(14, USER, USER, NONE, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "block", "blocks");
 

@@ -284,7 +284,23 @@ class CommentsPageTest {
     }
 
     @Test
-    void thePostsAuthorApprovesAndPinsAndABlockedUserKeepsTheDraft() {
+    void blockedUsersCommentLooksPublishedOnlyToThem() {
+        given("""
+                await call('wary', 'PUT', '/v1/posts/guarded/settings', { author: 'wary', hide_count: false });
+                await call('wary', 'PUT', '/v1/me/blocked/troll');""");
+        openAs("troll", "<comment-list post=guarded></comment-list>");
+        click("all('textarea')[0]");
+        send("boo");
+        awaitTexts("[part=title], [part=text], [part=status]", "1 comment|boo");
+        openAs("troll", "<comment-list post=guarded></comment-list>");
+        awaitTexts("[part=title], [part=text], [part=status]", "1 comment|boo");
+
+        openAs("wary", "<comment-list post=guarded></comment-list>");
+        awaitTexts("[part=title], [part=text], [part=status]", "0 comments");
+    }
+
+    @Test
+    void thePostsAuthorApprovesAndPinsAndARejectedUserKeepsTheDraft() {
         browser.expectError("403");
         given("""
                 await call('host', 'PUT', '/v1/posts/hosted/settings', { author: 'host', hide_count: false });
@@ -293,12 +309,12 @@ class CommentsPageTest {
         click("all('textarea')[0]");
         send("may I?");
         awaitTexts("[part=title], [part=text], [part=status]", "0 comments|may I?|Only you see this.");
-        browser.script("return call('host', 'PUT', '/v1/me/blocked/guest')");
+        browser.script("return call('host', 'PUT', '/v1/posts/hosted/comment-settings', { comments: 'followers' })");
         send("and this?");
         awaitValue(
                 "all('form [part=note]')[0].textContent + focused().value",
                 "You cannot comment on this post.and this?");
-        browser.script("return call('host', 'DELETE', '/v1/me/blocked/guest')");
+        browser.script("return call('host', 'PUT', '/v1/posts/hosted/comment-settings', { approve_first: true })");
 
         openAs("host", "<comment-list post=hosted></comment-list>");
         awaitTexts("[part=status]", "Hidden until you approve it.");

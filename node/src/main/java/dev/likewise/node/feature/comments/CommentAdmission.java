@@ -11,7 +11,6 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.feature.likes.FilterHook;
 import dev.likewise.node.feature.likes.FilterHook.FilterVerdict;
-import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.PostPolicy;
 import dev.likewise.node.http.limit.RateLimits;
@@ -25,10 +24,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Decides whether a user may comment, based on rate limits, the post's policy, the author's blocks and the filter hook.
+ * Decides whether a user may comment, based on rate limits, the post's policy and the filter hook.
  */
 final class CommentAdmission {
-    private final LikeReader reader;
+
     private final FilterHook filter;
     private final ObjIntConsumer<String> userLimit;
     private final ObjIntConsumer<Request> addressLimit;
@@ -36,7 +35,6 @@ final class CommentAdmission {
 
     CommentAdmission(LikeServices likes, EnumCounters<CommentEvent> events) {
         CommentSettings settings = likes.services().settings().comments();
-        this.reader = likes.reader();
         this.filter = likes.admission().filter();
         RateLimits rates = likes.services().rates();
         this.userLimit = rates.perMinute("comments of this user", settings.userPerMinute());
@@ -113,8 +111,7 @@ final class CommentAdmission {
     private void requireOpen(Draft draft, String user) {
         String commenters = draft.policy().comments();
         Optional<String> author = draft.postAuthor();
-        // A blocked user gets the same response as for a closed post, which does not reveal the block.
-        if (commenters.equals("off") || (author.isPresent() && blocks(author.get(), user))) {
+        if (commenters.equals("off")) {
             throw closed("comments are closed on this post");
         }
         if (commenters.equals("followers")
@@ -122,11 +119,6 @@ final class CommentAdmission {
                 && !draft.follows().test(author.orElse(""))) {
             throw closed("only followers of the author can comment on this post");
         }
-    }
-
-    private boolean blocks(String author, String user) {
-        return reader.register(new RegisterKey(new Subject(Relation.BLOCKS, author), user))
-                .present();
     }
 
     private ServiceException closed(String reason) {

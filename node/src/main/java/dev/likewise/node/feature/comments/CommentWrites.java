@@ -39,12 +39,14 @@ public record CommentWrites(Discussion discussion) {
         return RegisterUpdate.change(keyOf(id, parent), comment.add(Comment.timeIn(id)));
     }
 
-    /** Edits a comment if it is still visible, since a moderator may hide it after the caller's check. */
+    /** Edits a comment if it still appears visible, since a moderator may hide it after the caller's check. */
     public RegisterUpdate edit(CommentRow row, String text, CommentStatus status) {
         RegisterMutator edit = Comment.edit(discussion.viewer(), text, status);
         return RegisterUpdate.change(
                 row.key(),
-                (old, stamp) -> old.kind() == CommentStatus.VISIBLE.kind() ? edit.apply(old, stamp) : Optional.empty());
+                (old, stamp) -> old.kind() == CommentStatus.VISIBLE.kind() || old.kind() == CommentStatus.BLOCKED.kind()
+                        ? edit.apply(old, stamp)
+                        : Optional.empty());
     }
 
     /**

@@ -11,10 +11,12 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
+import dev.likewise.node.feature.likes.Blocks;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.feature.likes.PostPolicy;
 import dev.likewise.node.http.server.JsonBytes;
+import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.UnreadableRowException;
 import java.time.Instant;
@@ -43,6 +45,9 @@ public final class Discussion {
     private static final int PINS_READ = 16;
 
     private static final int ROWS_PER_READ_MAX = 128;
+
+    /** The number of the viewer's most recent texts that are searched for blocked comments. */
+    private static final int OWN_TEXTS_READ = 200;
 
     /** A stored comment or reply. */
     public record CommentRow(RegisterKey key, Comment comment) {
@@ -96,10 +101,12 @@ public final class Discussion {
     private final Session session;
     private final boolean hidesCounts;
 
-    // The author, policy and pins are loaded lazily, because most pages need none of them.
+    // These are loaded lazily, because most requests need few of them.
     private Optional<String> author;
     private PostPolicy policy;
     private List<String> pins;
+    private Blocks blocks;
+    private List<ElementRow> ownTexts;
 
     /** @param viewer {@code null} for an anonymous read */
     public Discussion(LikeReader reader, String post, String viewer, Session session) {
@@ -158,6 +165,11 @@ public final class Discussion {
         return author;
     }
 
+    /** Supplies the post's author, so that it need not be read. */
+    void setAuthor(Optional<String> known) {
+        author = known;
+    }
+
     /** Returns whether the viewer is the post's author. */
     boolean isViewerPostAuthor() {
         return viewer != null && author().equals(Optional.of(viewer));
@@ -193,18 +205,61 @@ public final class Discussion {
                         .flatMap(pin -> findTopLevel(pin.element()).stream());
     }
 
-    /** Returns the author of the reply that a row responds to, unless that reply is deleted or has not replicated. */
+    /** Returns the author of the reply that a row responds to, unless that reply is deleted, blocked or missing. */
     public Optional<String> mention(CommentRow row) {
-        return Optional.of(row.comment().replyTo())
-                .filter(id -> !id.isEmpty())
-                .flatMap(id -> at(new RegisterKey(row.key().subject(), id)))
-                .filter(parent -> parent.status() != CommentStatus.DELETED)
+        return replyIn(row.key().subject(), row.comment().replyTo())
+                .filter(parent -> parent.status() != CommentStatus.DELETED && !isHiddenByBlock(parent))
                 .map(parent -> parent.comment().author());
     }
 
-    /** Returns the number of visible comments of a subject. */
+    /** Returns the number of visible comments of a subject, including those that only appear visible to the viewer. */
     long count(Subject subject) {
-        return reader.counterEntries(subject).count(CommentStatus.VISIBLE.kind());
+        return reader.counterEntries(subject).count(CommentStatus.VISIBLE.kind())
+                + ownBlocked(subject).count();
+    }
+
+    /** Returns the viewer's comments in a subject that have the status {@link CommentStatus#BLOCKED}. */
+    Stream<CommentRow> ownBlocked(Subject subject) {
+        if (viewer == null || reader.counterEntries(subject).count(CommentStatus.BLOCKED.kind()) == 0) {
+            return Stream.empty();
+        }
+        if (ownTexts == null) {
+            ownTexts = reader.rowsOf(viewer, Relation.WROTE, Optional.empty(), OWN_TEXTS_READ);
+        }
+        return ownTexts.stream()
+                .map(ElementRow::key)
+                .filter(key -> key.subject().equals(subject))
+                .flatMap(key -> at(key).stream())
+                .filter(row -> row.status() == CommentStatus.BLOCKED);
+    }
+
+    /**
+     * Returns whether the viewer is blocked by someone whom a comment would address: the author of the post, of the
+     * thread, or of the reply that it responds to.
+     *
+     * @param replyTo the id of that reply, or ""
+     */
+    boolean isViewerBlocked(RegisterKey key, String replyTo) {
+        Stream<CommentRow> parents = key.subject().relation() == Relation.REPLY
+                ? Stream.concat(findTopLevel(key.subject().id()).stream(), replyIn(key.subject(), replyTo).stream())
+                : Stream.empty();
+        return Stream.concat(
+                        author().stream(),
+                        parents.filter(row -> row.status() != CommentStatus.DELETED)
+                                .map(row -> row.comment().author()))
+                .anyMatch(addressee -> Blocks.exists(reader, addressee, viewer));
+    }
+
+    private Optional<CommentRow> replyIn(Subject thread, String id) {
+        return id.isEmpty() ? Optional.empty() : at(new RegisterKey(thread, id));
+    }
+
+    /** Covers the comments that were written before a block, or in a region that it had not reached. */
+    private boolean isHiddenByBlock(CommentRow row) {
+        if (blocks == null) {
+            blocks = new Blocks(reader, author(), viewer);
+        }
+        return blocks.hides(row.comment().author());
     }
 
     /** Returns a top-level comment of this post, regardless of visibility. */
@@ -278,9 +333,9 @@ public final class Discussion {
             return false;
         }
         return switch (row.status()) {
-            case VISIBLE -> true;
-            case PENDING, FILTERED -> isWrittenByViewer(row);
-            case RESTRICTED -> isWrittenByViewer(row) || isViewerPostAuthor();
+            case VISIBLE -> !isHiddenByBlock(row);
+            case PENDING, FILTERED, BLOCKED -> isWrittenByViewer(row);
+            case RESTRICTED -> isWrittenByViewer(row) || (isViewerPostAuthor() && !isHiddenByBlock(row));
             case DELETED -> !row.isReply() && policy().leavesMarkers() && count(Subject.replies(row.id())) > 0;
         };
     }
@@ -357,7 +412,7 @@ public final class Discussion {
         if (comment.editedMillis() != 0) {
             appendTime(json.plain(",\"edited_at\":"), comment.editedMillis());
         }
-        json.plain(",\"status\":").string(row.status().label());
+        json.plain(",\"status\":").string((isWrittenByViewer(row) ? row.status().apparent() : row.status()).label());
         if (comment.locked()) {
             json.plain(",\"locked\":true");
         }

@@ -7,6 +7,7 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
+import dev.likewise.node.feature.likes.Blocks;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.feature.likes.LikeServices;
@@ -252,10 +253,20 @@ final class ModerationRoutes {
         String id = CommentRequests.id(request);
         String reason = reason(request);
         services.pool().run(responder, () -> {
-            CommentRow row = discussion.require(id, discussion::canSeeUndeleted);
+            // People often block first and report afterwards.
+            CommentRow row = discussion.require(
+                    id,
+                    found -> discussion.canSeeUndeleted(found)
+                            || (found.status() == CommentStatus.VISIBLE
+                                    && Blocks.exists(
+                                            reader, user, found.comment().author())));
+            boolean discarded = Blocks.exists(reader, row.comment().author(), user);
             CommentWrites planner = new CommentWrites(discussion);
-            boolean first = !planner.hasReported(row);
-            List<RegisterUpdate> writes = planner.report(row, reason);
+            boolean first = !discarded && !planner.hasReported(row);
+            // A discarded report still passes through the writer, so that it fails whenever a real one would.
+            List<RegisterUpdate> writes = discarded
+                    ? List.of(RegisterUpdate.change(row.key(), (old, stamp) -> Optional.empty()))
+                    : planner.report(row, reason);
             admission.chargeRateLimits(request, user);
             likes.writer().write(request, responder, writes, result -> {
                 if (first) {

@@ -215,7 +215,7 @@ final class PageRoutes {
             return List.of();
         }
         Map<String, Entry> entries = new HashMap<>();
-        rankings.best(discussion.post()).forEach(entry -> entries.put(entry.id(), entry));
+        best(discussion).forEach(entry -> entries.put(entry.id(), entry));
         // The cached ranking is up to a second old and lacks the comments that only this viewer can see.
         for (CommentRow row :
                 discussion.page(subject, true, "", limit, id -> false).rows()) {
@@ -268,7 +268,17 @@ final class PageRoutes {
     }
 
     private static boolean isVisible(CommentRow row) {
-        return row.status() == CommentStatus.VISIBLE;
+        return row.status().apparent() == CommentStatus.VISIBLE;
+    }
+
+    /** Returns the cached ranking, and the viewer's blocked comments where they would rank if they were visible. */
+    private Stream<Entry> best(Discussion discussion) {
+        Stream<Entry> cached = rankings.best(discussion.post()).stream();
+        List<Entry> own = discussion
+                .ownBlocked(Subject.comments(discussion.post()))
+                .map(row -> rankings.score(row, false))
+                .toList();
+        return own.isEmpty() ? cached : Stream.concat(cached, own.stream()).sorted(Entry.BEST_FIRST);
     }
 
     /** Returns the members for {@code with=comments}. Once the post's ranking is cached, this needs no scan. Blocks. */
@@ -280,8 +290,9 @@ final class PageRoutes {
         int wanted = (int) Math.min(count, PREVIEW_SIZE);
         Map<String, CommentRow> page = new LinkedHashMap<>();
         if (wanted > 0) {
-            Stream<String> ids = Stream.concat(
-                    discussion.pins().stream(), rankings.best(post).stream().map(Entry::id));
+            discussion.setAuthor(rankings.authorOf(post));
+            Stream<String> ids =
+                    Stream.concat(discussion.pins().stream(), best(discussion).map(Entry::id));
             fill(page, wanted, discussion, ids, PageRoutes::isVisible);
         }
         if (page.size() < wanted) {

@@ -119,10 +119,19 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
      * Returns the best comments of a post, best first. The first call for a post blocks to rank its newest comments.
      */
     List<Entry> best(String post) {
+        return ranking(post).best;
+    }
+
+    /** Returns the author of a post as cached with its ranking, which saves a scan. Blocks as {@link #best} does. */
+    Optional<String> authorOf(String post) {
+        return ranking(post).postAuthor;
+    }
+
+    private Ranking ranking(String post) {
         // The ranking enters the cache before its first scan, so that it misses no change.
         Ranking ranking = posts.get(post, Ranking::new);
         ranking.ensureScanned();
-        return ranking.best;
+        return ranking;
     }
 
     /**
@@ -168,6 +177,8 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
         if (key.subject().relation() == Relation.COMMENT
                 && posts.policy().getIfPresentQuietly(key.subject().id()) != null) {
             markChanged(key.element());
+        } else if (key.subject().relation() == Relation.AUTHOR) {
+            posts.invalidate(key.subject().id());
         }
     }
 
@@ -237,6 +248,7 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
     private final class Ranking {
         private final String post;
         private volatile List<Entry> best = List.of();
+        private volatile Optional<String> postAuthor = Optional.empty();
         private volatile boolean initialized;
 
         /** The {@link System#nanoTime} at which the last batch was scanned. */
@@ -286,11 +298,11 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
 
         /** Inserts, moves or removes the given comments according to their current state. */
         synchronized void update(List<CommentRow> rows) {
-            Optional<String> author = reader.author(post);
+            postAuthor = reader.author(post);
             Set<String> ids = rows.stream().map(CommentRow::id).collect(Collectors.toSet());
             List<Entry> all = Stream.concat(
                             best.stream().filter(entry -> !ids.contains(entry.id())),
-                            rows.stream().flatMap(row -> readableEntry(row, author).stream()))
+                            rows.stream().flatMap(row -> readableEntry(row, postAuthor).stream()))
                     .sorted(Entry.BEST_FIRST)
                     .toList();
             overflowed |= all.size() > RANKING_SIZE;

@@ -203,7 +203,12 @@ final class WriteRoutes {
                         .orElseThrow(WriteRoutes::noParent));
         CommentWrites writes = new CommentWrites(discussion);
         String text = newComment.text();
-        Draft draft = draft(discussion, writes.keyOf(id, parent), text, newComment.follows());
+        Draft draft = draft(
+                discussion,
+                writes.keyOf(id, parent),
+                parent.filter(CommentRow::isReply).map(CommentRow::id).orElse(""),
+                text,
+                newComment.follows());
         admission.admitText(
                 newComment.request(),
                 draft,
@@ -211,15 +216,15 @@ final class WriteRoutes {
                 status -> write(newComment, writes.add(id, parent, text, status).with(idempotencyRecord), responder));
     }
 
-    private Draft draft(Discussion discussion, RegisterKey key, String text, Predicate<String> follows) {
-        return new Draft(
-                discussion.post(),
-                discussion.author(),
-                discussion.policy(),
-                key,
-                text,
-                follows,
-                () -> rules.statusOf(discussion, text));
+    private Draft draft(
+            Discussion discussion, RegisterKey key, String replyTo, String text, Predicate<String> follows) {
+        return new Draft(discussion.post(), discussion.author(), discussion.policy(), key, text, follows, () -> {
+            // Any other status hides the comment anyway, and a deviation from it would reveal the block.
+            CommentStatus status = rules.statusOf(discussion, text);
+            return status == CommentStatus.VISIBLE && discussion.isViewerBlocked(key, replyTo)
+                    ? CommentStatus.BLOCKED
+                    : status;
+        });
     }
 
     private void write(NewComment newComment, RegisterUpdate write, Responder responder) {
@@ -270,7 +275,7 @@ final class WriteRoutes {
                     id, found -> discussion.isWrittenByViewer(found) || discussion.canSeeUndeleted(found));
             requireEditable(discussion, row);
             // An edit skips the follower check, which the comment has already passed.
-            Draft draft = draft(discussion, row.key(), text, author -> true);
+            Draft draft = draft(discussion, row.key(), row.comment().replyTo(), text, author -> true);
             admission.admitText(request, draft, responder, status -> {
                 List<RegisterUpdate> writes = List.of(new CommentWrites(discussion).edit(row, text, status));
                 likes.writer().writeNow(request, responder, writes, result -> {
@@ -289,7 +294,7 @@ final class WriteRoutes {
         if (!discussion.isWrittenByViewer(row)) {
             throw new ServiceException(ErrorCode.NOT_ALLOWED, "only its author can edit a comment");
         }
-        if (row.status() != CommentStatus.VISIBLE) {
+        if (row.status().apparent() != CommentStatus.VISIBLE) {
             // Otherwise an author could invalidate every verdict by editing while the comment is under review.
             throw new ServiceException(
                     ErrorCode.NOT_ALLOWED, "only a visible comment can be edited; delete it and write a new one");

@@ -16,6 +16,9 @@ class CommentsThroughGatewayTest {
     class ModerationViaGateway extends ModerationTest {}
 
     @Nested
+    class BlocksViaGateway extends BlocksTest {}
+
+    @Nested
     class ReactionsViaGateway extends ReactionsTest {}
 
     @Nested

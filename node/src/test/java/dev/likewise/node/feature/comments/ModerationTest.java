@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.Node;
-import dev.likewise.node.feature.comments.Site.Response;
 import dev.likewise.node.feature.comments.Site.UserClient;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.io.IOException;
@@ -68,19 +67,12 @@ class ModerationTest extends SingleNodeFixture {
     }
 
     @Test
-    void blockedUserGetsSameResponseAsForClosedPost() {
-        author.call("PUT", "/v1/me/blocked/bob").is(204);
-        Response blocked = bob.tryComment(post, "x");
-        alice.comment(post, "y");
-        assertThat(author.get("/v1/me/blocked").get("users").toString()).isEqualTo("[\"bob\"]");
-        author.call("DELETE", "/v1/me/blocked/bob").is(204);
-        bob.comment(post, "z");
+    void onlyTheAuthorClosesAPost() {
         bob.call("PUT", "/v1/posts/" + post + "/comment-settings", Map.of("comments", "off"))
                 .is(403);
         settings(Map.of("comments", "off"));
 
-        blocked.isProblem(403, "comments-closed");
-        assertThat(alice.tryComment(post, "x").json()).isEqualTo(blocked.json());
+        alice.tryComment(post, "x").isProblem(403, "comments-closed");
     }
 
     @Test

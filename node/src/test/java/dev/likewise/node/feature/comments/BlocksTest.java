@@ -1,0 +1,183 @@
+package dev.likewise.node.feature.comments;
+
+import static dev.likewise.node.feature.comments.Site.comments;
+import static dev.likewise.node.feature.comments.Site.textsIn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.node.feature.comments.Site.Response;
+import dev.likewise.node.feature.comments.Site.UserClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** What a block hides from whom, and that the blocked user's responses do not change. */
+class BlocksTest extends SingleNodeFixture {
+    private final UserClient troll = site.as(node, "troll");
+    private final UserClient moderator = site.as(node, "mod", "moderate");
+
+    /** A user who is not the post's author, and whose blocks affect no other test. */
+    private final UserClient guest = site.as(node, "guest-" + Site.newId());
+
+    private static void block(UserClient by, String user) {
+        by.call("PUT", "/v1/me/blocked/" + user).is(204);
+    }
+
+    private static void unblock(UserClient by, String user) {
+        by.call("DELETE", "/v1/me/blocked/" + user).is(204);
+    }
+
+    private JsonNode replies(UserClient viewer, String id) {
+        return viewer.get(comments(post) + "/" + id + "/replies?limit=50");
+    }
+
+    @Test
+    void blockedUserGetsTheSameResponsesAsWithoutTheBlock() {
+        author.call("PUT", "/v1/me/hidden-words", Map.of("words", List.of("spam")))
+                .is(200);
+        List<String> expected = transcript(post);
+
+        block(author, "troll");
+
+        assertThat(transcript(site.post(node, owner))).containsExactlyElementsOf(expected);
+    }
+
+    /** Makes every kind of write to a post, and returns the responses to them and to the reads that follow. */
+    private List<String> transcript(String target) {
+        String base = "/v1/posts/" + target;
+        String thread = comments(target) + "/" + author.comment(target, "first");
+        String parent = author.comment(target, "second");
+        List<Response> responses = new ArrayList<>(List.of(troll.tryComment(target, "boo")));
+        String own = responses.get(0).is(201).get("id").asText();
+        responses.add(troll.edit(target, own, "hiss"));
+        responses.add(troll.tryComment(target, "spam"));
+        responses.add(troll.call("POST", comments(target), Map.of("text", "no", "parent", parent)));
+        responses.add(troll.call("POST", comments(target), Map.of("text", "yes", "parent", own)));
+        responses.add(troll.call("PUT", thread + "/like"));
+        responses.add(troll.call("POST", thread + "/reports"));
+        responses.add(troll.call("PUT", comments(target) + "/" + own + "/like"));
+        responses.add(troll.call("PUT", comments(target) + "/" + parent + "/like"));
+        responses.add(troll.call("POST", base + "/likes", Map.of("reaction", "😡")));
+        for (String read : List.of(
+                "/likes?with=comments,reactions",
+                "/likers",
+                "/comments",
+                "/comments?sort=new",
+                "/comments/" + own,
+                "/comments/" + parent + "/replies")) {
+            responses.add(troll.call("GET", base + read));
+        }
+        responses.add(troll.edit(target, own, "more spam"));
+        responses.add(troll.delete(target, own));
+        responses.add(troll.call("GET", base + "/comments?sort=old"));
+        responses.add(troll.call("DELETE", base + "/likes"));
+        assertThat(responses.stream().filter(response -> response.status() >= 300))
+                .isEmpty();
+        return responses.stream()
+                .map(response -> response.status() + " "
+                        + response.response().headers().map().keySet() + " "
+                        + response.response()
+                                .body()
+                                .replaceAll("[0-9a-f]{8}-[0-9a-f-]{27}", "ID")
+                                .replaceAll("\"(at|edited_at|as_of|version)\":\"[^\"]*\"", "$1"))
+                .toList();
+    }
+
+    @Test
+    void commentDuringABlockIsNeverShownOrCountedForOthers() {
+        block(author, "troll");
+        String id = troll.comment(post, "boo");
+        alice.comment(post, "nice");
+        assertThat(author.get("/v1/me/blocked").get("users").toString()).isEqualTo("[\"troll\"]");
+        unblock(author, "troll");
+        troll.edit(post, id, "hiss").is(200);
+        troll.comment(post, "sorry");
+
+        for (UserClient viewer : List.of(author, alice, reader)) {
+            assertThat(viewer.texts(post)).containsExactly("nice", "sorry");
+            assertThat(viewer.count(post)).isEqualTo(2);
+            viewer.call("GET", comments(post) + "/" + id).is(404);
+        }
+        assertThat(moderator.get("/v1/moderation/comments/" + id).get("status").asText())
+                .isEqualTo("blocked");
+    }
+
+    @Test
+    void authorsBlockHidesEarlierCommentsFromEverybodyUntilItEnds() {
+        String top = alice.comment(post, "nice");
+        bob.reply(post, troll.reply(post, top, "no"), "yes");
+        author.call("PUT", comments(post) + "/" + troll.comment(post, "boo") + "/pin")
+                .is(204);
+        author.call("PUT", "/v1/me/restricted/troll").is(204);
+        troll.comment(post, "waiting");
+
+        block(author, "troll");
+
+        for (UserClient viewer : List.of(author, alice, reader)) {
+            assertThat(textsIn(viewer.get(comments(post)))).containsExactly("nice");
+            assertThat(textsIn(viewer.get("/v1/posts/" + post + "/likes?with=comments")))
+                    .containsExactly("nice");
+            assertThat(replies(viewer, top).toString()).contains("yes").doesNotContain("troll");
+        }
+        assertThat(troll.texts(post)).containsExactly("nice", "boo", "waiting");
+        unblock(author, "troll");
+        assertThat(reader.texts(post)).containsExactly("nice", "boo");
+    }
+
+    @Test
+    void previewFollowsTheBlocksOfANewAuthor() {
+        String transferred = site.post(node, "alice");
+        String preview = "/v1/posts/" + transferred + "/likes?with=comments";
+        troll.comment(transferred, "boo");
+        block(author, "troll");
+        assertThat(textsIn(reader.get(preview))).containsExactly("boo");
+
+        site.as(node, "app", "posts:write")
+                .call("PUT", "/v1/posts/" + transferred + "/settings", Map.of("author", owner, "hide_count", false))
+                .is(200);
+
+        assertThat(textsIn(reader.get(preview))).isEmpty();
+    }
+
+    @Test
+    void commentersBlockStopsRepliesToThemButCensorsNothingElse() {
+        String own = guest.comment(post, "mine");
+        String other = alice.comment(post, "hers");
+        String ownReply = guest.reply(post, other, "agreed");
+        troll.reply(post, own, "earlier");
+        String edited = troll.reply(post, ownReply, "polite");
+
+        block(guest, "troll");
+        troll.reply(post, own, "later");
+        troll.reply(post, ownReply, "wrong");
+        troll.edit(post, edited, "rude").is(200);
+        troll.reply(post, other, "to alice");
+        troll.comment(post, "to all");
+
+        assertThat(textsIn(replies(reader, own))).containsExactly("earlier");
+        assertThat(textsIn(replies(reader, other))).containsExactly("agreed", "to alice");
+        assertThat(reader.texts(post)).containsExactly("mine", "hers", "to all");
+        assertThat(textsIn(replies(guest, own))).isEmpty();
+        assertThat(textsIn(replies(guest, other))).containsExactly("agreed");
+        assertThat(guest.texts(post)).containsExactly("mine", "hers");
+    }
+
+    @Test
+    void onlyReportsAgainstTheBlockerAreDiscarded() {
+        String ofBlocker = guest.comment(post, "mine");
+        String ofAlice = alice.comment(post, "hers");
+        String ofTroll = troll.comment(post, "boo");
+        block(guest, "troll");
+
+        assertThat(reportsAfter(troll, ofBlocker)).isZero();
+        assertThat(reportsAfter(bob, ofBlocker)).isOne();
+        assertThat(reportsAfter(troll, ofAlice)).isOne();
+        assertThat(reportsAfter(guest, ofTroll)).isOne();
+    }
+
+    private int reportsAfter(UserClient reporter, String id) {
+        reporter.call("POST", comments(post) + "/" + id + "/reports").is(204);
+        return moderator.get("/v1/moderation/comments/" + id).get("reports").asInt();
+    }
+}

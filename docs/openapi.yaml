@@ -206,7 +206,8 @@ paths:
       tags: [Likes]
       summary: List the users who like a post
       description: >-
-        Sorted by user id. The setting `likers-visibility` determines who may see the list: everyone, users with an
+        Sorted by user id. Users whom the caller or the post's author has blocked are omitted, except for the caller.
+        The setting `likers-visibility` determines who may see the list: everyone, users with an
         account, or tokens with the scope `likers:read`. Visitors are never listed and do not count as users with an
         account. If the count is hidden from the caller, only the first three likers are returned, regardless of
         `limit`.

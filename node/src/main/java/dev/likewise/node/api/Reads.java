@@ -9,6 +9,7 @@ import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Reads counters and registers, and reports changes to them. Thread-safe.
@@ -102,6 +103,20 @@ public interface Reads {
      * milliseconds later.
      */
     List<StoredRegister> registers(List<RegisterKey> keys);
+
+    /**
+     * Returns those of the elements that are present in a subject that one cell holds. A gateway needs a single call.
+     *
+     * @param elements 1 to 1,001 ids
+     */
+    default List<PresentElement> elementsAmong(Subject subject, List<String> elements) {
+        List<StoredRegister> found = registers(
+                elements.stream().map(id -> new RegisterKey(subject, id)).toList());
+        return IntStream.range(0, found.size())
+                .filter(i -> found.get(i).register().present())
+                .mapToObj(i -> new PresentElement(elements.get(i), found.get(i).register()))
+                .toList();
+    }
 
     /** Like {@link #registers}, but returns {@code null} for each register that may be only on disk. Never blocks. */
     List<StoredRegister> registersInMemory(List<RegisterKey> keys);

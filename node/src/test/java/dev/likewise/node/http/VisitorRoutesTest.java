@@ -226,8 +226,8 @@ class VisitorRoutesTest {
                     .contains("~~last")
                     .doesNotContain("visitor");
             assertThat(node.node.memberScans.get() - before)
-                    .as("two scans per cell")
-                    .isEqualTo(ThroughGateway.isOn() ? 4 : 2);
+                    .as("two scans per cell, and one for the author whose blocks apply")
+                    .isEqualTo(ThroughGateway.isOn() ? 5 : 3);
         }
     }
 

@@ -52,6 +52,8 @@ public final class FetchedValues implements Reads {
 
     private record ElementPage(Subject subject, String from, int max, boolean backwards) {}
 
+    private record ElementsAmong(Subject subject, List<String> elements) {}
+
     private record RowPage(String element, Relation relation, Optional<ElementRow> after, int max) {}
 
     private final RemoteReads shared;
@@ -216,6 +218,14 @@ public final class FetchedValues implements Reads {
                 new RowPage(element, relation, after, max),
                 max,
                 () -> shared.lists().rowsOf(element, relation, after, max));
+    }
+
+    @Override
+    public List<PresentElement> elementsAmong(Subject subject, List<String> elements) {
+        return awaitPage(
+                new ElementsAmong(subject, elements),
+                elements.size(),
+                () -> shared.lists().elementsAmong(subject, elements));
     }
 
     private <T> List<T> awaitPage(Object key, int max, Supplier<CompletableFuture<List<T>>> call) {

@@ -107,11 +107,30 @@ final class RemoteLists {
                 cell -> cell.range().hasPartOf(subject) && selected.test(cell),
                 subject.relation().placement() == Placement.BY_SUBJECT ? subject.id() : null,
                 call,
-                reply -> IntStream.range(0, reply.getElementsCount())
-                        .mapToObj(i ->
-                                new PresentElement(reply.getElements(i), CellFrames.register(reply.getRegisters(i)))),
+                RemoteLists::elementsIn,
                 Comparator.comparing(PresentElement::element, backwards ? Ids.UTF8_ORDER.reversed() : Ids.UTF8_ORDER),
                 max);
+    }
+
+    /** See {@link Reads#elementsAmong}. */
+    CompletableFuture<List<PresentElement>> elementsAmong(Subject subject, List<String> elements) {
+        Call call = Call.newBuilder()
+                .setElements(ElementsCall.newBuilder()
+                        .setSubject(CellFrames.name(subject))
+                        .addAllAmong(elements))
+                .build();
+        return merged(
+                cell -> cell.range().hasPartOf(subject),
+                subject.id(),
+                call,
+                RemoteLists::elementsIn,
+                Comparator.comparing(PresentElement::element),
+                elements.size());
+    }
+
+    private static Stream<PresentElement> elementsIn(CallReply reply) {
+        return IntStream.range(0, reply.getElementsCount())
+                .mapToObj(i -> new PresentElement(reply.getElements(i), CellFrames.register(reply.getRegisters(i))));
     }
 
     /** See {@link Reads#rowsOf}. */

@@ -307,9 +307,16 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
         Subject subject = CellFrames.subject(call.getSubject());
         int max = Math.min(ROWS_MAX, Math.max(1, call.getMax()));
         CallReply.Builder reply = CallReply.newBuilder();
-        for (PresentElement found : call.getBackwards()
-                ? reads.elementsBefore(subject, call.getAfter(), max)
-                : reads.elementsAfter(subject, call.getAfter(), max)) {
+        for (PresentElement found : call.getAmongCount() > 0
+                ? reads.elementsAmong(
+                        subject,
+                        call.getAmongList().stream()
+                                .limit(ROWS_MAX)
+                                .map(id -> Ids.check("element", id))
+                                .toList())
+                : call.getBackwards()
+                        ? reads.elementsBefore(subject, call.getAfter(), max)
+                        : reads.elementsAfter(subject, call.getAfter(), max)) {
             reply.addElements(found.element()).addRegisters(CellFrames.bytes(found.register()));
         }
         return reply;

@@ -3,8 +3,11 @@ package dev.likewise.node.feature.likes;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -27,17 +30,42 @@ public final class Blocks {
                 .toList();
     }
 
-    /** Returns whether one user has blocked another. */
-    public static boolean exists(LikeReader reader, String blocker, String user) {
-        return reader.register(key(blocker, user)).present();
+    /** Returns the blocks that apply to the users in a subject, whose owner follows from the schema. */
+    static Blocks in(LikeReader reader, Subject subject, String viewer) {
+        Optional<String> owner = switch (subject.relation().subject()) {
+            case POST -> reader.author(subject.id());
+            case USER -> Optional.of(subject.id());
+            case COMMENT_ID, SINGLETON, OPAQUE ->
+                throw new IllegalStateException("invariant broken: no route may list "
+                        + subject.relation().label());
+        };
+        return new Blocks(reader, owner, viewer);
     }
 
-    private static RegisterKey key(String blocker, String user) {
-        return new RegisterKey(new Subject(Relation.BLOCKS, blocker), user);
+    /** Returns whether one user has blocked another. */
+    public static boolean exists(LikeReader reader, String blocker, String user) {
+        return reader.register(new RegisterKey(new Subject(Relation.BLOCKS, blocker), user))
+                .present();
     }
 
     /** Returns whether a user is hidden from the viewer. */
     public boolean hides(String user) {
         return !user.equals(viewer) && blockers.stream().anyMatch(blocker -> exists(reader, blocker, user));
+    }
+
+    /** Removes the rows whose user {@link #hides} would hide, from at most 1,001 rows. */
+    <T> List<T> visible(List<T> rows, Function<T, String> userOf) {
+        List<String> others =
+                rows.stream().map(userOf).filter(user -> !user.equals(viewer)).toList();
+        if (others.isEmpty()) {
+            return rows;
+        }
+        Set<String> hidden = new HashSet<>();
+        for (String blocker : blockers) {
+            reader.reads()
+                    .elementsAmong(new Subject(Relation.BLOCKS, blocker), others)
+                    .forEach(blocked -> hidden.add(blocked.element()));
+        }
+        return rows.stream().filter(row -> !hidden.contains(userOf.apply(row))).toList();
     }
 }

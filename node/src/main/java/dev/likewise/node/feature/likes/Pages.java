@@ -14,6 +14,7 @@ import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -26,6 +27,11 @@ import java.util.function.Function;
  */
 public final class Pages {
     private static final int LIMIT_DEFAULT = 50;
+
+    /** A page ends early once it has skipped this many blocked users. */
+    private static final int SKIPPED_MAX = 1_000;
+
+    private static final int REFILL_ROWS = 250;
 
     private final Services services;
     private final Cursor cursors;
@@ -54,22 +60,37 @@ public final class Pages {
         }
     }
 
-    /** Pages through the users of a subject, ordered by id and excluding visitors. */
+    /** Pages through the users of a subject, ordered by id and excluding visitors and {@linkplain Blocks blocked} users. */
     public Function<LikeReader, Page<UserEntry>> usersOf(Request request, Subject subject) {
         int limit = Cursor.limit(request, LIMIT_DEFAULT);
         String list = "users in " + subject;
         String after = cursors.of(request, list, Cursor::id).orElse("");
         return from -> {
-            List<PresentElement> found = from.likersExcludingVisitors(subject, after, limit + 1);
+            Blocks blocks = Blocks.in(from, subject, request.caller().user());
+            List<PresentElement> found = new ArrayList<>();
+            Optional<String> position = Optional.of(after);
+            int scanned = 0;
+            while (position.isPresent() && found.size() <= limit && scanned - found.size() < SKIPPED_MAX) {
+                int size = scanned == 0 ? limit + 1 : REFILL_ROWS;
+                List<PresentElement> rows = from.likersExcludingVisitors(subject, position.get(), size);
+                found.addAll(blocks.visible(rows, PresentElement::element));
+                scanned += rows.size();
+                position = rows.size() < size
+                        ? Optional.empty()
+                        : Optional.of(rows.get(size - 1).element());
+            }
+            Optional<String> last =
+                    found.size() > limit ? Optional.of(found.get(limit - 1).element()) : position;
             return new Page<>(
                     found.stream().limit(limit).map(UserEntry::of).toList(),
-                    nextCursor(list, found, limit, last -> Ids.utf8(last.element())));
+                    last.map(id -> cursors.encode(list, Ids.utf8(id))));
         };
     }
 
     /**
      * Pages through the subjects of a user, newest first. The list omits those that the session has removed. It cannot add
-     * those that only the session has, because a session holds only hashes.
+     * those that only the session has, because a session holds only hashes. Another user's list is subject to the
+     * viewer's blocks, whereas one's own is complete, so that every entry can be removed.
      *
      * @param entry creates an entry from the id of a subject and the time of the write
      */
@@ -78,14 +99,19 @@ public final class Pages {
         int limit = Cursor.limit(request, LIMIT_DEFAULT);
         String list = relation.label() + " of " + user;
         Optional<ElementRow> after = cursors.of(request, list, position -> row(user, relation, position));
+        String viewer = request.caller().user();
+        boolean listsOthers = relation.subject() == Relation.IdType.USER && !user.equals(viewer);
         return from -> {
-            List<ElementRow> found = from.rowsOf(user, relation, after, limit + 1);
-            List<T> entries = found.stream()
-                    .limit(limit)
+            Blocks blocks = new Blocks(from, Optional.empty(), viewer);
+            List<ElementRow> found = blocks.hides(user) ? List.of() : from.rowsOf(user, relation, after, limit + 1);
+            List<ElementRow> page = found.stream().limit(limit).toList();
+            List<ElementRow> shown =
+                    listsOthers ? blocks.visible(page, row -> row.subject().id()) : page;
+            List<T> entries = shown.stream()
                     .filter(row -> !isUnlikedInSession(from, session, row))
                     .map(row -> entry.apply(row.subject().id(), instant(row.time())))
                     .toList();
-            return new Page<>(entries, nextCursor(list, found, limit, Pages::position));
+            return new Page<>(entries, nextCursor(list, found, limit));
         };
     }
 
@@ -118,9 +144,9 @@ public final class Pages {
     }
 
     /** Returns a cursor after the page's last row, or empty if {@code found} has no row beyond the limit. */
-    private <T> Optional<String> nextCursor(String list, List<T> found, int limit, Function<T, byte[]> position) {
+    private Optional<String> nextCursor(String list, List<ElementRow> found, int limit) {
         return found.size() > limit
-                ? Optional.of(cursors.encode(list, position.apply(found.get(limit - 1))))
+                ? Optional.of(cursors.encode(list, position(found.get(limit - 1))))
                 : Optional.empty();
     }
 }

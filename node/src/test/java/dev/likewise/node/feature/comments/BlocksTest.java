@@ -7,12 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.feature.comments.Site.Response;
 import dev.likewise.node.feature.comments.Site.UserClient;
+import dev.likewise.node.feature.likes.Relations;
+import dev.likewise.testkit.Slow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** What a block hides from whom, and that the blocked user's responses do not change. */
+@Slow
 class BlocksTest extends SingleNodeFixture {
     private final UserClient troll = site.as(node, "troll");
     private final UserClient moderator = site.as(node, "mod", "moderate");
@@ -59,8 +63,13 @@ class BlocksTest extends SingleNodeFixture {
         responses.add(troll.call("PUT", comments(target) + "/" + own + "/like"));
         responses.add(troll.call("PUT", comments(target) + "/" + parent + "/like"));
         responses.add(troll.call("POST", base + "/likes", Map.of("reaction", "😡")));
+        responses.add(troll.call("PUT", "/v1/me/relations/shares/" + target));
+        responses.add(troll.call("PUT", "/v1/me/relations/follows/" + owner));
+        responses.add(troll.call("GET", "/v1/relations/follows/" + owner + "/users"));
+        responses.add(troll.call("GET", "/v1/me/relations/follows"));
+        responses.add(troll.call("DELETE", "/v1/me/relations/follows/" + owner));
         for (String read : List.of(
-                "/likes?with=comments,reactions",
+                "/likes?with=comments,reactions,relations",
                 "/likers",
                 "/comments",
                 "/comments?sort=new",
@@ -179,5 +188,80 @@ class BlocksTest extends SingleNodeFixture {
     private int reportsAfter(UserClient reporter, String id) {
         reporter.call("POST", comments(post) + "/" + id + "/reports").is(204);
         return moderator.get("/v1/moderation/comments/" + id).get("reports").asInt();
+    }
+
+    private static List<String> users(UserClient viewer, String path) {
+        return viewer.get(path).findValuesAsText("user");
+    }
+
+    @Test
+    void likersOmitTheBlocksOfAuthorAndViewerButStayCounted() {
+        String base = "/v1/posts/" + post;
+        alice.call("POST", base + "/likes").is(201);
+        bob.call("POST", base + "/likes").is(201);
+        block(author, "bob");
+        block(author, "troll");
+        block(guest, "alice");
+        troll.call("POST", base + "/likes").is(201);
+
+        assertThat(users(author, base + "/likers")).containsExactly("alice");
+        assertThat(users(alice, base + "/likers")).containsExactly("alice");
+        assertThat(users(troll, base + "/likers")).containsExactly("alice", "troll");
+        assertThat(users(guest, base + "/likers")).isEmpty();
+        assertThat(reader.get(base + "/likes").get("count").asInt()).isEqualTo(3);
+        unblock(author, "troll");
+        assertThat(users(author, base + "/likers")).containsExactly("alice", "troll");
+    }
+
+    @Test
+    void pagesAreRefilledAndContinuePastALongRunOfBlockedUsers() {
+        String likes = "/v1/posts/" + post + "/likes";
+        for (int batch = 0; batch < 1_100; batch += 20) {
+            List<CompletableFuture<Response>> writes = new ArrayList<>();
+            for (int i = batch; i < batch + 20; i++) {
+                String bot = i < 5 ? "a" + i : "c" + i;
+                writes.add(author.send("PUT", "/v1/me/blocked/" + bot, Map.of()));
+                writes.add(site.as(node, bot).send("POST", likes, Map.of()));
+            }
+            assertThat(writes).allMatch(write -> write.join().status() < 300);
+        }
+        List.of("a", "b1", "b2", "d")
+                .forEach(user -> site.as(node, user).call("POST", likes).is(201));
+
+        List<List<String>> pages = new ArrayList<>();
+        for (String cursor = ""; cursor != null; ) {
+            JsonNode page = alice.get("/v1/posts/" + post + "/likers?limit=2" + cursor);
+            pages.add(page.findValuesAsText("user"));
+            cursor = page.hasNonNull("next_cursor")
+                    ? "&cursor=" + page.get("next_cursor").asText()
+                    : null;
+        }
+
+        assertThat(pages).containsExactly(List.of("a", "b1"), List.of("b2"), List.of("d"));
+    }
+
+    @Test
+    void listsOfNamedRelationsFollowTheSameRule() {
+        UserClient stalker = site.as(node, "stalker");
+        UserClient fan = site.as(node, "fan");
+        block(author, "stalker");
+        for (UserClient user : List.of(stalker, fan)) {
+            user.call("PUT", "/v1/me/relations/follows/" + owner).is(201);
+            user.call("PUT", "/v1/me/relations/shares/" + post).is(201);
+        }
+        fan.call("PUT", "/v1/me/relations/follows/stalker").is(201);
+        author.call("PUT", "/v1/me/relations/follows/stalker").is(201);
+
+        assertThat(users(alice, "/v1/relations/follows/" + owner + "/users")).containsExactly("fan");
+        assertThat(users(site.as(node, "app", Relations.READ_SCOPE), "/v1/relations/shares/" + post + "/users"))
+                .containsExactly("fan");
+        assertThat(follows(author, "stalker")).isEmpty();
+        assertThat(follows(author, "fan")).containsExactly(owner);
+        assertThat(follows(alice, "fan")).containsExactlyInAnyOrder(owner, "stalker");
+        assertThat(follows(author, owner)).containsExactly("stalker");
+    }
+
+    private static List<String> follows(UserClient viewer, String user) {
+        return viewer.get("/v1/users/" + user + "/relations/follows").findValuesAsText("target");
     }
 }

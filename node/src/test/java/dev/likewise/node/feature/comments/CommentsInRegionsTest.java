@@ -197,4 +197,29 @@ class CommentsInRegionsTest {
             });
         }
     }
+
+    @Test
+    void writesConcurrentWithABlockAreHiddenEverywhereAfterThePartition() {
+        duringPartition(() -> {
+            site.as(us, "owner").call("PUT", "/v1/me/blocked/troll").is(204);
+            site.as(us, "troll").comment(post, "after the block");
+            site.as(eu, "troll").comment(post, "concurrent");
+            site.as(us, "troll").call("POST", "/v1/posts/" + post + "/likes").is(201);
+            site.as(eu, "troll").call("POST", "/v1/posts/" + post + "/likes").is(201);
+            assertThat(site.as(eu, "").texts(post)).containsExactly("concurrent");
+        });
+
+        everywhere(1);
+        for (Node node : List.of(us, sibling, eu)) {
+            assertThat(site.as(node, "alice")
+                            .get("/v1/posts/" + post + "/likers")
+                            .get("likers"))
+                    .isEmpty();
+            eventually(() -> assertThat(site.as(node, "")
+                            .get("/v1/posts/" + post + "/likes")
+                            .get("count")
+                            .asInt())
+                    .isOne());
+        }
+    }
 }

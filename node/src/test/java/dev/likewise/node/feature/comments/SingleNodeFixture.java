@@ -16,7 +16,7 @@ abstract class SingleNodeFixture {
     @BeforeAll
     static void start(@TempDir Path dir) throws IOException {
         site = new Site(dir);
-        node = site.start("us");
+        node = site.start("us", "us-1", config -> config.with("relation", "follows"));
     }
 
     @AfterAll

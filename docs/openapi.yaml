@@ -163,6 +163,7 @@ paths:
           schema:
             type: string
         - $ref: "#/components/parameters/extras"
+        - $ref: "#/components/parameters/follows"
       responses:
         "200":
           description: The count, which is 0 for a post that was never liked.
@@ -209,7 +210,7 @@ paths:
         Sorted by user id. Users whom the caller or the post's author has blocked are omitted, except for the caller.
         The setting `likers-visibility` determines who may see the list: everyone, users with an
         account, or tokens with the scope `likers:read`. Visitors are never listed and do not count as users with an
-        account. If the count is hidden from the caller, only the first three likers are returned, regardless of
+        account. If the count is hidden from the caller, only three early likers or none are returned, regardless of
         `limit`.
       parameters:
         - $ref: "#/components/parameters/post"
@@ -286,6 +287,7 @@ paths:
         - $ref: "#/components/parameters/userQuery"
         - $ref: "#/components/parameters/session"
         - $ref: "#/components/parameters/extras"
+        - $ref: "#/components/parameters/follows"
       responses:
         "200":
           description: One entry for each post.
@@ -666,7 +668,7 @@ paths:
       tags: [Likes]
       summary: Preload posts before a traffic spike
       description: |
-        Loads the counts, settings, first likers and comment rankings of up to 50 posts into memory. A node warms only
+        Loads the counts, settings, samples of likers and comment rankings of up to 50 posts into memory. A node warms only
         itself, so call every node. A gateway warms all nodes that it is connected to and subscribes to the posts for
         `seconds`; call every gateway, and again after a restart. Nothing is pinned: an unread ranking is evicted after
         ten minutes, and counts when the cache is full. The request is safe to repeat.
@@ -3519,13 +3521,14 @@ components:
         Additional fields for each post. `reactions` adds `reactions`, `mine` and `several_reactions`. `comments` adds
         `comment_count` and `comments`, and limits the request to 50 posts. `relations` adds `relations`.
         `viewers` adds `viewers_approx`.
+        `sample` adds `sample`, and also limits the request to 50 posts.
       style: form
       explode: false
       schema:
         type: array
         items:
           type: string
-          enum: [reactions, comments, relations, viewers]
+          enum: [reactions, comments, relations, viewers, sample]
     postQuery:
       name: post
       in: query
@@ -3533,6 +3536,19 @@ components:
       description: The id of the post, which may contain slashes and commas.
       schema:
         $ref: "#/components/schemas/Id"
+    follows:
+      name: follows
+      in: query
+      description: >-
+        The users whom the viewer follows, most important first, for `with=sample`. They replace the `follows` relation.
+        They are ignored if the caller may not list likers, and for a hidden count without the scope `likers:read`.
+      style: form
+      explode: false
+      schema:
+        type: array
+        maxItems: 500
+        items:
+          $ref: "#/components/schemas/Id"
     posts:
       name: posts
       in: query
@@ -4243,7 +4259,7 @@ components:
         not:
           required: [count]
       else:
-        required: [count, display, approx, sample]
+        required: [count, display, approx]
       properties:
         post:
           type: string
@@ -4255,12 +4271,6 @@ components:
           $ref: "#/components/schemas/Approx"
         hidden:
           $ref: "#/components/schemas/Hidden"
-        sample:
-          description: The first three likers by user id; empty if the caller lacks the scope to see them.
-          type: array
-          maxItems: 3
-          items:
-            type: string
         as_of:
           $ref: "#/components/schemas/AsOf"
         behind:
@@ -4284,12 +4294,14 @@ components:
           $ref: "#/components/schemas/Viewers"
         relations:
           $ref: "#/components/schemas/PostRelations"
+        sample:
+          $ref: "#/components/schemas/Sample"
       examples:
         - post: sunrise
           count: 12348
           display: 12.3K
           approx: true
-          sample: [alice, bob, carol]
+          sample: [{user: alice, reaction: "❤️", followed: true}, {user: bob, reaction: "👍"}]
           liked: true
           as_of: "2026-11-30T16:55:45.455Z"
           behind: []
@@ -4299,6 +4311,27 @@ components:
         the first reaction, and an existing like keeps its reaction.
       type: string
       examples: ["❤️"]
+    Sample:
+      description: >-
+        Up to three likers other than the viewer: those whom the viewer follows, and then the newest, or the oldest if
+        the count is hidden. It omits visitors and blocked users, and is empty if the caller lacks the scope to see
+        likers. See `docs/how-to/integrate/liked-by.md`.
+      type: array
+      maxItems: 3
+      items:
+        $ref: "#/components/schemas/SampledLiker"
+    SampledLiker:
+      type: object
+      required: [user, reaction]
+      properties:
+        user:
+          type: string
+        reaction:
+          type: string
+        followed:
+          description: Present and true if the viewer follows this user.
+          type: boolean
+          not: {const: false}
     Reacting:
       type: object
       properties:
@@ -4816,6 +4849,8 @@ components:
           $ref: "#/components/schemas/Viewers"
         relations:
           $ref: "#/components/schemas/PostRelations"
+        sample:
+          $ref: "#/components/schemas/Sample"
     BySession:
       description: >-
         Present and true if only `Likewise-Session` knows the user's last tap. `liked` and `count` include that tap.
@@ -5459,6 +5494,12 @@ components:
           type: array
           minItems: 1
           maxItems: 200
+          items:
+            $ref: "#/components/schemas/Id"
+        follows:
+          description: The same as the parameter `follows` of `GET /v1/likes`.
+          type: array
+          maxItems: 500
           items:
             $ref: "#/components/schemas/Id"
       examples:

@@ -20,6 +20,9 @@ import dev.likewise.node.feature.likes.LikesFeature;
 import dev.likewise.node.feature.likes.WarmRoute;
 import dev.likewise.node.feature.live.LiveFeature;
 import dev.likewise.node.feature.relations.RelationsFeature;
+import dev.likewise.node.feature.sample.GatewaySample;
+import dev.likewise.node.feature.sample.SampleExtra;
+import dev.likewise.node.feature.sample.SampleFeature;
 import dev.likewise.node.feature.transfer.ImportRoute;
 import dev.likewise.node.feature.trending.GatewayTrending;
 import dev.likewise.node.feature.trending.TrendingFeature;
@@ -59,15 +62,18 @@ final class Features {
         CommentsFeature comments = new CommentsFeature(likes, view.self(), node.idempotencyRecords());
         ViewersFeature viewers = new ViewersFeature(likes, view);
         RelationsFeature relations = new RelationsFeature(likes);
+        SampleFeature sample = new SampleFeature(likes, cell);
         List<Feature> features = shared(likes);
         features.addAll(List.of(
                 new LikesFeature(
                         likes,
                         List.of(comments, relations.extra(), viewers),
+                        new SampleExtra(likes, sample),
                         request -> new WarmRoute.Warmed(request.posts().size(), 1, 0)),
                 relations,
                 comments,
                 viewers,
+                sample,
                 new TrendingFeature(likes, node.hotPosts()),
                 new ChangesFeature(node.events(), view, cell, likes),
                 new ImportRoute(
@@ -109,7 +115,11 @@ final class Features {
         RelationsFeature relations = new RelationsFeature(likes);
         List<Feature> features = shared(likes);
         features.addAll(List.of(
-                new LikesFeature(likes, List.of(comments, relations.extra(), viewers), warming::warm),
+                new LikesFeature(
+                        likes,
+                        List.of(comments, relations.extra(), viewers),
+                        new SampleExtra(likes, new GatewaySample(cells)),
+                        warming::warm),
                 relations,
                 warming,
                 comments,

@@ -294,9 +294,11 @@ class VisitorsTest {
         accounts.forEach(name -> tap(us, account(name), "listed", true));
         IntStream.range(0, 5).forEach(i -> tap(us, visitor(us), "listed", true));
 
-        JsonNode count = get(us, "/v1/posts/listed/likes", "").body();
+        JsonNode count = get(us, "/v1/posts/listed/likes?with=sample", "").body();
         assertThat(count.get("count").asInt()).isEqualTo(9);
-        assertThat(count.get("sample")).map(JsonNode::asText).isEqualTo(accounts.subList(0, 3));
+        assertThat(count.get("sample"))
+                .map(liker -> liker.get("user").asText())
+                .containsExactly("émile", "~visitor;", "~a");
         for (int limit = 1; limit <= 5; limit++) {
             List<String> listed = new ArrayList<>();
             String cursor = "";

@@ -1,5 +1,6 @@
 package dev.likewise.node.api;
 
+import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -122,6 +123,14 @@ public interface Reads {
     List<StoredRegister> registersInMemory(List<RegisterKey> keys);
 
     /**
+     * Returns those of the elements that may have a register in a subject, in the same order. It is far cheaper than
+     * {@link #registers}, but may rule out none. Never blocks.
+     */
+    default List<String> possibleElements(Subject subject, List<String> elements) {
+        return elements;
+    }
+
+    /**
      * Returns a page of a subject's present elements from all its shards, ordered by id. It may include writes that are
      * not durable yet, and may lag behind the count, which is replicated first.
      *
@@ -165,6 +174,9 @@ public interface Reads {
          */
         void changed(RegisterKey key, boolean present);
 
+        /** A register was replaced in any way, and the write is about to be acknowledged. Never called on a gateway. */
+        default void replaced(RegisterKey key, LwwRegister before, LwwRegister after) {}
+
         /** The count of any subject may have changed. */
         void changedAll();
 
@@ -182,6 +194,12 @@ public interface Reads {
                 public void changed(RegisterKey key, boolean present) {
                     first.changed(key, present);
                     second.changed(key, present);
+                }
+
+                @Override
+                public void replaced(RegisterKey key, LwwRegister before, LwwRegister after) {
+                    first.replaced(key, before, after);
+                    second.replaced(key, before, after);
                 }
 
                 @Override

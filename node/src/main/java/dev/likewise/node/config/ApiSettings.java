@@ -247,6 +247,16 @@ public record ApiSettings(
             int batchesMax,
 
             @Setting(
+                    name = "sample-cache-bytes",
+                    value = "a sixteenth of the heap, at most 256MiB",
+                    range = "1MiB to 1024GiB",
+                    nodeOnly = true,
+                    help = "The approximate memory for samples of likers: about 1 KB for each post that feeds show,"
+                            + " 18 bytes for each of its likes, and 3 KB for each viewer with 200 follows."
+                            + " A post that does not fit is scanned again.")
+            long sampleCacheBytes,
+
+            @Setting(
                     name = "events-followers-max",
                     value = "100",
                     range = "0 to 10000",

@@ -31,8 +31,7 @@ public record AuthSettings(
                 value = "users",
                 pattern = "everyone|users|scope",
                 help = "Who may list the likers of a post: everyone, users with an account, or tokens with"
-                        + " the scope likers:read. Only scope also hides the sample of three likers that"
-                        + " accompanies a count.")
+                        + " the scope likers:read. Only scope also hides the sample of likers.")
         LikersVisibility likersVisibility,
 
         @Setting(
@@ -71,7 +70,7 @@ public record AuthSettings(
     public enum LikersVisibility {
         /** All callers, including anonymous ones. */
         EVERYONE,
-        /** Users with an account. Visitors and anonymous callers still see the sample that accompanies a count. */
+        /** Users with an account. Visitors and anonymous callers still see the sample of likers. */
         USERS,
         /** Callers with the scope {@link #SCOPE_NAME}, which the sample then requires too. */
         SCOPE;

@@ -67,6 +67,7 @@ public record MemoryShares(
                 Map.entry("requests-bytes-max", wholeMib(Math.min(heap / 10, direct / 2))),
                 Map.entry("responses-bytes-max", wholeMib(Math.min(heap / 16, direct / 3))),
                 Map.entry("views-memory-bytes", wholeMib(Math.min(16 * MIB, heap / 32))),
+                Map.entry("sample-cache-bytes", wholeMib(Math.min(256 * MIB, heap / 16))),
                 Map.entry("live-watched-max", Math.min(1_000_000, heap / (8 << 10))),
                 Map.entry("rate-buckets-max", Math.min(100_000, heap / (32 << 10))));
     }

@@ -217,6 +217,9 @@ class ApiThroughGatewayTest {
     class HiddenCountsViaGateway extends HiddenCountsTest {}
 
     @Nested
+    class SampleRoutesViaGateway extends SampleRoutesTest {}
+
+    @Nested
     @OnRequest
     class Http2ViaGateway extends Http2Test {}
 

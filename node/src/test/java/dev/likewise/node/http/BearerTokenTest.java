@@ -242,13 +242,35 @@ class BearerTokenTest {
         assertThat(running.get(path).statusCode()).isEqualTo(anonymous);
         assertThat(running.get(path, bearer("u2", "")).statusCode()).isEqualTo(user);
         assertThat(running.get(path, bearer("u2", "likers:read")).statusCode()).isEqualTo(scoped);
-        assertThat(TestJson.at(running.get(COUNT).body(), "sample")).hasToString(sample);
+        assertThat(sample("")).hasToString(sample);
         running.node.published = false;
-        assertThat(TestJson.at(running.get(COUNT).body(), "sample")).hasToString(sample);
-        assertThat(TestJson.at(running.get(COUNT, bearer("u2", "")).body(), "sample"))
-                .hasToString(usersSample);
-        assertThat(TestJson.at(running.get(COUNT, bearer("u2", "likers:read")).body(), "sample"))
-                .hasToString("[u1]");
+        assertThat(sample("")).hasToString(sample);
+        assertThat(sample("", bearer("u2", ""))).hasToString(usersSample);
+        assertThat(sample("", bearer("u2", "likers:read"))).hasToString("[u1]");
+    }
+
+    private List<String> sample(String parameters, String... headers) {
+        return SampleRoutesTest.users(running.get(COUNT + "?with=sample&" + parameters, headers), "sample");
+    }
+
+    @Test
+    void followsOfARequestRevealNoMoreThanTheListOfLikers() {
+        for (int i = 0; i < 7; i++) {
+            running.call("POST", running.uri(COUNT), "", bearer("u" + i, ""));
+        }
+        assertThat(sample("follows=u3")).containsExactly("u6", "u5", "u4");
+        assertThat(sample("follows=u3", bearer("me", ""))).containsExactly("u3", "u6", "u5");
+
+        running.call(
+                "PUT",
+                running.uri("/v1/posts/p1/settings"),
+                "{\"author\":null,\"hide_count\":true}",
+                "Content-Type",
+                "application/json",
+                "Authorization",
+                bearer("app", "posts:write")[1]);
+        assertThat(sample("follows=u3", bearer("me", ""))).containsExactly("u0", "u1", "u2");
+        assertThat(sample("follows=u3", bearer("me", "likers:read"))).containsExactly("u3", "u0", "u1");
     }
 
     @Test

@@ -121,17 +121,18 @@ class CachingTest {
 
         assertThat(running.get(LIKES).body())
                 .isEqualTo("{\"post\":\"p\",\"count\":12348,\"display\":\"12.3K\",\"approx\":true,"
-                        + "\"sample\":[\"u1\",\"u4\",\"u5\"],\"as_of\":\"2026-01-31T09:30:00.120Z\",\"behind\":[]}");
+                        + "\"as_of\":\"2026-01-31T09:30:00.120Z\",\"behind\":[]}");
     }
 
     @Test
     void sampleUpdatesTogetherWithItsCount() {
         for (int i = 5; i > 0; i--) {
             running.like("p", "u" + i);
-            assertThat(running.get(LIKES).body()).contains("\"sample\":[\"u" + i + "\"");
+            assertThat(running.get(LIKES + "?with=sample").body()).contains("\"sample\":[{\"user\":\"u" + i + "\"");
         }
         running.unlike("p", "u1");
-        assertThat(TestJson.at(running.get(LIKES).body(), "sample")).isEqualTo(List.of("u2", "u3", "u4"));
+        assertThat(SampleRoutesTest.users(running.get(LIKES + "?with=sample"), "sample"))
+                .isEqualTo(List.of("u2", "u3", "u4"));
     }
 
     @Test

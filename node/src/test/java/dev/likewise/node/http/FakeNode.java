@@ -205,6 +205,7 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
             after = after.with(entry, after.counterEntry(entry).plus(CountingRule.creditChange(old, register, entry)));
         }
         counterEntries.get(half).put(tap.key().subject(), after);
+        watchOf(half).replaced(tap.key(), old, register);
         boolean changed = d != 0 || old.kind() != register.kind();
         if (d != 0 || (changed && tap.key().subject().relation() == Relation.COMMENT)) {
             watchOf(half).changed(tap.key(), tap.present());
@@ -230,6 +231,7 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
     /** Merges a write from the other region. */
     synchronized void mergeRemote(String post, String user, boolean present, HybridTimestamp time) {
         RegisterKey key = RegisterKey.like(post, user);
+        LwwRegister old = registers.getOrDefault(key, LwwRegister.NEVER);
         registers.put(
                 key, new LwwRegister(new Stamp(time, OTHER), present, present ? Credits.of(OTHER, 1) : Credits.NONE));
 
@@ -240,6 +242,7 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
                 .put(
                         key.subject(),
                         before.with(OTHER, before.counterEntry(OTHER).plus(present ? 1 : 0)));
+        watchOf(half).replaced(key, old, registers.get(key));
         watchOf(half).changed(key, present);
         watchOf(half).changed(key.subject());
     }

@@ -48,6 +48,9 @@ final class ReadCases {
                         .after(NodeFixtures::hidden),
                 count.named("a count without extras").to("/v1/posts/p1/likes?with="),
                 mine.after(NodeFixtures::likedByThree),
+                mine.named("a count with a sample")
+                        .to("/v1/posts/p1/likes?user=u1&with=sample&follows=u2")
+                        .after(NodeFixtures::likedByThree),
                 count.after(NodeFixtures::likedByThree),
                 count.named("a high count").after(NodeFixtures::likedByMany),
                 count.named("a hidden count").after(NodeFixtures::hidden),
@@ -79,6 +82,13 @@ final class ReadCases {
                                         .collect(Collectors.joining(",")))
                         .refusedFor("posts"),
                 mine.after(NodeFixtures::liked),
+                mine.named("counts with samples")
+                        .to("/v1/likes?posts=p1,p2&user=u1&with=sample&follows=u2")
+                        .after(NodeFixtures::likedByThree),
+                lookup.named("a lookup with samples")
+                        .to("/v1/likes:lookup?with=sample")
+                        .sendingJson("{\"posts\":[\"p1\"],\"follows\":[\"u2\"]}")
+                        .after(NodeFixtures::likedByThree),
                 counts,
                 counts.named("hidden counts").after(NodeFixtures::hidden),
                 mine.named("counts for a user who hides them").after(NodeFixtures::hiddenByViewer),

@@ -208,9 +208,9 @@ class VisitorRoutesTest {
             assertThat(socket.until("ack").get("user").asText()).isEqualTo(VISITOR);
             assertThat(node.like("p", "anna", "Authorization", "Bearer other").statusCode())
                     .isEqualTo(201);
-            assertThat(node.get("/v1/posts/p/likes", "Authorization", "Basic eA==")
+            assertThat(node.get("/v1/posts/p/likes?with=sample", "Authorization", "Basic eA==")
                             .body())
-                    .contains("\"count\":2", "\"sample\":[\"anna\"]");
+                    .contains("\"count\":2", "\"sample\":[{\"user\":\"anna\",\"reaction\":\"👍\"}]");
         }
     }
 

@@ -50,7 +50,7 @@ public final class CellClient implements AutoCloseable {
                 parts,
                 Math.max(PUSH_MILLIS_MIN, Math.min(cacheMillis, settings.live().tickMillis())));
         view = new GatewayView(config, admissionRules, cells, supervisor);
-        reads = new RemoteReads(cells, parts, subscriptions, cacheMillis);
+        reads = new RemoteReads(cells, parts, subscriptions);
         pauses = new PauseWatch(System::nanoTime, settings.serving().pauseThresholdMillis());
         writes = new RemoteWrites(cells, parts, reads, view, pauses);
         pauseWorker = supervisor.worker("pauses");

@@ -1,7 +1,5 @@
 package dev.likewise.node.cells.gateway;
 
-import com.github.benmanes.caffeine.cache.AsyncCache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
@@ -17,7 +15,6 @@ import dev.likewise.replication.proto.RowsCall;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.wire.CellFrames;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -29,59 +26,15 @@ import java.util.stream.Stream;
 
 /** Reads pages of lists on a gateway, by merging the lists of the cells. Thread-safe, and never blocks. */
 final class RemoteLists {
-    /**
-     * The first page of a list is cached like a count if it has this size, which is that of the sample shown with a
-     * count.
-     */
-    private static final int SAMPLE_ROWS = 3;
-
-    private static final int SAMPLES_MAX = 10_000;
-
     private final Cells cells;
-    private final boolean cachesSamples;
-    private final AsyncCache<Subject, List<PresentElement>> samples;
 
-    RemoteLists(Cells cells, long freshMillis) {
+    RemoteLists(Cells cells) {
         this.cells = cells;
-        this.cachesSamples = freshMillis > 0;
-        this.samples = Caffeine.newBuilder()
-                .maximumSize(SAMPLES_MAX)
-                .expireAfterWrite(Duration.ofMillis(freshMillis))
-                .buildAsync();
     }
 
     /** See {@link Reads#elementsAfter}. */
     CompletableFuture<List<PresentElement>> elementsAfter(Subject subject, String after, int max) {
-        if (!after.isEmpty() || max != SAMPLE_ROWS || !cachesSamples) {
-            return elementPage(subject, after, max, false);
-        }
-        // Caffeine logs every failed future, so map a failure to null, and retry below.
-        return samples.get(
-                        subject,
-                        (first, unused) ->
-                                elementPage(subject, after, max, false).exceptionally(failure -> null))
-                .thenCompose(sample ->
-                        sample == null ? sampleOfReachableCells(subject) : CompletableFuture.completedFuture(sample));
-    }
-
-    /** A count is still shown while a cell is unreachable if its last part is known, so the sample must not fail. */
-    private CompletableFuture<List<PresentElement>> sampleOfReachableCells(Subject subject) {
-        return elementPage(subject, "", SAMPLE_ROWS, false, cell -> cells.nearest(cell) != null);
-    }
-
-    /** Invalidates the sample of a subject, if a write to this register may have changed it. */
-    void invalidateSample(RegisterKey key) {
-        CompletableFuture<List<PresentElement>> cached = samples.getIfPresent(key.subject());
-        List<PresentElement> sample = cached == null ? null : cached.getNow(null);
-        if (cached != null
-                && (sample == null
-                        || sample.size() < SAMPLE_ROWS
-                        || Ids.UTF8_ORDER.compare(
-                                        key.element(),
-                                        sample.get(SAMPLE_ROWS - 1).element())
-                                <= 0)) {
-            samples.asMap().remove(key.subject(), cached);
-        }
+        return elementPage(subject, after, max, false);
     }
 
     /** See {@link Reads#elementsBefore}. */
@@ -91,11 +44,6 @@ final class RemoteLists {
 
     private CompletableFuture<List<PresentElement>> elementPage(
             Subject subject, String from, int max, boolean backwards) {
-        return elementPage(subject, from, max, backwards, cell -> true);
-    }
-
-    private CompletableFuture<List<PresentElement>> elementPage(
-            Subject subject, String from, int max, boolean backwards, Predicate<Cell> selected) {
         Call call = Call.newBuilder()
                 .setElements(ElementsCall.newBuilder()
                         .setSubject(CellFrames.name(subject))
@@ -104,7 +52,7 @@ final class RemoteLists {
                         .setBackwards(backwards))
                 .build();
         return merged(
-                cell -> cell.range().hasPartOf(subject) && selected.test(cell),
+                cell -> cell.range().hasPartOf(subject),
                 subject.relation().placement() == Placement.BY_SUBJECT ? subject.id() : null,
                 call,
                 RemoteLists::elementsIn,

@@ -36,10 +36,10 @@ final class RemoteReads implements Reads, IdempotencyRecords {
     private final CellSubscriptions subscriptions;
     private final FetchedValues.Missing missing = new FetchedValues.Missing();
 
-    RemoteReads(Cells cells, PartialCounts parts, CellSubscriptions subscriptions, long freshMillis) {
+    RemoteReads(Cells cells, PartialCounts parts, CellSubscriptions subscriptions) {
         this.cells = cells;
         this.parts = parts;
-        this.lists = new RemoteLists(cells, freshMillis);
+        this.lists = new RemoteLists(cells);
         this.subscriptions = subscriptions;
     }
 

@@ -187,7 +187,6 @@ public final class RemoteWrites implements Writes {
             return cells.write(UserRange.positionOf(key), user, dependsOnKey, this::attempt, () -> mayBeWritten = true)
                     .thenApply(replied -> {
                         cacheWrittenPart(replied);
-                        reads.lists().invalidateSample(key);
                         return replied;
                     })
                     .exceptionallyCompose(this::handleFailure);

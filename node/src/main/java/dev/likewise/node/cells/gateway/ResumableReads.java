@@ -21,7 +21,7 @@ import java.util.function.Function;
  */
 public final class ResumableReads implements ReadRunner {
     /**
-     * A feed page needs one fetch, and a count with its first likers two. A read that needs more continues on the read
+     * A feed page needs one fetch, and one with samples of likers two. A read that needs more continues on the read
      * threads, because repeating it many times would delay the other connections of its event loop.
      */
     private static final int FETCHES_ON_LOOP_MAX = 2;

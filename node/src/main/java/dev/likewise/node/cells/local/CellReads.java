@@ -78,6 +78,11 @@ final class CellReads implements Reads {
     }
 
     @Override
+    public List<String> possibleElements(Subject subject, List<String> elements) {
+        return all.possibleElements(subject, elements);
+    }
+
+    @Override
     public List<PresentElement> elementsAfter(Subject subject, String after, int max) {
         return elementPage(subject, after, max, from -> all.elementsAfter(subject, from, max));
     }

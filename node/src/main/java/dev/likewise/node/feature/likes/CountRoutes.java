@@ -11,7 +11,6 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.budget.Client;
-import dev.likewise.node.config.AuthSettings.LikersVisibility;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.EntityTag;
 import dev.likewise.node.http.server.JsonBytes;
@@ -21,7 +20,9 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -35,7 +36,6 @@ import java.util.function.Function;
  */
 final class CountRoutes {
     private static final byte[] POST = JsonBytes.ascii("{\"post\":");
-    private static final byte[] SAMPLE = JsonBytes.ascii(",\"sample\":");
     private static final byte[] POSTS = JsonBytes.ascii("{\"posts\":{");
     private static final byte[] LIKED = JsonBytes.ascii("{\"liked\":{");
 
@@ -50,6 +50,7 @@ final class CountRoutes {
     private final Services services;
     private final List<PostExtra> allExtras;
     private final List<String> extraNames;
+    private final Set<String> lookupFields = new HashSet<>(Set.of(POSTS_FIELD));
     private volatile FreshnessJson lastFreshness = new FreshnessJson(null, "");
 
     /** The JSON members {@code as_of} and {@code behind}, encoded once and shared by many responses. */
@@ -60,22 +61,24 @@ final class CountRoutes {
         this.services = likes.services();
         this.allExtras = extras;
         this.extraNames = extras.stream().map(PostExtra::name).toList();
+        extras.forEach(extra -> lookupFields.addAll(extra.parameters()));
     }
 
-    private List<PostExtra> requestedExtras(Request request) {
+    private List<PostExtra> requestedExtras(Request request, Optional<JsonFields> body) {
         Set<String> with = request.query().words(WITH, extraNames);
         return with.isEmpty()
                 ? List.of()
                 : allExtras.stream()
                         .filter(extra -> with.contains(extra.name()))
+                        .map(extra -> extra.forRequest(request, body))
                         .toList();
     }
 
-    /** {@code GET /v1/posts/{post}/likes}: the count of one post, and its first likers. */
+    /** {@code GET /v1/posts/{post}/likes}: the count of one post. */
     void count(Request request, Responder responder) {
         Subject post = Subject.post(request.pathId("post"));
         Session session = SessionToken.of(request, request.caller().user());
-        List<PostExtra> with = requestedExtras(request);
+        List<PostExtra> with = requestedExtras(request, Optional.empty());
         Freshness freshness = services.view().freshness();
         read(responder, with, reader -> readCount(reader, freshness, request, post, session, with));
     }
@@ -95,15 +98,13 @@ final class CountRoutes {
     }
 
     /** Reads the requested extras. Must be called before reading whether the counts are hidden. */
-    private static PostExtra.Appender readExtras(
+    private static List<PostExtra.Appender> readExtras(
             LikeReader reader, List<PostExtra> with, List<String> posts, String user, Session session, Client client) {
-        if (with.isEmpty()) {
-            return (json, index, hidden) -> {};
-        }
-        List<PostExtra.Appender> all = with.stream()
-                .map(extra -> extra.read(reader, posts, user, session, client))
-                .toList();
-        return (json, index, hidden) -> all.forEach(extra -> extra.append(json, index, hidden));
+        return with.isEmpty()
+                ? List.of()
+                : with.stream()
+                        .map(extra -> extra.read(reader, posts, user, session, client))
+                        .toList();
     }
 
     private Response readCount(
@@ -118,16 +119,16 @@ final class CountRoutes {
         LwwRegister register = user == null ? LwwRegister.NEVER : reader.register(new RegisterKey(post, user));
         SessionOverlay like = SessionOverlay.of(register, session.tapOn(post.id()));
         PnVector entries = reader.counterEntries(post);
-        PostExtra.Appender extras = readExtras(reader, with, List.of(post.id()), user, session, request.chargedTo());
+        List<PostExtra.Appender> extras =
+                readExtras(reader, with, List.of(post.id()), user, session, request.chargedTo());
         boolean hidden = reader.isHidden(post.id(), user);
 
         JsonBytes json = new JsonBytes(TYPICAL_BYTES + post.id().length());
         LikeResponses.count(json.raw(POST).string(post.id()).raw(','), like.count(entries), hidden);
-        // A short sample, or an ETag that changes with the sample, would reveal a hidden count.
-        if (!hidden) {
-            LikeResponses.strings(json.raw(SAMPLE), maySeeSample(request) ? reader.sample(post, entries) : List.of());
+        for (PostExtra.Appender extra : extras) {
+            extra.prepare(new boolean[] {hidden});
+            extra.append(json, 0, hidden);
         }
-        extras.append(json, 0, hidden);
         if (user != null) {
             return LikeResponses.forUser(
                     LikeResponses.liked(appendFreshness(json, freshness), like).raw('}'), user, session);
@@ -141,33 +142,29 @@ final class CountRoutes {
         return response.with(EntityTag.HEADER, tag);
     }
 
-    private boolean maySeeSample(Request request) {
-        return services.settings().auth().likersVisibility() != LikersVisibility.SCOPE
-                || request.caller().has(LikersVisibility.SCOPE_NAME);
-    }
-
     /** {@code GET /v1/likes?posts=…}: the counts of a page of posts. */
     void page(Request request, Responder responder) {
-        respondPage(request, responder, request.query().ids(POSTS_FIELD, LikesFeature.POSTS_MAX));
+        respondPage(request, responder, Optional.empty(), request.query().ids(POSTS_FIELD, LikesFeature.POSTS_MAX));
     }
 
     /** {@code POST /v1/likes:lookup}: like {@link #page}, for ids that do not fit into a query string. */
     void lookup(Request request, Responder responder) {
         JsonFields body = JsonFields.read(request.body());
-        body.requireOnly(Set.of(POSTS_FIELD));
+        body.requireOnly(lookupFields);
         body.require(POSTS_FIELD);
         List<String> posts = body.ids(POSTS_FIELD, LikesFeature.POSTS_MAX);
         if (posts.isEmpty()) {
             throw ServiceException.field(
                     POSTS_FIELD, "posts: empty (expected: 1 to " + LikesFeature.POSTS_MAX + " ids)");
         }
-        respondPage(request, responder, posts.stream().distinct().toList());
+        respondPage(
+                request, responder, Optional.of(body), posts.stream().distinct().toList());
     }
 
-    private void respondPage(Request request, Responder responder, List<String> posts) {
+    private void respondPage(Request request, Responder responder, Optional<JsonFields> body, List<String> posts) {
         String user = request.caller().user();
         Session session = SessionToken.of(request, user);
-        List<PostExtra> with = requestedExtras(request);
+        List<PostExtra> with = requestedExtras(request, body);
         for (PostExtra extra : with) {
             if (posts.size() > extra.postsMax()) {
                 throw ServiceException.field(
@@ -192,8 +189,9 @@ final class CountRoutes {
         List<SessionOverlay> ownLikes = user == null ? List.of() : reader.likes(posts, user, session);
         PnVector[] entries = new PnVector[posts.size()];
         Arrays.setAll(entries, i -> reader.counterEntries(Subject.post(posts.get(i))));
-        PostExtra.Appender extras = readExtras(reader, with, posts, user, session, client);
+        List<PostExtra.Appender> extras = readExtras(reader, with, posts, user, session, client);
         boolean[] hidden = reader.areHidden(posts, user);
+        extras.forEach(extra -> extra.prepare(hidden));
 
         JsonBytes json = new JsonBytes(TYPICAL_BYTES_PER_POST * posts.size()).raw(POSTS);
         for (int i = 0; i < entries.length; i++) {
@@ -204,7 +202,9 @@ final class CountRoutes {
                 LikeResponses.count(json, ownLikes.get(i).count(entries[i]), hidden[i]);
                 LikeResponses.liked(json, ownLikes.get(i));
             }
-            extras.append(json, i, hidden[i]);
+            for (int extra = 0; extra < extras.size(); extra++) {
+                extras.get(extra).append(json, i, hidden[i]);
+            }
             json.raw('}');
         }
         appendFreshness(json.raw('}'), freshness).raw('}');
@@ -213,15 +213,12 @@ final class CountRoutes {
                 : LikeResponses.forUser(json, user, session);
     }
 
-    /** Loads everything that a feed shows of these posts, and their first likers and authors, into memory. Blocks. */
+    /** Loads everything that a feed shows of these posts, and their authors, into memory. Blocks. */
     void warm(List<String> posts) {
         LikeReader reader = likes.reader();
         Freshness freshness = services.view().freshness();
         reader.runBlocking(from -> readPage(from, freshness, posts, null, Session.EMPTY, allExtras, Client.TRUSTED));
-        for (String post : posts) {
-            reader.sample(Subject.post(post), reader.counterEntries(Subject.post(post)));
-            reader.author(post);
-        }
+        posts.forEach(reader::author);
     }
 
     /** {@code GET /v1/me/liked?posts=…}: which of the given posts the user likes. */

@@ -1,7 +1,5 @@
 package dev.likewise.node.feature.likes;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
@@ -18,13 +16,10 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.telemetry.CacheCounters;
-import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.work.UnreadableRows;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.StoredRegister;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -37,21 +32,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads what users see: counts, likes, first likers, authors, and whether a count is hidden.
+ * Reads what users see: counts, likes, likers, authors, and whether a count is hidden.
  *
  * <p>A route expresses each read once, as a function of a reader, and passes it to {@link #run}. The {@link ReadRunner}
  * decides on which thread and how often it runs. Outside such a function, all methods except those that take one may
  * block. Thread-safe.
  */
 public final class LikeReader {
-    /** The number of likers shown next to a count. */
-    static final int SAMPLE_SIZE = 3;
-
-    private static final int SAMPLES_MAX = 10_000;
-
-    /** A sample expires even if the counter entries are unchanged, because likers may arrive after their counts. */
-    private static final Duration SAMPLE_AGE_MAX = Duration.ofSeconds(1);
-
     /** Far more authors than regions can assign concurrently. */
     private static final int AUTHORS_MAX = 1_000;
 
@@ -59,23 +46,12 @@ public final class LikeReader {
     private final Reads memory;
     private final ReadRunner runner;
     private final UnreadableRows unreadable;
-    private final CacheCounters sampleCounters;
-    private final Cache<Subject, Sample> samples;
-
-    /** The first likers of a post, valid as long as the post has these counter entries. */
-    private record Sample(PnVector counterEntries, List<String> likers) {}
 
     public LikeReader(Reads reads, ReadRunner runner, UnreadableRows unreadable) {
         this.reads = reads;
         this.memory = new MemoryOnlyReads(reads);
         this.runner = runner;
         this.unreadable = unreadable;
-        this.sampleCounters = new CacheCounters();
-        this.samples = Caffeine.newBuilder()
-                .maximumSize(SAMPLES_MAX)
-                .expireAfterWrite(SAMPLE_AGE_MAX)
-                .executor(Runnable::run)
-                .build();
     }
 
     /** Creates the reader that is passed to one run of a read. */
@@ -84,8 +60,6 @@ public final class LikeReader {
         this.memory = parent.memory;
         this.runner = parent.runner;
         this.unreadable = parent.unreadable;
-        this.sampleCounters = parent.sampleCounters;
-        this.samples = parent.samples;
     }
 
     /**
@@ -236,7 +210,7 @@ public final class LikeReader {
      * Like {@link #elementsAfter}, but excludes visitors. Their ids are contiguous, so they are skipped with a single
      * seek.
      */
-    List<PresentElement> likersExcludingVisitors(Subject post, String after, int max) {
+    public List<PresentElement> likersExcludingVisitors(Subject post, String after, int max) {
         List<PresentElement> page = elementsAfter(post, after, max);
         List<PresentElement> named = page.stream()
                 .takeWhile(liker -> !VisitorTokens.isVisitor(liker.element()))
@@ -246,25 +220,6 @@ public final class LikeReader {
         }
         return Stream.concat(named.stream(), elementsAfter(post, VisitorTokens.LAST_ID, max - named.size()).stream())
                 .toList();
-    }
-
-    /** Returns the first likers of a post. They are cached, so that reading a popular post's count needs no scan. */
-    List<String> sample(Subject post, PnVector entries) {
-        if (entries.isEmpty()) {
-            return List.of();
-        }
-        Sample cached = samples.getIfPresent(post);
-        if (cached != null && cached.counterEntries().equals(entries)) {
-            sampleCounters.count(true);
-            return cached.likers();
-        }
-        // The caller has already read the counter entries, so the cached likers are never older than those.
-        List<String> likers = likersExcludingVisitors(post, "", SAMPLE_SIZE).stream()
-                .map(PresentElement::element)
-                .toList();
-        sampleCounters.count(false);
-        samples.put(post, new Sample(entries, likers));
-        return likers;
     }
 
     /**
@@ -348,9 +303,5 @@ public final class LikeReader {
         return subject.relation().subject() == Relation.IdType.POST
                 ? isHidden(subject.id(), viewer)
                 : hidesAllCounts(viewer);
-    }
-
-    void writeMetrics(MetricWriter out) {
-        out.cache("samples", sampleCounters.hits(), sampleCounters.misses());
     }
 }

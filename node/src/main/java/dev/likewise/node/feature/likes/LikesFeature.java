@@ -24,27 +24,32 @@ public final class LikesFeature implements Feature {
     private final BatchRoute batches;
     private final SettingsRoutes settings;
     private final WarmRoute warm;
+    private final ListRoutes lists;
 
     /**
      * @param extras what other features add to a count on request
      * @param warmNodes warms the nodes that hold the data; may block
      */
     public LikesFeature(
-            LikeServices likes, List<PostExtra> extras, Function<WarmRoute.WarmRequest, WarmRoute.Warmed> warmNodes) {
+            LikeServices likes,
+            List<PostExtra> extras,
+            LikerSample sample,
+            Function<WarmRoute.WarmRequest, WarmRoute.Warmed> warmNodes) {
         this.likes = likes;
         this.services = likes.services();
         reactions = new ReactionRoutes(likes);
         counts = new CountRoutes(
-                likes, Stream.concat(Stream.of(reactions), extras.stream()).toList());
+                likes,
+                Stream.concat(Stream.of(reactions, sample), extras.stream()).toList());
         batches = new BatchRoute(likes, services.settings().serving().batchesMax());
         settings = new SettingsRoutes(likes);
+        lists = new ListRoutes(likes, sample);
         warm = new WarmRoute(services, counts, warmNodes);
     }
 
     /** Returns the routes in the order of the documentation. */
     @Override
     public List<RouteSpec> routes() {
-        ListRoutes lists = new ListRoutes(likes);
         InspectRoutes inspect = new InspectRoutes(likes);
 
         return List.of(
@@ -91,7 +96,6 @@ public final class LikesFeature implements Feature {
     public void writeMetrics(MetricWriter out) {
         likes.counters().writeMetrics(out);
         likes.admission().writeMetrics(out);
-        likes.reader().writeMetrics(out);
     }
 
     @Override

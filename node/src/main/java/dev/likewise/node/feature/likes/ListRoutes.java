@@ -19,6 +19,7 @@ final class ListRoutes {
     private final Services services;
     private final LikeReader reader;
     private final Pages pages;
+    private final LikerSample sample;
 
     private record LikersPage(List<UserEntry> likers, Optional<String> nextCursor) {}
 
@@ -26,10 +27,11 @@ final class ListRoutes {
 
     private record LikesPage(List<PostEntry> likes, Optional<String> nextCursor) {}
 
-    ListRoutes(LikeServices likes) {
+    ListRoutes(LikeServices likes, LikerSample sample) {
         this.services = likes.services();
         this.reader = likes.reader();
         this.pages = new Pages(services);
+        this.sample = sample;
     }
 
     /** {@code GET /v1/posts/{post}/likers}: the likers of a post, ordered by user id and excluding visitors. */
@@ -38,17 +40,11 @@ final class ListRoutes {
         Function<LikeReader, Page<UserEntry>> read = pages.usersOf(request, post);
         pages.requireVisible(request);
         reader.respondCold(responder, from -> {
-            Page<UserEntry> page = from.isHidden(post, request.caller().user()) ? sample(from, post) : read.apply(from);
+            Page<UserEntry> page = from.isHidden(post, request.caller().user())
+                    ? new Page<>(sample.ofHiddenCount(from, request, post.id()), Optional.empty())
+                    : read.apply(from);
             return LikeResponses.ok(LikeResponses.PRIVATE, new LikersPage(page.entries(), page.nextCursor()));
         });
-    }
-
-    /** A complete list would reveal the hidden count, and so would a short sample. */
-    private static Page<UserEntry> sample(LikeReader from, Subject post) {
-        List<UserEntry> sample = from.likersExcludingVisitors(post, "", LikeReader.SAMPLE_SIZE).stream()
-                .map(UserEntry::of)
-                .toList();
-        return new Page<>(sample.size() < LikeReader.SAMPLE_SIZE ? List.of() : sample, Optional.empty());
     }
 
     /** {@code GET /v1/me/likes}: the user's likes, newest first. */

@@ -3,7 +3,11 @@ package dev.likewise.node.feature.likes;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.server.JsonBytes;
+import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.Request;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** Additional data about posts that a count response includes on request, as with {@code ?with=comments}. */
 public interface PostExtra {
@@ -13,6 +17,20 @@ public interface PostExtra {
     /** Returns the maximum number of posts in a request that includes this extra. */
     default int postsMax() {
         return LikesFeature.POSTS_MAX;
+    }
+
+    /** Returns the names of the members that it accepts in the body of a request. */
+    default Set<String> parameters() {
+        return Set.of();
+    }
+
+    /**
+     * Returns the extra that serves one request, if that depends on the caller or on parameters. Never blocks.
+     *
+     * @throws dev.likewise.node.api.ServiceException 400 if a parameter is invalid
+     */
+    default PostExtra forRequest(Request request, Optional<JsonFields> body) {
+        return this;
     }
 
     /**
@@ -33,6 +51,9 @@ public interface PostExtra {
     /** Writes the result of {@link #read}. */
     @FunctionalInterface
     interface Appender {
+        /** Receives for all posts whether their counts are hidden, before the first {@link #append}. May read. */
+        default void prepare(boolean[] hidden) {}
+
         /**
          * Appends the members for the post at this index to its open JSON object. May continue to read.
          *

@@ -1,6 +1,7 @@
 package dev.likewise.node.runtime.engine;
 
 import com.google.protobuf.ByteString;
+import dev.likewise.crdt.Subject;
 import dev.likewise.replication.proto.IdempotencyPageFrame;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.IdempotencyRecord;
@@ -29,6 +30,11 @@ public interface EngineStore extends NodeStore {
     /** Returns true if memory alone proves that there is no such record. Never blocks on the disk. */
     default boolean lacksIdempotencyRecord(String user, IdempotencyKey key) {
         return false;
+    }
+
+    /** See {@link dev.likewise.node.api.Reads#possibleElements}. */
+    default List<String> possibleElements(Subject subject, List<String> elements) {
+        return elements;
     }
 
     /**

@@ -169,6 +169,7 @@ final class GroupCommit implements Effects {
         }
         LwwRegister before = register.before().register();
         LwwRegister after = register.after().register();
+        watch.replaced(register.key(), before, after);
         if (register.key().subject().relation().isFlag() && !after.body().equals(before.body())) {
             // A new body changes no counter, but the readers of a flag depend on it.
             watch.changed(register.key().subject());

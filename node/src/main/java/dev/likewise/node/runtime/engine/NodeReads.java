@@ -133,6 +133,11 @@ public final class NodeReads implements Reads, EventLog, IdempotencyRecords {
     }
 
     @Override
+    public List<String> possibleElements(Subject subject, List<String> elements) {
+        return recovery.current().read(store -> store.possibleElements(subject, elements));
+    }
+
+    @Override
     public List<PresentElement> elementsAfter(Subject subject, String after, int max) {
         return merged(subject, shard -> shard.presentElements(subject, after, max), Ids.UTF8_ORDER, max);
     }

@@ -1,10 +1,13 @@
 package dev.likewise.node.runtime.store;
 
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.runtime.store.Database.RowVisitor;
 import dev.likewise.node.runtime.store.Keys.Family;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -109,6 +112,21 @@ final class RegisterFilter {
         return !complete || contains(hash(key));
     }
 
+    /** Returns the elements of a subject for which {@link #mayHold} is true, in the same order. */
+    List<String> possibleElements(Subject subject, List<String> elements) {
+        if (!complete) {
+            return elements;
+        }
+        long subjectHash = hash(subject);
+        List<String> possible = new ArrayList<>();
+        for (String element : elements) {
+            if (contains(hash(subjectHash, element))) {
+                possible.add(element);
+            }
+        }
+        return possible;
+    }
+
     private boolean contains(long hash) {
         long bits = bits(hash);
         for (AtomicLongArray layer : layers) {
@@ -121,9 +139,16 @@ final class RegisterFilter {
 
     /** Strings cache their hash code, so a page hashes its user only once. A collision costs only a lookup. */
     private static long hash(RegisterKey key) {
-        long subject = ((long) key.subject().id().hashCode() << Byte.SIZE)
-                ^ key.subject().relation().hashCode();
-        return SubjectHash.mix(SubjectHash.mix(subject) + key.element().hashCode());
+        return hash(hash(key.subject()), key.element());
+    }
+
+    private static long hash(Subject subject) {
+        return SubjectHash.mix(((long) subject.id().hashCode() << Byte.SIZE)
+                ^ subject.relation().hashCode());
+    }
+
+    private static long hash(long subjectHash, String element) {
+        return SubjectHash.mix(subjectHash + element.hashCode());
     }
 
     /** The upper half of a hash chooses the word. */

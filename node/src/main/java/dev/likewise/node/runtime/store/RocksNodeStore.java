@@ -6,6 +6,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.engine.EngineStore;
 import dev.likewise.node.runtime.store.Keys.Family;
@@ -265,6 +266,11 @@ public final class RocksNodeStore implements EngineStore {
     @Override
     public Optional<IdempotencyRecord> idempotencyRecord(String user, IdempotencyKey key) {
         return idempotencyRecords.find(user, key);
+    }
+
+    @Override
+    public List<String> possibleElements(Subject subject, List<String> elements) {
+        return filter.possibleElements(subject, elements);
     }
 
     @Override

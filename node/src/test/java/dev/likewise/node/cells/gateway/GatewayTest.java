@@ -111,8 +111,9 @@ class GatewayTest {
 
         assertThat(TestCluster.count(a, "p")).isEqualTo(3);
         assertThat(TestCluster.count(b, "p")).isEqualTo(4);
-        assertThat(count(gateway, "p", null).json().texts("sample"))
-                .isEqualTo(all.stream().sorted().limit(3).toList());
+        assertThat(Client.of(gateway).get("/v1/posts/p/likes?with=sample").list("sample"))
+                .extracting(liker -> liker.text("user"))
+                .containsExactly(all.get(6), all.get(5), all.get(4));
         assertThat(call(gateway.httpAddress(), "GET", "/v1/posts/p/likers", "x", "")
                         .json()
                         .list("likers"))

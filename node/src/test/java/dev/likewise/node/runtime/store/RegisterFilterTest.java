@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.node.work.UnreadableRows;
 import java.io.IOException;
@@ -56,6 +57,12 @@ class RegisterFilterTest {
     @AfterEach
     void close() {
         database.close();
+    }
+
+    @Test
+    void possibleElementsRulesOutNothingBeforeTheScanIsComplete() {
+        assertThat(filter.possibleElements(Subject.post("hot"), List.of("a", "b")))
+                .containsExactly("a", "b");
     }
 
     @Test

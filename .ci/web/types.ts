@@ -17,7 +17,7 @@ export const declared = {
   options: {
     url: 1, user: 1, token: 1, visitors: 1, regions: 1, sockets: 1, on: 1, keepSession: 1, keepTaps: 1, debounceMs: 1,
     timeoutMs: 1, retryMinMs: 1, retryMaxMs: 1, pollMs: 1, livePollMs: 1, storage: 1, fetch: 1, WebSocket: 1,
-    BroadcastChannel: 1, locks: 1, now: 1, date: 1, setTimeout: 1, clearTimeout: 1, random: 1,
+    BroadcastChannel: 1, locks: 1, now: 1, date: 1, setTimeout: 1, clearTimeout: 1, random: 1, follows: 1,
   } satisfies Record<keyof web.Options, 1>,
 };
 

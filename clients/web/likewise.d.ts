@@ -15,6 +15,13 @@ export interface Problem {
   retry_after?: number;
 }
 
+export interface Liker {
+  user: string;
+  reaction: string;
+  /** Present if the viewer follows this user. */
+  followed?: true;
+}
+
 /** The state of a post, for display. */
 export interface LikeState {
   post: string;
@@ -26,8 +33,8 @@ export interface LikeState {
   /** Whether `display` omits digits. */
   approx: boolean;
   hidden: boolean;
-  /** If the count is hidden and the post is in focus: the ids of up to three users who like it. */
-  likers: readonly string[];
+  /** Up to three other users who like the post, if they were requested, or if a hidden count is in focus. */
+  likers: readonly Liker[];
   /** Whether the last tap is still waiting for a response. */
   pending: boolean;
   /** Whether the pending tap could not be delivered immediately. The client keeps retrying. */
@@ -42,6 +49,8 @@ export interface Options {
   user?: string | number | null | undefined;
   /** The account's token, or a function that fetches it. Null or empty if nobody has signed in. */
   token?: string | null | undefined | (() => string | null | undefined | Promise<string | null | undefined>);
+  /** The users who come first in `likers`, of whom 500 are used. Default: the relation `follows` of the nodes. */
+  follows?: readonly (string | number)[] | null | undefined;
   /** Whether a person without an account gets an identity from the node on the first tap. Default: true. */
   visitors?: boolean;
   /** Whether the client discovers the nearest region. Default: true. */
@@ -91,7 +100,7 @@ export class Likewise {
   readonly session: string | null;
   state(post: PostId): LikeState;
   /** Calls the listener now and after each change, until the returned function is called. */
-  watch(post: PostId, listener: (state: LikeState) => void): () => void;
+  watch(post: PostId, listener: (state: LikeState) => void, options?: { likers?: boolean }): () => void;
   /** Sets whether the user is looking at the post. A post in focus is updated sooner. */
   focus(post: PostId, on?: boolean): void;
   /** Keeps a post in focus while an element is visible, until the returned function is called. */
@@ -152,7 +161,7 @@ export type NameOf = (user: string) => string | null | undefined;
 export interface Words {
   /** The accessible name: "Like, 12 likes". */
   label(state: LikeState): string;
-  /** Replaces a hidden count: "Liked by Ann and others". */
+  /** "Liked by Ann and 4,201 others", or "Liked by Ann and others" if the count is hidden. */
   likedBy(state: LikeState, nameOf?: NameOf): string;
   /** Reports that a tap was rolled back or has not been delivered yet. */
   note(state: LikeState): string;

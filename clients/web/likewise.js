@@ -92,8 +92,9 @@ export class Likewise {
   }
 
   /** Calls the listener with the post's state, now and after each change, until the returned function is called. */
-  watch(id, listener) {
+  watch(id, listener, { likers = false } = {}) {
     const post = this.#posts.get(id);
+    if (likers) this.#reader.addLikers(post);
     const wrapper = (state) => listener(state); // the same function may be registered twice
     wrapper(post.state());
     post.listeners.add(wrapper);
@@ -114,7 +115,7 @@ export class Likewise {
       this.#idleTimer = this.#options.setTimeout(() => this.#live.restart(), STABLE_MS);
     }
     this.#reader.schedule([]);
-    this.#reader.readLikers(post);
+    this.#reader.addLikersIfHidden(post);
   }
 
   /** Keeps a post in focus while an element is visible, until the returned function is called. */

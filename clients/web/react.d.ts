@@ -42,4 +42,4 @@ export interface Like extends LikeState {
  *
  * @throws Error if there is no provider above the component
  */
-export function useLike(post: PostId): Like;
+export function useLike(post: PostId, options?: { likers?: boolean }): Like;

@@ -43,11 +43,11 @@ export function useLikewise() {
 }
 
 /** The state of a post, and the props for its button. */
-export function useLike(post) {
+export function useLike(post, { likers = false } = {}) {
   const client = useLikewise();
   const [received, setReceived] = useState(null);
   const [element, ref] = useState(null);
-  useEffect(() => client?.watch(post, (state) => setReceived({ client, state })), [client, post]);
+  useEffect(() => client?.watch(post, (state) => setReceived({ client, state }), { likers }), [client, post, likers]);
   useEffect(() => (element ? client?.observe(element, post) : undefined), [client, element, post]);
   // Until the effect has run, `received` may still refer to the previous post or user.
   const isCurrent = received?.client === client && received.state.post === `${post}`;

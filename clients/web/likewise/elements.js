@@ -1,18 +1,21 @@
 // The custom elements `<like-button>` and `<comment-list>`. The code for reactions and comments loads on demand.
 
-import { showCount } from './display.js';
+import { displayForm, showCount } from './display.js';
 
 /** The strings of a button, each computed from a state. A page overrides them for other languages. */
 export const words = {
   /** The accessible name. It does not depend on `liked`, which `aria-pressed` conveys. */
   label: ({ count, display }) => (count === null ? 'Like' : `Like, ${display} like${count === 1 ? '' : 's'}`),
 
-  /** Replaces a hidden count. User ids are rarely names, so it mentions only users for whom `nameOf` returns a name. */
-  likedBy({ hidden, liked, likers }, nameOf = () => null) {
-    if (!hidden) return '';
-    const first = liked ? 'you' : likers.map((user) => nameOf(user)).find(Boolean);
-    if (likers.length < 2) return first ? `Liked by ${first}` : '';
-    return first ? `Liked by ${first} and others` : 'Liked by several people';
+  /** Names one liker. User ids are rarely names, so it mentions only users for whom `nameOf` returns a name. */
+  likedBy({ count, hidden, liked, likers }, nameOf = () => null) {
+    const name = likers.map(({ user }) => nameOf(user)).find(Boolean);
+    if (!name && !hidden) return '';
+    const names = [liked && 'you', name].filter(Boolean);
+    const others = hidden ? likers.length - (name ? 1 : 0) : count - names.length;
+    if (names.length === 0) return others > 1 ? 'Liked by several people' : '';
+    if (others <= 0) return `Liked by ${names.join(' and ')}`;
+    return `Liked by ${names.join(', ')} and ${hidden ? 'others' : `${displayForm(others)} other${others === 1 ? '' : 's'}`}`;
   },
 
   /** Reports that a tap was rolled back or has not been delivered yet. */
@@ -69,7 +72,7 @@ function define(name, binding, build) {
   }
   const connected = new Set();
   customElements.define(name, class extends HTMLElement {
-    static observedAttributes = ['post', 'label', 'reactions', 'sort'];
+    static observedAttributes = ['post', 'label', 'likers', 'reactions', 'sort'];
     #cleanups = [];
     #start = build(this, () => binding[0]);
 
@@ -144,7 +147,7 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
           if (part.textContent !== text) part.textContent = text;
         }
       };
-      const stops = [client.watch(post, show), client.observe(element, post)];
+      const stops = [client.watch(post, show, { likers: element.hasAttribute('likers') }), client.observe(element, post)];
       if (element.hasAttribute('reactions')) {
         stops.push(attach(import('./reactions.js'), element, post, client, options, textOf));
       }

@@ -6,6 +6,7 @@ const DEFAULTS = {
   url: /^https?:/.test(import.meta.url) ? new URL(import.meta.url).origin : null,
   user: null, // the user id under `auth none`; with a token, only the key for stored data
   token: null, // a string, or a function that fetches a token (again if it is rejected); null if not signed in
+  follows: null, // the ids of the users whom the user follows, unless the nodes have the relation `follows`
   visitors: true, // a person without a token or a user id gets an identity from the node on the first tap
   regions: true, // discover the nearest region through /v1/regions
   sockets: true, // subscribe to the posts in focus over a WebSocket

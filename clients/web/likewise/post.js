@@ -12,7 +12,7 @@ class Post {
   ownReactions = [];
   hidden = false; // the count is hidden from this user
   hiddenFromOthers = false;
-  likers = null; // a few users who like the post, if the count is hidden; null until they are requested
+  likers = null; // a few other users who like the post; null until they are requested
   extras = new Set(); // what the page shows besides the count: reactions, comments
   details = {}; // the merged fields of the latest responses, including those of the extras
 
@@ -68,7 +68,7 @@ class Post {
       ? null
       : Math.max(Number(liked), serverCount + Number(liked) - Number(serverLiked === true));
     const display = count === null ? '' : displayForm(count);
-    const likers = (hidden && this.likers) || [];
+    const likers = this.likers ?? [];
     const [pending, delayed] = [tap !== null, tap?.attempts > 0 || tap?.isHeld === true];
     return { post: id, liked, count, display, approx: isApproximate(count), hidden, likers, pending, delayed, error };
   }

@@ -6,15 +6,16 @@ import { inBatches, isCount, isObject, jsonBody } from './protocol.js';
 const POLL_GAP_MS = 250; // the minimum time between two polls, however many posts there are
 const QUERY_CHARS_MAX = 4_000; // the total length of the post ids in one request
 const BATCH_MAX = 200; // posts in one request
-const BATCH_WITH_COMMENTS_MAX = 50;
+const SMALL_BATCH_MAX = 50; // with comments or likers
+const FOLLOWS_MAX = 500;
 const SIGNING_KEY_RETRIES = 30; // lookups while a node lacks the token's signing key; about as long as a tap waits
 
 /** Returns whether proxies or browsers would alter this id in a URL path, so that a request would miss the post. */
 const isUnsafeInPath = (id) => /[/\\%;]|^\.\.?$/.test(id);
 
 /** Returns the `with` parameter that requests the extras of these posts, or '' if they have none. */
-function extrasParameter(posts, separator) {
-  const all = new Set(posts.flatMap((post) => [...post.extras]));
+function extrasParameter(posts, separator, more = []) {
+  const all = new Set(posts.flatMap((post) => [...post.extras, ...more]));
   return all.size > 0 ? `${separator}with=${[...all]}` : '';
 }
 
@@ -57,17 +58,16 @@ export class Reader {
     this.schedule(posts);
   }
 
-  /** Reads the likers that replace a hidden count ("Liked by …"), once and only for a post in focus. */
-  async readLikers(post) {
-    if (!post.hidden || post.likers || !this.#posts.focus.has(post.id) || this.#closed) return;
+  /** Adds the likers to this post's lookups. They depend on the user, so polls and sockets do not carry them. */
+  addLikers(post) {
+    if (post.likers) return;
     post.likers = [];
-    const path = `/v1/posts/${encodeURIComponent(post.id)}/likers?limit=3`;
-    const init = { isValid: ({ likers }) => Array.isArray(likers) };
-    const response = await this.#transport.requestOnce('GET', path, this.#transport.isIdentified, init)
-      .catch(() => null);
-    if (response?.status !== 200) return; // the node may be configured not to list likers
-    post.likers = response.body.likers.map((liker) => liker?.user).filter((user) => typeof user === 'string');
-    post.emit();
+    if (post.isLikeKnown || post.reading) this.invalidate([post]);
+  }
+
+  /** Likers replace the hidden count of a post in focus. */
+  addLikersIfHidden(post) {
+    if (post.hidden && this.#posts.focus.has(post.id)) this.addLikers(post);
   }
 
   close() {
@@ -91,7 +91,7 @@ export class Reader {
     const needsLookup = (post) => !post.isLikeKnown || post.hidden || post.hiddenFromOthers || post.isAheadOfRegion
       || isUnsafeInPath(post.id) || this.#isPrivate;
     const sizeOf = ({ id }) => encodeURIComponent(id).length + 1; // including a comma
-    const batchMax = this.#posts.extras.has('comments') ? BATCH_WITH_COMMENTS_MAX : BATCH_MAX;
+    const batchMax = this.#posts.extras.has('comments') || due.some((post) => post.likers) ? SMALL_BATCH_MAX : BATCH_MAX;
     for (const batch of inBatches(due.filter(needsLookup), sizeOf, QUERY_CHARS_MAX, batchMax)) this.#lookUp(batch);
     const next = due.find((post) => !needsLookup(post));
     if (next) {
@@ -112,6 +112,7 @@ export class Reader {
         post.ownReactions = entry.mine ?? [];
       }
       post.details.several_reactions = entry.several_reactions;
+      if (post.likers && Array.isArray(entry.sample)) post.likers = entry.sample.filter(isObject);
       const isLatest = post.countVersion === before.countVersion;
       const isAhead = entry.by_session === true;
       if (isLatest || (isAfterTaps && (isAhead || post.isAheadOfRegion))) post.applyCount(entry);
@@ -132,8 +133,10 @@ export class Reader {
     const transport = this.#transport;
     const ids = batch.map(({ id }) => id);
     const isValid = ({ posts }) => isObject(posts);
-    const init = { isValid, ...jsonBody({ posts: ids }) };
-    const lookUp = (asUser) => transport.request('POST', `/v1/likes:lookup${extrasParameter(batch, '?')}`, { ...init, asUser });
+    const sample = batch.some((post) => post.likers) ? ['sample'] : [];
+    const follows = sample[0] && this.#options.follows?.slice(0, FOLLOWS_MAX).map(String);
+    const init = { isValid, ...jsonBody({ posts: ids, follows }) };
+    const lookUp = (asUser) => transport.request('POST', `/v1/likes:lookup${extrasParameter(batch, '?', sample)}`, { ...init, asUser });
     const withRetries = ({ status, body }, retries) => ({ status, body: { ...body, retries } });
     let retries = 0;
     if (transport.needsToken) await transport.refreshToken().catch(() => { retries = SIGNING_KEY_RETRIES; });
@@ -144,7 +147,7 @@ export class Reader {
       if (response.awaitsKey) retries = SIGNING_KEY_RETRIES;
     }
     if (ids.some((id) => id.includes(','))) return withRetries(await lookUp(false), retries);
-    const path = `/v1/likes?posts=${ids.map(encodeURIComponent).join(',')}${extrasParameter(batch, '&')}`;
+    const path = `/v1/likes?posts=${ids.map(encodeURIComponent).join(',')}${extrasParameter(batch, '&', sample)}`;
     return withRetries(await transport.request('GET', path, { asUser: false, isValid }), retries);
   }
 
@@ -183,7 +186,7 @@ export class Reader {
         const interval = this.#posts.focus.has(post.id) ? options.livePollMs : options.pollMs;
         post.dueAt = options.now() + (post.isLikeKnown ? interval * (0.8 + 0.4 * options.random()) : 0);
         post.emit();
-        this.readLikers(post);
+        this.addLikersIfHidden(post);
       } else {
         post.failedReads += 1;
         post.dueAt = options.now() + this.#regions.waitMs() + backoff(options, post.failedReads);

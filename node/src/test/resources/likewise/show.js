@@ -155,18 +155,45 @@ export const tests = {
 
   async hiddenCountShowsLikers() {
     const all = await button({}, { nameOf: (user) => ({ u8: 'Ann' })[user] });
-    const isLikers = ({ path }) => path === '/v1/posts/q/likers';
-    all.net.rules.push((request) => isRead(request) && response(200, { posts: { q: { hidden: true, liked: false } } }));
-    all.net.rules.push((request) => isLikers(request) && response(200, { likers: ['u7', 'u8', 'u9'].map((user) => ({ user })) }));
+    const sample = ['u7', 'u8', 'u9'].map((user) => ({ user }));
+    const entry = ({ search }) => ({ hidden: true, liked: false, ...(search === '?with=sample' && { sample }) });
+    all.net.rules.push((request) => isRead(request) && response(200, { posts: { q: entry(request) } }));
     all.host.setAttribute('post', 'q');
     all.client.focus('q');
     await all.clock.advance(100_000);
     equal(part(all, 'liked-by'), 'Liked by Ann and others');
-    equal(all.net.requests.filter(isLikers).length, 1, 'requests');
+    equal(all.net.requests.filter((request) => !isRead(request)), [], 'requests besides the lookups');
+  },
+
+  async likersAttributeNamesALikerBesideTheCount() {
+    const all = await button({ p: 4202 }, { nameOf: (user) => ({ u8: 'Alice' })[user] });
+    const p = { count: 4202, liked: false, sample: [{ user: 'u8', reaction: '👍' }] };
+    all.net.rules.push(({ search }) => search === '?with=sample' && response(200, { posts: { p } }));
+    equal(part(all, 'liked-by'), '');
+    all.host.setAttribute('likers', '');
+    await all.clock.advance(100_000);
+    equal(part(all, 'liked-by'), 'Liked by Alice and 4,201 others');
+    equal(all.net.requests.filter(({ search }) => search.includes('sample')).length, 1, 'polls stay cacheable');
+    all.button.click();
+    equal(part(all, 'liked-by'), 'Liked by you, Alice and 4,201 others');
+  },
+
+  async likersOfAPageTakeOneRequestForFiftyPosts() {
+    const { client, clock, net } = world({ follows: ['ann', 7] });
+    for (let i = 0; i < 60; i++) client.watch(`p${i}`, () => {}, { likers: true });
+    await clock.advance(1_000);
+    equal(net.requests.map(({ search, posts, body }) => [search, posts.length, JSON.parse(body).follows]),
+      [['?with=sample', 50, ['ann', '7']], ['?with=sample', 10, ['ann', '7']]]);
+  },
+
+  async likedByCountsTheOthers() {
+    const result = (count, liked) => words.likedBy({ count, liked, likers: [{ user: 'Al' }] }, String);
+    equal([result(1, false), result(2, false), result(2, true), result(12_346, false)],
+      ['Liked by Al', 'Liked by Al and 1 other', 'Liked by you and Al', 'Liked by Al and 12.3K others']);
   },
 
   async likedByOmitsIdsAndUnknownNames() {
-    const result = (liked, ...likers) => words.likedBy({ hidden: true, liked, likers });
+    const result = (liked, ...likers) => words.likedBy({ hidden: true, liked, likers: likers.map((user) => ({ user })) });
     equal([result(false), result(true), result(false, 'u7', 'u8', 'u9'), result(true, 'u7', 'u8', 'u9')],
       ['', 'Liked by you', 'Liked by several people', 'Liked by you and others']);
     equal(words.likedBy({ hidden: false, liked: true, likers: [] }), '', 'beside a count');

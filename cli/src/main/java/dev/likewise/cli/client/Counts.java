@@ -6,8 +6,10 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The counts of posts and their freshness.
@@ -59,6 +61,7 @@ public record Counts(Map<String, PostCountView> posts, Optional<Instant> asOf, L
      * @param mine the user's reactions
      * @param comments the number of visible top-level comments; 0 if not reported
      * @param viewers the approximate number of unique viewers; 0 if not reported
+     * @param sample a few likers; empty if not reported
      */
     public record PostCountView(
             long count,
@@ -69,7 +72,8 @@ public record Counts(Map<String, PostCountView> posts, Optional<Instant> asOf, L
             Map<String, Long> reactions,
             List<String> mine,
             long comments,
-            long viewers) {
+            long viewers,
+            List<JsonObject> sample) {
         static PostCountView of(JsonObject json) {
             boolean hidden = json.optionalFlag("hidden");
             // A gateway that cannot reach all cells responds to a tap without a count.
@@ -83,12 +87,26 @@ public record Counts(Map<String, PostCountView> posts, Optional<Instant> asOf, L
                     reactionsIn(json),
                     json.texts("mine"),
                     json.has("comment_count") ? json.number("comment_count") : 0,
-                    json.has("viewers_approx") ? json.number("viewers_approx") : 0);
+                    json.has("viewers_approx") ? json.number("viewers_approx") : 0,
+                    json.list("sample"));
         }
 
         /** Returns whether there is any reaction other than a plain like. */
         public boolean hasReactions() {
             return !reactions.isEmpty() && !reactions.equals(Map.of(PLAIN_LIKE, count));
+        }
+
+        /** Returns a phrase such as {@code ann ❤️ (followed), bob and 4,200 others}, or "" without a sample. */
+        public String likedBy() {
+            String names = sample.stream()
+                    .map(liker -> liker.text("user")
+                            + (liker.text("reaction").equals(PLAIN_LIKE) ? "" : " " + liker.text("reaction"))
+                            + (liker.optionalFlag("followed") ? " (followed)" : ""))
+                    .collect(Collectors.joining(", "));
+            long others = count - sample.size();
+            return sample.isEmpty() || others <= 0
+                    ? names
+                    : String.format(Locale.ROOT, "%s and %,d other%s", names, others, others == 1 ? "" : "s");
         }
 
         /** Returns the fields as the node sent them, omitting reactions, comments and viewers if there are none. */
@@ -102,6 +120,9 @@ public record Counts(Map<String, PostCountView> posts, Optional<Instant> asOf, L
                 json.put("approx", approx);
             }
             liked.ifPresent(value -> json.put("liked", value));
+            if (!sample.isEmpty()) {
+                json.put("sample", sample.stream().map(JsonObject::members).toList());
+            }
             if (hasReactions()) {
                 json.put("reactions", reactions);
             }

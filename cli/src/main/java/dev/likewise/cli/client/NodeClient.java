@@ -24,6 +24,8 @@ import java.util.stream.Collectors;
  * {@link Unreachable} or {@link Refused} on failure.
  */
 public final class NodeClient implements AutoCloseable {
+    private static final String EXTRAS = "reactions,comments,viewers";
+
     /** The maximum number of posts in one lookup. */
     private static final int LOOKUP_POSTS_MAX = 200;
 
@@ -130,13 +132,29 @@ public final class NodeClient implements AutoCloseable {
      * @param full whether to include reactions, comments and viewers
      */
     public NodeResponse<Counts> freshCounts(CallerIdentity who, List<String> posts, boolean full) {
+        return lookUp(who, posts, full ? EXTRAS : "", List.of());
+    }
+
+    /**
+     * Like {@link #freshCounts} in full, with a sample of each post's likers.
+     *
+     * @param follows the users who come first; if empty, the node uses the relation {@code follows}
+     */
+    public NodeResponse<Counts> countsWithLikers(CallerIdentity who, List<String> posts, List<String> follows) {
+        return lookUp(who, posts, EXTRAS + ",sample", follows);
+    }
+
+    private NodeResponse<Counts> lookUp(CallerIdentity who, List<String> posts, String with, List<String> follows) {
+        boolean full = !with.isEmpty();
         int most = full ? LOOKUP_COMMENTED_POSTS_MAX : LOOKUP_POSTS_MAX;
         Map<String, PostCountView> all = new LinkedHashMap<>();
         NodeResponse<Counts> last = null;
         for (int start = 0; start < posts.size(); start += most) {
             List<String> some = posts.subList(start, Math.min(posts.size(), start + most));
-            HttpCall call = who.call("POST", "v1", "likes:lookup").withJson(JsonText.of(Map.of("posts", some)));
-            last = caller.send(full ? call.withQuery("with", "reactions,comments,viewers") : call, Counts::of);
+            HttpCall call = who.call("POST", "v1", "likes:lookup")
+                    .withJson(JsonText.of(
+                            follows.isEmpty() ? Map.of("posts", some) : Map.of("posts", some, "follows", follows)));
+            last = caller.send(full ? call.withQuery("with", with) : call, Counts::of);
             all.putAll(last.value().posts());
         }
         if (last == null) {

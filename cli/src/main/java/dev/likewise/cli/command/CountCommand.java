@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code likewise count}. */
@@ -40,6 +41,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  likewise count p1",
             "  likewise count p1 p2 p3 --user u1",
+            "  likewise count p1 p2 --likers --user u1",
             "  likewise count p1 -q --url http://127.0.0.1:8082"
         })
 public final class CountCommand extends ClientCommand {
@@ -48,6 +50,18 @@ public final class CountCommand extends ClientCommand {
 
     @Parameters(paramLabel = "POST", arity = "1..*", description = "The posts.")
     List<String> posts;
+
+    @Option(
+            names = "--likers",
+            description = "Also show up to three likers: those whom the user follows, then the newest.")
+    boolean likers;
+
+    @Option(
+            names = "--follows",
+            split = ",",
+            paramLabel = "USER",
+            description = "The users to show first, instead of those in the relation follows. Implies --likers.")
+    List<String> follows = new ArrayList<>();
 
     @Mixin
     UrlOption urls;
@@ -62,15 +76,22 @@ public final class CountCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         List<String> names = checkPosts(posts);
+        follows.forEach(user -> checkId("--follows", user));
         CallerIdentity who = identity.who();
         Nearest nearest = urls.nearest();
         NodeResponse<Map<String, PostCountView>> response = nearest.call(node -> {
-            NodeResponse<Counts> counts = node.freshCounts(who, names, output.isJson() || !output.isQuiet());
+            NodeResponse<Counts> counts = showsLikers()
+                    ? node.countsWithLikers(who, names, follows)
+                    : node.freshCounts(who, names, output.isJson() || !output.isQuiet());
             stalenessWarning(node, counts.value()).ifPresent(output::warning);
             return counts.map(Counts::posts);
         });
         print(response, who.isKnown(), output);
         return ExitCode.OK;
+    }
+
+    private boolean showsLikers() {
+        return likers || !follows.isEmpty();
     }
 
     /** Returns a warning if the counts may be far off, which the user cannot tell from the numbers. */
@@ -118,7 +139,7 @@ public final class CountCommand extends ClientCommand {
         }
     }
 
-    private static void print(NodeResponse<Map<String, PostCountView>> response, boolean withLiked, Output output) {
+    private void print(NodeResponse<Map<String, PostCountView>> response, boolean withLiked, Output output) {
         if (output.isJson()) {
             Map<String, Object> counts = new LinkedHashMap<>();
             response.value().forEach((post, counted) -> counts.put(post, counted.json()));
@@ -133,7 +154,7 @@ public final class CountCommand extends ClientCommand {
     }
 
     /** Builds the table, with columns for reactions, comments and viewers only if some post has any. */
-    private static Table table(Map<String, PostCountView> counts, boolean withLiked) {
+    private Table table(Map<String, PostCountView> counts, boolean withLiked) {
         Map<String, Function<PostCountView, Object>> entries = new LinkedHashMap<>();
         entries.put("COUNT", counted -> counted.hidden() ? "hidden" : (Object) counted.count());
         entries.put("SHOWN", PostCountView::display);
@@ -148,6 +169,9 @@ public final class CountCommand extends ClientCommand {
         }
         if (counts.values().stream().anyMatch(PostCountView::hasReactions)) {
             entries.put("REACTIONS", counted -> reactions(counted.reactions()));
+        }
+        if (showsLikers()) {
+            entries.put("LIKED BY", PostCountView::likedBy);
         }
         Table table = new Table(
                 Stream.concat(Stream.of("POST"), entries.keySet().stream()).toList());

@@ -312,6 +312,18 @@ class CommentCommandsTest {
     }
 
     @Test
+    void countShowsLikersOnRequest() {
+        as("ann", "like", "sampled", "--reaction", "❤️");
+        List.of("bob", "cy", "di", "ed").forEach(user -> as(user, "like", "sampled"));
+
+        assertThat(as("me", "count", "sampled", "--likers").out()).contains("LIKED BY", "ed, di, cy and 2 others");
+        assertThat(as("me", "count", "sampled", "--follows", "x,ann").out())
+                .contains("ann ❤️ (followed), ed, di and 2 others");
+        assertThat(as("me", "count", "sampled", "--follows", "ann", "--json").out())
+                .contains("\"sample\":[{\"user\":\"ann\",\"reaction\":\"❤️\",\"followed\":true},");
+    }
+
+    @Test
     void countShowsReactionsAndCommentsOnlyWhereThereAreAny() {
         as("ann", "like", "plain");
         as("ann", "like", "loved");

@@ -40,7 +40,7 @@ class DemoHistoryTest {
                 true,
                 changed,
                 false,
-                new PostCountView(1, "1", false, false, Optional.empty(), Map.of(), List.of(), 0, 0),
+                new PostCountView(1, "1", false, false, Optional.empty(), Map.of(), List.of(), 0, 0, List.of()),
                 version,
                 "node");
     }

@@ -64,6 +64,11 @@ final class CellCluster implements Server {
                 .untilAsserted(() -> client.counts(CallerIdentity.ANONYMOUS, List.of("any")));
     }
 
+    /** Returns the cells in the order of their ranges, which are equally large. */
+    List<Nodes> cells() {
+        return cells;
+    }
+
     @Override
     public String name() {
         return name;

@@ -182,7 +182,8 @@ final class Comparison {
                 .join();
     }
 
-    private static Map<String, Double> measure(Map<String, Long> pids, Testbed.Task<Sample> turn) throws IOException {
+    /** Returns the metrics of a turn, with the CPU time of these processes. */
+    static Map<String, Double> measure(Map<String, Long> pids, Testbed.Task<Sample> turn) throws IOException {
         Map<String, Long> before = cpuNanos(pids);
         Map<String, Long> threadsBefore = threadNanos(pids);
         Map<String, Long> compilersBefore = compilerNanos(pids);

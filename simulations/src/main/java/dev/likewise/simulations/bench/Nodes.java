@@ -4,7 +4,9 @@ import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.CallerIdentity;
 import dev.likewise.cli.client.CommentClient;
 import dev.likewise.cli.client.NodeClient;
+import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.NodeView.PeerStatus;
+import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
 import dev.likewise.simulations.bench.Generator.Load;
 import dev.likewise.simulations.process.Command;
 import dev.likewise.simulations.process.NodeProcess;
@@ -17,6 +19,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -130,6 +134,14 @@ final class Nodes implements Server {
 
     Path launcher() {
         return launcher;
+    }
+
+    /** Imports lines in the format of an export. */
+    void importLines(String ndjson) {
+        List<ImportOutcome> outcomes = all.get(0).admin().importLines(Ids.utf8(ndjson), false, OptionalLong.empty());
+        if (!outcomes.contains(ImportOutcome.ADDED)) {
+            throw new IllegalStateException(name + " has imported nothing: " + Set.copyOf(outcomes));
+        }
     }
 
     /** Starts the processes, again after {@link #kill}, and waits until they accept requests. */

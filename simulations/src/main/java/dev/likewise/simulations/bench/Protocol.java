@@ -45,6 +45,9 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
     static final Protocol NO_OP = read("no-op", "/v1/ping", "");
     static final Protocol PAGE = read("page", FEED, AS_USER);
     static final Protocol FULL_PAGE = read("full-page", FEED + "&with=reactions,comments", AS_USER);
+    static final Protocol SAMPLE_PAGE = read("sample-page", FEED + "&with=sample", AS_USER);
+    static final Protocol FOLLOW =
+            taps("follow", Wire.HTTP, "", like -> http("PUT", "/v1/me/relations/follows/star", AS_USER));
     static final Protocol HTTP = taps(
             "http", Wire.HTTP, "", like -> http(like ? "POST" : "DELETE", "/v1/posts/" + POST + "/likes", AS_USER));
     /** For traffic without unlikes. */
@@ -122,6 +125,10 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
         return id(POST, number);
     }
 
+    static String userId(int number) {
+        return id(USER, number);
+    }
+
     private static String id(String placeholder, int number) {
         ByteBuf id = Unpooled.wrappedBuffer(placeholder.getBytes(StandardCharsets.US_ASCII));
         setDigits(id, 1, number);
@@ -144,6 +151,21 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
             ByteBufUtil.writeAscii(out, "\r\n\r\n");
         });
         return new Protocol("signed", Wire.HTTP, 1, new Template(""), request, request);
+    }
+
+    /** Returns a page with samples of likers, whose request names those of the users whom the viewer follows. */
+    static Protocol pageWithFollows(int users) {
+        byte[] follows = String.join(",", Collections.nCopies(SampleWorkloads.FOLLOWS, USER))
+                .getBytes(StandardCharsets.US_ASCII);
+        Template request = new Template("GET " + FEED + "&with=sample&user=" + USER + "&follows=", (out, tap) -> {
+            int start = out.writerIndex();
+            out.writeBytes(follows);
+            for (int i = 0; i < SampleWorkloads.FOLLOWS; i++) {
+                setDigits(out, start + i * (USER.length() + 1) + 1, Traffic.followed(tap.user, i, users));
+            }
+            ByteBufUtil.writeAscii(out, " HTTP/1.1\r\nHost: localhost\r\n\r\n");
+        });
+        return new Protocol("page-with-follows", Wire.HTTP, 1, new Template(""), request, request);
     }
 
     static Protocol count(String post) {

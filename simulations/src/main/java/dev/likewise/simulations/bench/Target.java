@@ -71,6 +71,10 @@ record Target(String figure, Function<Result, List<Double>> rounds, Bound bound,
                         own(Result.ERRORS, Bound.AT_MOST, 0, null));
             case RESTART -> List.of(own(Result.FIRST_LIKE, Bound.AT_MOST, 10, null));
             case LARGE_STORE, LARGE_STORE_PIPELINED -> List.of(cpu(LIKEWISE, LIKEWISE + StoreWorkloads.SMALL, 2, 1.3));
+            case SAMPLE_FEED -> samplePages(LIKEWISE);
+            case SAMPLE_CELLS -> samplePages(Workloads.CELLS.get(1));
+            case SAMPLE_LIKES ->
+                List.of(cpu(LIKEWISE + SampleWorkloads.SAMPLED, LIKEWISE + SampleWorkloads.PLAIN, 1.05, 1.02));
             case FAILOVER ->
                 Stream.of(LIKEWISE + Workloads.HANG, LIKEWISE + Workloads.CRASH)
                         .flatMap(one -> Stream.of(
@@ -89,6 +93,12 @@ record Target(String figure, Function<Result, List<Double>> rounds, Bound bound,
             case APPLY_REMOTE -> List.of(cpu(LIKEWISE, LIKEWISE + " local", 1, 0.6));
             default -> List.of();
         };
+    }
+
+    private static List<Target> samplePages(String server) {
+        return Stream.of(SampleWorkloads.FROM_REQUEST, SampleWorkloads.FROM_RELATION)
+                .map(follows -> cpu(server + follows, server + SampleWorkloads.PLAIN, 5, 3))
+                .toList();
     }
 
     private static Target throughput(String other, double floor, double goal) {

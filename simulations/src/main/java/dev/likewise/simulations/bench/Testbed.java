@@ -115,16 +115,23 @@ final class Testbed implements AutoCloseable {
     }
 
     /** Returns the given number of single-node cells of this checkout, behind a gateway with these settings. */
-    Server cells(String name, int number, String... settings) throws IOException {
-        return server(name, () -> {
+    CellCluster cells(String name, int number, String... settings) throws IOException {
+        return cells(name, number, List.of(), List.of(settings));
+    }
+
+    /** Like {@link #cells(String, int, String...)}, with further settings for the nodes. */
+    CellCluster cells(String name, int number, List<String> ofNodes, List<String> ofGateway) throws IOException {
+        return (CellCluster) server(name, () -> {
             Path checkout = options.checkouts().get(BenchOptions.LIKEWISE);
             Map<String, Nodes> cells = new TreeMap<>();
             for (char cell = 'a'; cell < 'a' + number; cell++) {
-                Nodes.Topology topology = Nodes.Topology.region(1, options.settingsAnd("cell=" + cell));
+                List<String> settings = new ArrayList<>(options.settingsAnd("cell=" + cell));
+                settings.addAll(ofNodes);
+                Nodes.Topology topology = Nodes.Topology.region(1, settings);
                 String cluster = name + "-" + cell;
                 cells.put(String.valueOf(cell), new Nodes(this, cluster, checkout, topology, data(cluster)));
             }
-            return new CellCluster(this, name, cells, List.of(settings));
+            return new CellCluster(this, name, cells, ofGateway);
         });
     }
 

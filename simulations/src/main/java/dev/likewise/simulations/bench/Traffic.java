@@ -226,6 +226,22 @@ abstract class Traffic {
         };
     }
 
+    /** The posts of the feed in turn, each with another user. */
+    static Traffic feedPosts(int posts) {
+        return new Traffic(0, 0) {
+            @Override
+            void draw(Tap tap) {
+                int user = newUser();
+                set(tap, user % posts, user, 0);
+            }
+        };
+    }
+
+    /** Returns one of the users whom a viewer follows. */
+    static int followed(int viewer, int index, int users) {
+        return shift(0, viewer * SampleWorkloads.FOLLOWS + index, users);
+    }
+
     /** The reads of the feed: each {@link #PAGE_POSTS} draws are one page. */
     static Traffic feedPages(int posts, int readers) {
         return new Traffic(0, 0) {
@@ -234,6 +250,19 @@ abstract class Traffic {
             @Override
             void draw(Tap tap) {
                 set(tap, zipf(posts, page, tap.sequence % page.length), random.nextInt(readers), 0);
+            }
+        };
+    }
+
+    /** As {@link #feedPages}, but the readers take turns. */
+    static Traffic feedPagesInTurn(int posts, int readers) {
+        return new Traffic(0, 0) {
+            private final int[] page = new int[PAGE_POSTS];
+            private int drawn;
+
+            @Override
+            void draw(Tap tap) {
+                set(tap, zipf(posts, page, tap.sequence % page.length), drawn++ / PAGE_POSTS % readers, 0);
             }
         };
     }

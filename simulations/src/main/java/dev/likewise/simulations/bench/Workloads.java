@@ -97,6 +97,9 @@ final class Workloads {
             case COMMENT_PAGES -> new CommentWorkloads(testbed, options, comparison).pages();
             case COMMENT_ADDS -> new CommentWorkloads(testbed, options, comparison).adds();
             case COMMENT_FEED -> new CommentWorkloads(testbed, options, comparison).feed();
+            case SAMPLE_FEED -> new SampleWorkloads(testbed, options, comparison).feed();
+            case SAMPLE_CELLS -> new SampleWorkloads(testbed, options, comparison).cells();
+            case SAMPLE_LIKES -> new SampleWorkloads(testbed, options, comparison).likes();
             case ACKS -> acks();
             case FAILOVER -> failover();
             case CELLS -> cells();

@@ -3487,6 +3487,7 @@ components:
       description: The name of a declared relation, such as `follows`.
       schema:
         type: string
+        pattern: "^[a-z]{1,32}$"
     target:
       name: target
       in: path

@@ -205,7 +205,7 @@ final class Command {
         try {
             return target(relations.require(named.group(1)), key.substring(named.end()));
         } catch (ServiceException e) {
-            throw RedisError.of(e);
+            throw new RedisError("ERR post: ids like this are reserved for relations; " + e.getMessage());
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** All API cases: the handwritten ones, and those derived from the OpenAPI document. */
@@ -41,7 +42,7 @@ final class ApiCases {
                         .anyMatch(field -> field.getKey().equals("Upgrade"));
     }
 
-    /** Returns the handwritten cases. The first case of each operation succeeds and uses all of its inputs. */
+    /** Returns the handwritten cases. The first case of each operation succeeds, as does the first that uses an input. */
     static Stream<ApiCase> handwritten() {
         return Stream.of(
                         TapCases.all(),
@@ -59,6 +60,16 @@ final class ApiCases {
         Map<String, ApiCase> firstByOperation = new TreeMap<>();
         cases.forEach(line -> firstByOperation.putIfAbsent(line.operation(), line));
         return firstByOperation;
+    }
+
+    /** Returns the first successful case of the same operation that uses an input, or else the given case. */
+    static ApiCase firstUsing(List<ApiCase> cases, ApiCase first, Predicate<ApiCase.Call> usesInput) {
+        return cases.stream()
+                .filter(line -> line.operation().equals(first.operation())
+                        && line.outcome().problem().isEmpty()
+                        && usesInput.test(line.call()))
+                .findFirst()
+                .orElse(first);
     }
 
     /** Describes the actual response if it differs from the expected one. */

@@ -27,7 +27,7 @@ final class BodyBoundaryCases {
     }
 
     /**
-     * @param cases the handwritten cases; the first of each operation succeeds and has all members in its body
+     * @param cases the handwritten cases; the first of each operation succeeds
      */
     static Stream<ApiCase> of(ApiDocument document, List<ApiCase> cases) {
         Map<String, ApiCase> firsts = ApiCases.firstByOperation(cases);
@@ -35,10 +35,10 @@ final class BodyBoundaryCases {
         return document.operations().stream()
                 .flatMap(operation -> operation.jsonBody().stream()
                         .filter(schema -> firsts.containsKey(operation.name()))
-                        .flatMap(schema -> close.of(schema, firsts.get(operation.name()))));
+                        .flatMap(schema -> close.of(schema, firsts.get(operation.name()), cases)));
     }
 
-    private Stream<ApiCase> of(String schema, ApiCase call) {
+    private Stream<ApiCase> of(String schema, ApiCase call, List<ApiCase> handwritten) {
         ObjectNode body = read(call.call().body());
         JsonNode described = document.at(schema);
         Stream<ApiCase> others = Stream.of(
@@ -51,9 +51,11 @@ final class BodyBoundaryCases {
                     .path("required")
                     .valueStream()
                     .anyMatch(name -> name.asText().equals(member.getKey()));
+            ApiCase using =
+                    ApiCases.firstUsing(handwritten, call, sent -> sent.body().contains("\"" + member.getKey() + "\""));
             return Stream.concat(
                     Stream.of(without(call, body, member.getKey(), needed)),
-                    values(call, body, member.getKey(), member.getValue()));
+                    values(using, read(using.call().body()), member.getKey(), member.getValue()));
         });
         return Stream.concat(others, members);
     }

@@ -58,7 +58,7 @@ class ListsTest {
             String mine = running.get("/v1/me/likes?user=u1&cursor=" + forged("likes of u1", bytes))
                     .body();
             assertThat(TestJson.at(mine, "field")).as(position).isEqualTo("cursor");
-            int likers = running.get("/v1/posts/p/likers?user=x&cursor=" + forged("likers p", bytes))
+            int likers = running.get("/v1/posts/p/likers?user=x&cursor=" + forged("users in likes of p", bytes))
                     .statusCode();
             assertThat(likers).as(position).isIn(200, 400);
         }

@@ -18,27 +18,18 @@ import java.util.stream.Stream;
 final class ParameterBoundaryCases {
     private static final String SESSION = "Likewise-Session";
     /** Invalid values that cannot be derived from the bounds of a schema. */
-    private static final Map<String, String> INVALID = Map.of(
-            "path post",
-            "%00",
-            "path user",
-            "%01",
-            "path id",
-            "x",
-            "path reaction",
-            "x",
-            "query cursor",
-            "x",
-            "query not_before",
-            "x",
-            "query after",
-            "x",
-            "header Idempotency-Key",
-            "k".repeat(129),
-            "header Likewise-Tap-Time",
-            "0",
-            "header " + SESSION,
-            "AAAA");
+    private static final Map<String, String> INVALID = Map.ofEntries(
+            Map.entry("path post", "%00"),
+            Map.entry("path user", "%01"),
+            Map.entry("path id", "x"),
+            Map.entry("path reaction", "x"),
+            Map.entry("query cursor", "x"),
+            Map.entry("query not_before", "x"),
+            Map.entry("query after", "x"),
+            Map.entry("header Idempotency-Key", "k".repeat(129)),
+            Map.entry("header Likewise-Tap-Time", "0"),
+            Map.entry("header " + SESSION, "AAAA"),
+            Map.entry("path relation", "Shares"));
     /** These parameters have no invalid value, or the server ignores one. The handwritten cases cover their effects. */
     private static final List<String> NEVER_INVALID = List.of(
             "header Prefer",
@@ -57,19 +48,24 @@ final class ParameterBoundaryCases {
     }
 
     /**
-     * @param cases the handwritten cases; the first of each operation succeeds and uses all its parameters
+     * @param cases the handwritten cases; the first of each operation succeeds
      */
     static Stream<ApiCase> of(ApiDocument document, List<ApiCase> cases) {
         Map<String, ApiCase> firsts = ApiCases.firstByOperation(cases);
         ParameterBoundaryCases wrong = new ParameterBoundaryCases(document);
         return document.operations().stream()
                 .filter(operation -> firsts.containsKey(operation.name()))
-                .flatMap(operation -> wrong.of(operation, firsts.get(operation.name())));
+                .flatMap(operation -> wrong.of(operation, firsts.get(operation.name()), cases));
     }
 
-    private Stream<ApiCase> of(Operation operation, ApiCase call) {
+    private Stream<ApiCase> of(Operation operation, ApiCase first, List<ApiCase> handwritten) {
         List<ApiCase> cases = new ArrayList<>();
         for (Parameter parameter : operation.parameters()) {
+            ApiCase call = ApiCases.firstUsing(
+                    handwritten,
+                    first,
+                    sent -> !parameter.in().equals("query")
+                            || sent.target().matches(".*[?&]" + parameter.name() + "=.*"));
             wrong(parameter)
                     .forEach((why, value) -> cases.add(
                             refused(parameter, set(call.named(parameter.name() + ": " + why), parameter, value))));

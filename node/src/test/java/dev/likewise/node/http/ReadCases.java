@@ -20,7 +20,7 @@ final class ReadCases {
     private static final String SESSION = "Likewise-Session";
     private static final String WITH_ALL = "with=reactions,comments,relations,viewers";
     /** The cursors that continue the lists of {@link NodeFixtures#likedByThree} after u1 and after p2. */
-    private static final String LIKERS_CURSOR = "AXUxLMuL3dn6PNo";
+    private static final String LIKERS_CURSOR = new Cursor("test").encode("users in likes of p1", Ids.utf8("u1"));
 
     private static final String LIKES_CURSOR = "ATBRIMDyABAAcDK7c3GUHqopXA";
 
@@ -85,6 +85,7 @@ final class ReadCases {
                 mine.named("counts with samples")
                         .to("/v1/likes?posts=p1,p2&user=u1&with=sample&follows=u2")
                         .after(NodeFixtures::likedByThree),
+                forUser(lookup.named("a lookup with reactions").to("/v1/likes:lookup?user=u1&with=reactions")),
                 lookup.named("a lookup with samples")
                         .to("/v1/likes:lookup?with=sample")
                         .sendingJson("{\"posts\":[\"p1\"],\"follows\":[\"u2\"]}")
@@ -93,7 +94,6 @@ final class ReadCases {
                 counts.named("hidden counts").after(NodeFixtures::hidden),
                 mine.named("counts for a user who hides them").after(NodeFixtures::hiddenByViewer),
                 mine.named("counts at a node that is behind the session").with(SESSION, NodeFixtures.AHEAD),
-                forUser(lookup.named("a lookup with reactions").to("/v1/likes:lookup?user=u1&with=reactions")),
                 forUser(lookup.named("a lookup for a user").to("/v1/likes:lookup?user=u1"))
                         .after(NodeFixtures::liked),
                 lookup,

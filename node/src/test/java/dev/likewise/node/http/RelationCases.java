@@ -52,6 +52,15 @@ final class RelationCases {
                 put.gives(201),
                 delete,
                 put.named("a repeated share").after(RelationCases::twoShares),
+                put.named("a replayed share")
+                        .after(running ->
+                                running.call("PUT", running.uri(put.call().target()), "", "Idempotency-Key", "k"))
+                        .after(RelationCases::twoShares)
+                        .gives(201),
+                ofShares("PUT", template, "")
+                        .named("a late share")
+                        .after(RelationCases::twoShares)
+                        .with("Likewise-Tap-Age", "60000"),
                 in("saves", put).gives(201),
                 put.named("a share with a hidden count")
                         .after(NodeFixtures::hidden)
@@ -78,7 +87,10 @@ final class RelationCases {
                         call,
                         call.named("two shares").after(RelationCases::twoShares),
                         call.named("hidden shares").after(NodeFixtures::hidden).after(NodeFixtures::hiddenByViewer),
-                        in("unknown", call).refused(404, "not-found")));
+                        in("unknown", call).refused(404, "not-found")))
+                // A stream has no event for a hidden count.
+                .filter(call -> !(call.name().equals("hidden shares")
+                        && call.operation().endsWith("/stream")));
         return Stream.concat(Stream.of(ApiCase.of("the relations", "GET", "/v1/relations", "/v1/relations")), reads)
                 .toList();
     }

@@ -37,11 +37,11 @@ public final class Relations {
         return Optional.ofNullable(byName.get(name)).map(RelationDeclaration::relation);
     }
 
-    /** @throws ServiceException 404 if no relation has this name */
+    /** @throws ServiceException 400 if this cannot be a name, or 404 if no relation has it */
     public Relation require(String name) {
         return find(name)
                 .orElseThrow(() -> ServiceException.field(
-                        ErrorCode.NOT_FOUND,
+                        Relation.NAME.matcher(name).matches() ? ErrorCode.NOT_FOUND : ErrorCode.BAD_REQUEST,
                         FIELD,
                         "relation: not declared (expected: " + String.join(", ", byName.keySet())
                                 + "; operators add others with --relation NAME)"));

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -223,7 +224,9 @@ class RelationsTest {
                 plain.send(query).expect("-NOPERM the token lacks the scope relations:read");
                 scoped.send(query).expect(":1");
             }
-            assertThat(plain.send("SADD ~folows:x u0").line()).startsWith("-ERR relation: not declared");
+            assertThat(plain.send("SADD ~folows:x u0").line())
+                    .startsWith("-ERR")
+                    .contains("relation: not declared");
             assertThat(plain.send("SUBSCRIBE mutes:x").line()).startsWith("-ERR no such channel");
         }
     }
@@ -243,7 +246,7 @@ class RelationsTest {
 
     @Test
     void socketPushesCountsOfTargetsAndHidesThemWithTheirPost() {
-        StringBuffer received = new StringBuffer();
+        List<String> received = new CopyOnWriteArrayList<>();
         WebSocket socket = HttpClient.newHttpClient()
                 .newWebSocketBuilder()
                 .subprotocols("likewise.v1", "likewise.anonymous")
@@ -252,7 +255,7 @@ class RelationsTest {
                         new WebSocket.Listener() {
                             @Override
                             public CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
-                                received.append(text);
+                                received.add(text.toString());
                                 from.request(1);
                                 return null;
                             }
@@ -268,12 +271,12 @@ class RelationsTest {
                                 true)
                         .join();
             }
-            eventually(() -> assertThat(received.toString())
+            eventually(() -> assertThat(String.join("", received))
                     .contains(follows + "\"count\":0", shares + "\"count\":0", "saves are private"));
             IntStream.range(0, 8).forEach(i -> add(site.as(node, "u" + i), "follows", star));
-            eventually(() -> assertThat(received.toString()).contains(follows + "\"count\":8"));
+            eventually(() -> assertThat(String.join("", received)).contains(follows + "\"count\":8"));
             hideCounts(star);
-            eventually(() -> assertThat(received.toString()).contains(shares + "\"hidden\":true"));
+            eventually(() -> assertThat(String.join("", received)).contains(shares + "\"hidden\":true"));
         } finally {
             socket.abort();
         }

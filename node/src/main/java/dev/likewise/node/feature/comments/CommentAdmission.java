@@ -27,7 +27,6 @@ import java.util.function.Supplier;
  * Decides whether a user may comment, based on rate limits, the post's policy and the filter hook.
  */
 final class CommentAdmission {
-
     private final FilterHook filter;
     private final ObjIntConsumer<String> userLimit;
     private final ObjIntConsumer<Request> addressLimit;

@@ -1,7 +1,10 @@
 package dev.likewise.node.feature.sample;
 
+import dev.likewise.crdt.SubjectHash;
+import dev.likewise.replication.store.ElementRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.stream.IntStream;
 
 /**
@@ -33,6 +36,25 @@ final class Follows {
 
     static String encode(List<String> distinctUsers) {
         return String.join(String.valueOf(SEPARATOR), distinctUsers);
+    }
+
+    /** Encodes rows of the relation. The store orders those of the same time, as in an import, by user id, which this undoes. */
+    static String newestFirst(List<ElementRow> rows) {
+        List<ElementRow> sorted = new ArrayList<>(rows);
+        sorted.sort((a, b) -> {
+            int byTime = b.time().compareTo(a.time());
+            return byTime != 0 ? byTime : Long.compare(tieBreaker(a), tieBreaker(b));
+        });
+        StringJoiner users = new StringJoiner(String.valueOf(SEPARATOR));
+        for (ElementRow row : sorted) {
+            users.add(row.subject().id());
+        }
+        return users.toString();
+    }
+
+    private static long tieBreaker(ElementRow row) {
+        return SubjectHash.mix(
+                31L * row.subject().id().hashCode() + row.element().hashCode());
     }
 
     /** Returns the first {@code max} of them who are among the likers. */

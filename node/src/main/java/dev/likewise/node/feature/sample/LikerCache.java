@@ -6,18 +6,15 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.telemetry.CacheCounters;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.work.Worker;
-import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.StoreException;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
@@ -169,15 +166,7 @@ final class LikerCache implements CountWatch, AutoCloseable {
         if (cached.users != null) {
             return cached.users;
         }
-        // The store orders follows of the same time, as in an import, by user id.
-        String users =
-                Follows.encode(reader.rowsOf(viewer, followRelation.get(), Optional.empty(), Follows.MAX).stream()
-                        .sorted(Comparator.comparing(ElementRow::time)
-                                .reversed()
-                                .thenComparingLong(row ->
-                                        SubjectHash.mix(31L * row.subject().id().hashCode() + viewer.hashCode())))
-                        .map(row -> row.subject().id())
-                        .toList());
+        String users = Follows.newestFirst(reader.rowsOf(viewer, followRelation.get(), Optional.empty(), Follows.MAX));
         viewers.asMap().replace(viewer, cached, new Viewer(users));
         return users;
     }

@@ -11,7 +11,6 @@ import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.LikerSample;
 import dev.likewise.node.feature.likes.Pages.UserEntry;
 import dev.likewise.node.feature.likes.PostExtra;
-import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.JsonBytes;
@@ -60,12 +59,10 @@ public final class SampleExtra implements LikerSample {
     }
 
     /** Returns the relation that says who follows whom, if the operator has declared it. */
-    static Optional<Relation> followRelation(Services services) {
-        return services.settings().relations().declared().stream()
-                .filter(declared -> declared.name().equals(RelationDeclaration.FOLLOWS))
-                .map(RelationDeclaration::relation)
-                .filter(relation -> relation.subject() == Relation.IdType.USER)
-                .findFirst();
+    static Optional<Relation> followRelation(LikeServices likes) {
+        return likes.relations()
+                .find(RelationDeclaration.FOLLOWS)
+                .filter(relation -> relation.subject() == Relation.IdType.USER);
     }
 
     /** Returns an empty sample for each post. */
@@ -117,9 +114,7 @@ public final class SampleExtra implements LikerSample {
                 SampleQuery.newBuilder().setViewer(user).setFollowsApplyToHidden(hasScope || follows.isEmpty());
         if (mayList && follows.isPresent()) {
             query.setFollows(Follows.encode(follows.get()));
-        } else if (!mayList
-                || user.isEmpty()
-                || followRelation(likes.services()).isEmpty()) {
+        } else if (!mayList || user.isEmpty() || followRelation(likes).isEmpty()) {
             query.setFollows("");
         }
         return new SampleExtra(likes, source, query.build());

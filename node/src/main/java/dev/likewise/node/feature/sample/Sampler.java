@@ -2,9 +2,9 @@ package dev.likewise.node.feature.sample;
 
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.node.feature.likes.Blocks;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.replication.proto.SampleQuery;
@@ -132,8 +132,7 @@ final class Sampler {
             }
         }
         if (hidden) {
-            // A short sample would be the count. So would one that is refilled while the viewer blocks liker after
-            // liker.
+            // A short sample would reveal the count, as would refilling it after each of the viewer's blocks.
             boolean isShort = sample.size() < SIZE;
             sample.removeIf(liker -> isShort || blocks(query.getViewer(), liker));
         }
@@ -141,8 +140,6 @@ final class Sampler {
     }
 
     private boolean blocks(String user, Liker liker) {
-        return !user.isEmpty()
-                && reader.register(new RegisterKey(new Subject(Relation.BLOCKS, user), liker.user()))
-                        .present();
+        return !user.isEmpty() && Blocks.exists(reader, user, liker.user());
     }
 }

@@ -12,7 +12,11 @@ final class ByteReader {
     private final ByteBuffer bytes;
 
     ByteReader(byte[] bytes) {
-        this.bytes = ByteBuffer.wrap(bytes);
+        this(bytes, 0);
+    }
+
+    ByteReader(byte[] bytes, int offset) {
+        this.bytes = ByteBuffer.wrap(bytes).position(offset);
     }
 
     int u8() {
@@ -98,11 +102,12 @@ final class ByteReader {
     }
 
     private int idLength() {
-        int length = 0;
-        while (length < bytes.remaining() && bytes.get(bytes.position() + length) != 0) {
-            length++;
+        byte[] array = bytes.array();
+        int end = bytes.position();
+        while (end < array.length && array[end] != 0) {
+            end++;
         }
-        return length;
+        return end - bytes.position();
     }
 
     /** Reads all remaining bytes as an ID. */
@@ -112,21 +117,24 @@ final class ByteReader {
 
     private String utf8(int length) {
         require(length);
-        ByteBuffer slice = bytes.slice(bytes.position(), length);
-        bytes.position(bytes.position() + length);
-        if (isAscii(slice)) {
-            return new String(slice.array(), slice.arrayOffset(), length, StandardCharsets.ISO_8859_1);
+        int start = bytes.position();
+        bytes.position(start + length);
+        if (isAscii(bytes.array(), start, start + length)) {
+            return new String(bytes.array(), start, length, StandardCharsets.ISO_8859_1);
         }
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(slice).toString();
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(bytes.slice(start, length))
+                    .toString();
         } catch (CharacterCodingException e) {
             throw new IllegalArgumentException("not UTF-8 before byte " + bytes.position(), e);
         }
     }
 
-    private static boolean isAscii(ByteBuffer slice) {
-        for (int i = 0; i < slice.limit(); i++) {
-            if (slice.get(i) < 0) {
+    private static boolean isAscii(byte[] array, int from, int to) {
+        for (int i = from; i < to; i++) {
+            if (array[i] < 0) {
                 return false;
             }
         }

@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -319,15 +320,24 @@ final class Database implements Wal, AutoCloseable {
      * @param bypassCache whether to keep the scanned blocks out of the block cache
      */
     void scan(Family family, byte[] from, byte[] to, boolean bypassCache, RowVisitor visitor) {
-        scan(family, new Range(from, to, false), bypassCache, visitor);
+        scan(family, new Range(from, to, false), bypassCache, withValues(visitor));
+    }
+
+    /** As {@link #scan}, but saves the native call that reads each value. */
+    void scanKeys(Family family, byte[] from, byte[] to, boolean bypassCache, Predicate<byte[]> visitor) {
+        scan(family, new Range(from, to, false), bypassCache, row -> visitor.test(row.key()));
     }
 
     /** As {@link #scan}, from the last row before {@code to} down to {@code from}. */
     void scanBackwards(Family family, byte[] from, byte[] to, RowVisitor visitor) {
-        scan(family, new Range(from, to, true), false, visitor);
+        scan(family, new Range(from, to, true), false, withValues(visitor));
     }
 
-    private void scan(Family family, Range range, boolean bypassCache, RowVisitor visitor) {
+    private static Predicate<RowCursor> withValues(RowVisitor visitor) {
+        return row -> visitor.visit(row.key(), row.value());
+    }
+
+    private void scan(Family family, Range range, boolean bypassCache, Predicate<RowCursor> visitor) {
         List<Overlay> layers;
         Tables.Cursor stored;
         // The lock ensures that the tables contain nothing newer than these overlays.
@@ -338,7 +348,8 @@ final class Database implements Wal, AutoCloseable {
         visit(stored, layers, family, range, visitor);
     }
 
-    private void visit(Tables.Cursor stored, List<Overlay> layers, Family family, Range range, RowVisitor visitor) {
+    private void visit(
+            Tables.Cursor stored, List<Overlay> layers, Family family, Range range, Predicate<RowCursor> visitor) {
         try (stored) {
             RowCursor rows = stored;
             for (Overlay layer : layers) {
@@ -346,7 +357,7 @@ final class Database implements Wal, AutoCloseable {
                     rows = run.over(rows, range);
                 }
             }
-            for (rows.seek(range.start()); rows.key() != null && visitor.visit(rows.key(), rows.value()); rows.next()) {
+            for (rows.seek(range.start()); rows.key() != null && visitor.test(rows); rows.next()) {
                 requireOpen();
             }
         }
@@ -425,7 +436,7 @@ final class Database implements Wal, AutoCloseable {
         void scan(Family family, byte[] from, byte[] to, RowVisitor visitor) {
             View current = currentView();
             Range range = new Range(from, to, false);
-            visit(current.stored().cursor(family, range), current.layers(), family, range, visitor);
+            visit(current.stored().cursor(family, range), current.layers(), family, range, withValues(visitor));
         }
 
         /** As {@link Database#requireOpen}, for this snapshot. */

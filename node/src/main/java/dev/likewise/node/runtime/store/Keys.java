@@ -138,8 +138,11 @@ final class Keys {
     /** Decodes a key of {@code elements}. */
     static ElementRow elementRow(byte[] key) {
         ByteReader in = new ByteReader(key);
-        String element = in.terminatedId();
-        Relation relation = relation(in);
+        return elementRow(in.terminatedId(), relation(in), in);
+    }
+
+    /** Decodes the rest of a key of {@code elements}, after its {@link #elementList} prefix. */
+    static ElementRow elementRow(String element, Relation relation, ByteReader in) {
         HybridTimestamp time = new HybridTimestamp(~in.u64());
         if (!in.hasTerminatedId()) {
             return new ElementRow(element, time, new Subject(relation, in.lastId()));

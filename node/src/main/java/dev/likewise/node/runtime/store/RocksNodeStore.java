@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -313,23 +314,33 @@ public final class RocksNodeStore implements EngineStore {
 
     @Override
     public List<ElementRow> elementRows(Optional<ElementRow> after, int limit) {
-        return elementRows(new byte[0], Keys.BEYOND_ELEMENTS, after, true, limit);
+        return elementRows(new byte[0], Keys.BEYOND_ELEMENTS, after, true, limit, Keys::elementRow);
     }
 
     @Override
     public List<ElementRow> elementRows(String element, Relation relation, Optional<ElementRow> after, int limit) {
         byte[] list = Keys.elementList(Keys.buffer(), element, relation).toBytes();
-        return elementRows(list, Keys.after(list), after, false, limit);
+        return elementRows(
+                list,
+                Keys.after(list),
+                after,
+                false,
+                limit,
+                key -> Keys.elementRow(element, relation, new ByteReader(key, list.length)));
     }
 
     private List<ElementRow> elementRows(
-            byte[] first, byte[] end, Optional<ElementRow> after, boolean bypassCache, int limit) {
+            byte[] first,
+            byte[] end,
+            Optional<ElementRow> after,
+            boolean bypassCache,
+            int limit,
+            Function<byte[], ElementRow> decoder) {
         byte[] from =
                 after.map(row -> Keys.next(Keys.elementRow(Keys.buffer(), row))).orElse(first);
         List<ElementRow> rows = new ArrayList<>();
-        database.scan(Family.ELEMENTS, from, end, bypassCache, (key, value) -> {
-            damage.decodeOrSkip(Family.ELEMENTS, key, () -> Keys.elementRow(key))
-                    .ifPresent(rows::add);
+        database.scanKeys(Family.ELEMENTS, from, end, bypassCache, key -> {
+            damage.decodeOrSkip(Family.ELEMENTS, key, () -> decoder.apply(key)).ifPresent(rows::add);
             return rows.size() < limit;
         });
         return rows;

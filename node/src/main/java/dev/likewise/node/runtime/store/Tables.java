@@ -221,6 +221,7 @@ final class Tables implements AutoCloseable {
         private final boolean descending;
         private final NativeStack owned = new NativeStack();
         private final RocksIterator rows;
+        private final byte[] keyBuffer = new byte[2 * Keys.CAPACITY];
         private byte[] key;
 
         private Cursor(Family family, RowCursor.Range range, Supplier<ReadOptions> options) {
@@ -258,8 +259,14 @@ final class Tables implements AutoCloseable {
             moved();
         }
 
+        /** Allocating an array in native code costs more than copying it here. */
+        private byte[] readKey() {
+            int length = rows.key(keyBuffer);
+            return length <= keyBuffer.length ? Arrays.copyOf(keyBuffer, length) : rows.key();
+        }
+
         private void moved() {
-            key = rows.isValid() ? rows.key() : null;
+            key = rows.isValid() ? readKey() : null;
             if (key == null) {
                 try {
                     rows.status();

@@ -173,7 +173,7 @@ export const words: Words;
 export interface ButtonOptions extends Partial<Words> {
   /** The name of the element. Default: `like-button`. */
   name?: string;
-  nameOf?: NameOf;
+  nameOf?: (user: string) => ReturnType<NameOf> | Promise<ReturnType<NameOf>>;
   reactionWords?: Partial<ReactionWords>;
 }
 

@@ -2,7 +2,7 @@
 // an element appears. User content reaches the page only as text nodes.
 
 import { Comment, TEXT_BYTES } from './comment.js';
-import { displayForm } from './display.js';
+import { displayForm, syncNames } from './display.js';
 import { STYLE, WORDS } from './theme.js';
 import { arrange, fire, h, internalsOf, sheetOf, write } from './shared.js';
 import { makeForm, RequestError, Requests } from './compose.js';
@@ -39,7 +39,7 @@ class CommentList {
   #changesInFlight = 0; // the number of the user's changes in flight
   #changeVersion = 0; // incremented for each change by the user, which an earlier read may not include
   #lastElementId = 0;
-  #asyncNames = new Map(); // the names that `nameOf` returned asynchronously
+  #names = syncNames((user) => this.#options.nameOf?.(user), () => this.#schedule('draw', 0, () => this.#render()));
   #timers = {};
   #cleanups = []; // null when the list has stopped
   #parts;
@@ -116,14 +116,7 @@ class CommentList {
 
   /** Returns a user's display name. An asynchronous name is requested once, and the id is shown until it arrives. */
   nameOf(user) {
-    const name = this.#asyncNames.has(user) ? this.#asyncNames.get(user) : this.#options.nameOf?.(user);
-    if (!name?.then) return name || user;
-    this.#asyncNames.set(user, null);
-    name.then((found) => {
-      this.#asyncNames.set(user, found);
-      this.#schedule('draw', 0, () => this.#render());
-    }, () => {});
-    return user;
+    return this.#names(user) || user;
   }
 
   /** Returns a unique id for an element. */

@@ -1,6 +1,6 @@
 // The custom elements `<like-button>` and `<comment-list>`. The code for reactions and comments loads on demand.
 
-import { displayForm, showCount } from './display.js';
+import { displayForm, showCount, syncNames } from './display.js';
 
 /** The strings of a button, each computed from a state. A page overrides them for other languages. */
 export const words = {
@@ -131,8 +131,11 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
       if (detail) element.dispatchEvent(new CustomEvent('likewise-refused', { bubbles: true, composed: true, detail }));
     });
     return (post, client, options) => {
-      const textOf = (what, state) => (options[what] ?? words[what])(state, options.nameOf);
+      let current = null;
+      const nameOf = syncNames(options.nameOf, () => current && show(current));
+      const textOf = (what, state) => (options[what] ?? words[what])(state, nameOf);
       const show = (state) => {
+        current = state;
         const ownLabel = element.getAttribute('label');
         button.setAttribute('aria-pressed', state.liked);
         // The name must contain the visible text (WCAG 2.5.3), but a screen reader announces each change while focused.
@@ -147,7 +150,9 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
           if (part.textContent !== text) part.textContent = text;
         }
       };
-      const stops = [client.watch(post, show, { likers: element.hasAttribute('likers') }), client.observe(element, post)];
+      const likers = element.hasAttribute('likers');
+      if (likers && !options.nameOf && !options.likedBy) console.warn('likewise: the attribute `likers` needs the option `nameOf`');
+      const stops = [client.watch(post, show, { likers }), client.observe(element, post), () => { current = null; }];
       if (element.hasAttribute('reactions')) {
         stops.push(attach(import('./reactions.js'), element, post, client, options, textOf));
       }

@@ -3,7 +3,11 @@
 import { RequestError, Requests } from './compose.js';
 import { internalsOf, Toggle } from './shared.js';
 
-const encode = encodeURIComponent;
+/** Encodes an id for a path. Any other value would silently become an id such as "undefined". */
+function encode(id) {
+  if (id !== '' && ['string', 'number', 'bigint'].includes(typeof id)) return encodeURIComponent(id);
+  throw new TypeError('likewise: expected an id, which is a non-empty string or a number');
+}
 
 /** One relation, as the client's user sees it. Each method resolves to a response body or rejects with a RequestError. */
 export class Relation {
@@ -18,27 +22,29 @@ export class Relation {
     this.#name = encode(name);
   }
 
-  add(target) {
-    return this.#write(String(target), true);
+  async add(target) {
+    return this.#write(encode(target), true);
   }
 
-  remove(target) {
-    return this.#write(String(target), false);
+  async remove(target) {
+    return this.#write(encode(target), false);
   }
 
-  get(target) {
+  async get(target) {
     return this.#read(`/v1/relations/${this.#name}/${encode(target)}`, 'target');
   }
 
-  users(target, page) {
+  async users(target, page) {
     return this.#read(`/v1/relations/${this.#name}/${encode(target)}/users`, 'users', page);
   }
 
-  targets({ user, ...page } = {}) {
+  async targets(options = {}) {
+    if (typeof options !== 'object') throw new TypeError('likewise: expected options, as in targets({ user })');
+    const { user, ...page } = options;
     return this.#read(`/v1/${user === undefined ? 'me' : `users/${encode(user)}`}/relations/${this.#name}`, 'targets', page);
   }
 
-  countTargets(user) {
+  async countTargets(user) {
     return this.#read(`/v1/users/${encode(user)}/relations/${this.#name}/count`);
   }
 
@@ -47,13 +53,13 @@ export class Relation {
     return this.#requests.call('GET', query ? `${path}?${query}` : path, { expects });
   }
 
-  /** Overlapping writes to a target are sent in turn, and all settle with the outcome of the last one. */
+  /** Overlapping writes to an encoded target are sent in turn, and all settle with the outcome of the last one. */
   #write(target, isActive) {
     if (!this.#writes.has(target)) {
       const write = {};
       write.settled = new Promise((resolve, reject) => {
         let settle;
-        write.toggle = new Toggle(this.#internals, null, `/v1/me/relations/${this.#name}/${encode(target)}`, {
+        write.toggle = new Toggle(this.#internals, null, `/v1/me/relations/${this.#name}/${target}`, {
           isValid: ({ active }) => typeof active === 'boolean',
           accepted: (body) => { settle = () => resolve(body); },
           refused: (problem) => { settle = () => reject(new RequestError(problem)); },

@@ -35,6 +35,15 @@ export const tests = {
     equal(await follows.get('ann').catch((e) => e.problem.status), 404);
   },
 
+  async 'a missing or malformed id is rejected without a request'() {
+    const { net, serve, follows } = await following();
+    net.rules.push(serve);
+    const calls = [follows.add(), follows.remove({ id: 1 }), follows.get(''), follows.users(null), follows.targets('bob'), follows.countTargets()];
+    equal((await Promise.allSettled(calls)).map(({ reason }) => reason?.name), calls.map(() => 'TypeError'));
+    equal(net.requests, []);
+    equal((await follows.add(0)).active, true);
+  },
+
   async 'reads encode ids and pass on the cursor'() {
     const { net, serve, follows } = await following();
     net.rules.push(serve);

@@ -178,6 +178,19 @@ export const tests = {
     equal(part(all, 'liked-by'), 'Liked by you, Alice and 4,201 others');
   },
 
+  async asynchronousNameIsRequestedOnceAndShownWhenItArrives() {
+    const pending = [];
+    const all = await button({ p: 2 }, { nameOf: () => new Promise((resolve) => { pending.push(resolve); }) });
+    const p = { count: 2, liked: false, sample: [{ user: 'u8' }] };
+    all.net.rules.push(({ search }) => search === '?with=sample' && response(200, { posts: { p } }));
+    all.host.setAttribute('likers', '');
+    await all.clock.advance(100_000);
+    equal(part(all, 'liked-by'), '');
+    pending[0]('Alice');
+    await all.clock.advance(1);
+    equal([part(all, 'liked-by'), pending.length], ['Liked by Alice and 1 other', 1]);
+  },
+
   async likersOfAPageTakeOneRequestForFiftyPosts() {
     const { client, clock, net } = world({ follows: ['ann', 7] });
     for (let i = 0; i < 60; i++) client.watch(`p${i}`, () => {}, { likers: true });

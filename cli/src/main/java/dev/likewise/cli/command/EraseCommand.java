@@ -170,7 +170,8 @@ public final class EraseCommand extends ClientCommand {
     }
 
     private static boolean isUnknown(ErasureProgress progress) {
-        return progress.likes() + progress.comments() == 0 && progress.state() == ErasureState.UNKNOWN;
+        return progress.likes() + progress.comments() + progress.relations() == 0
+                && progress.state() == ErasureState.UNKNOWN;
     }
 
     @Override
@@ -186,11 +187,12 @@ public final class EraseCommand extends ClientCommand {
                 .mapToObj(i -> describeUnknown(erasures.get(i).id()))
                 .toList();
         if (!unknown.isEmpty()) {
-            output.warning("this node has no likes or comments for " + Text.count(unknown.size(), "id") + ": "
+            output.warning("this node has no likes, comments or relations for " + Text.count(unknown.size(), "id")
+                    + ": "
                     + String.join(", ", unknown.subList(0, Math.min(unknown.size(), UNKNOWN_SHOWN_MAX)))
                     + (unknown.size() > UNKNOWN_SHOWN_MAX ? " and others" : "")
-                    + ". Only likes and comments were counted; erasure also removes other data, such as"
-                    + " settings. If you expected likes or comments, check for a typo");
+                    + ". Only these were counted; erasure also removes other data, such as"
+                    + " settings. If you expected some, check for a typo");
         }
         if (confirmation.isDryRun()) {
             output.result(json(before, before, true), "would remove " + what + ", in all regions");
@@ -206,7 +208,7 @@ public final class EraseCommand extends ClientCommand {
                 .until(
                         now -> hasEnded(now)
                                 || isLost(now)
-                                || (likes(now) + comments(now) == 0
+                                || (total(now) == 0
                                         && (splitting || !now.unreachable().isEmpty())),
                         () -> submit(cells, erasures, true));
         // A replacement may have only the proof of an earlier erasure of the same id.
@@ -243,7 +245,8 @@ public final class EraseCommand extends ClientCommand {
                     one.proof(),
                     Collections.min(List.of(one.state(), other.state())),
                     one.likes() + other.likes(),
-                    one.comments() + other.comments()));
+                    one.comments() + other.comments(),
+                    one.relations() + other.relations()));
         }
         return combine(sums, List.of(a, b));
     }
@@ -284,9 +287,20 @@ public final class EraseCommand extends ClientCommand {
         return requests.erasures().stream().mapToLong(ErasureProgress::comments).sum();
     }
 
+    private static long relations(ErasureRequests requests) {
+        return requests.erasures().stream()
+                .mapToLong(ErasureProgress::relations)
+                .sum();
+    }
+
+    private static long total(ErasureRequests requests) {
+        return likes(requests) + comments(requests) + relations(requests);
+    }
+
     private static String describeData(ErasureRequests requests) {
         return Text.count(likes(requests), "like")
-                + (comments(requests) == 0 ? "" : " and " + Text.count(comments(requests), "comment"));
+                + (comments(requests) == 0 ? "" : " and " + Text.count(comments(requests), "comment"))
+                + (relations(requests) == 0 ? "" : " and " + Text.count(relations(requests), "relation"));
     }
 
     private static boolean hasEnded(ErasureRequests requests) {
@@ -312,7 +326,7 @@ public final class EraseCommand extends ClientCommand {
     private static void print(Output output, String what, ErasureRequests requests, boolean splitting, String audit) {
         if (hasEnded(requests)) {
             output.verdict(true, "removed " + what);
-        } else if (likes(requests) + comments(requests) > 0) {
+        } else if (total(requests) > 0) {
             output.verdict(
                     false, "the node is still removing " + describeData(requests) + "; it continues in the background");
         } else if (!requests.unreachable().isEmpty()) {
@@ -345,6 +359,7 @@ public final class EraseCommand extends ClientCommand {
         json.put("dry_run", dryRun);
         json.put("likes", likes(before));
         json.put("comments", comments(before));
+        json.put("relations", relations(before));
         json.put("ended", hasEnded(after));
         json.put("waiting_for", after.waitingFor());
         json.put("unreachable", after.unreachable());

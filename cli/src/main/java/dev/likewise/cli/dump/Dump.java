@@ -2,6 +2,7 @@ package dev.likewise.cli.dump;
 
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.crdt.Relation;
 import dev.likewise.node.feature.transfer.DumpLine;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +26,9 @@ public final class Dump implements AutoCloseable {
     static final int TOTALS_MAX = 1_000_000;
 
     static final String NO_LIKES = "the input has no likes: check whether the dump has failed";
+
+    /** More than a node can declare. */
+    private static final int RELATIONS_MAX = 100;
 
     private static final int SAMPLES_MAX = 5;
     private static final int SAMPLE_TOTALS_MAX = 2;
@@ -91,6 +95,7 @@ public final class Dump implements AutoCloseable {
     private final Findings findings;
     private final Map<String, Total> totals = new LinkedHashMap<>();
     private final List<DumpEntry> samples = new ArrayList<>();
+    private final Map<Relation, DumpEntry> firstOfRelation = new LinkedHashMap<>();
     private String format;
     private long direct;
     private long indexed;
@@ -173,6 +178,9 @@ public final class Dump implements AutoCloseable {
                 firstLikeWithoutAction = row.line();
             }
         }
+        if (line.relation().isNamed() && firstOfRelation.size() < RELATIONS_MAX) {
+            firstOfRelation.putIfAbsent(line.relation(), entry);
+        }
         undated += LineParser.hasDate(row) ? 0 : 1;
         if (samples.size() < SAMPLES_MAX) {
             samples.add(entry);
@@ -210,6 +218,11 @@ public final class Dump implements AutoCloseable {
                 superseded,
                 unresolved,
                 List.copyOf(samples));
+    }
+
+    /** Returns one entry of each named relation in the file. */
+    public List<DumpEntry> examplesOfRelations() {
+        return List.copyOf(firstOfRelation.values());
     }
 
     public Columns columns() {

@@ -155,8 +155,8 @@ class EraseCommandTest {
 
         assertThat(run.err())
                 .contains(
-                        "this node has no likes or comments for 1 id: 'anm'",
-                        "Only likes and comments were counted",
+                        "this node has no likes, comments or relations for 1 id: 'anm'",
+                        "Only these were counted",
                         "check for a typo");
     }
 

@@ -194,6 +194,7 @@ public final class Eraser implements Erasures {
     private ErasureRequests progress(List<Erasure> erasures) {
         PassContext node = context();
         RegisterScan scan = new RegisterScan(engine.store(), placement, node.range());
+        List<Relation> named = scan.namedRelations();
         List<ErasureProgress> all = new ArrayList<>();
         Set<ReplicaId> workers = new HashSet<>();
         for (Erasure erasure : erasures) {
@@ -207,7 +208,8 @@ public final class Eraser implements Erasures {
             if (request.present()) {
                 node.workerFor(request.stamp().replica()).ifPresent(workers::add);
             }
-            all.add(new ErasureProgress(proof, state, likes(erasure, scan), comments(erasure, scan)));
+            all.add(new ErasureProgress(
+                    proof, state, likes(erasure, scan), comments(erasure, scan), relations(erasure, named, scan)));
         }
         SortedSet<String> unreachable =
                 workers.isEmpty() ? new TreeSet<>() : node.stability().unreachable();
@@ -225,6 +227,22 @@ public final class Eraser implements Erasures {
                 ? ownReads().counterEntries(Subject.post(erasure.id())).count()
                 : scan.forEachRow(erasure.id(), Relation.LIKE, key -> {})
                         + scan.forEachRow(erasure.id(), Relation.COMMENT_LIKE, key -> {});
+    }
+
+    private long relations(Erasure erasure, List<Relation> named, RegisterScan scan) {
+        boolean isUser = erasure.kind() == ErasureKind.USER;
+        long entries = 0;
+        for (Relation relation : named) {
+            if (isUser) {
+                entries += scan.forEachRow(erasure.id(), relation, key -> {});
+            }
+            if (relation.subject() == (isUser ? Relation.IdType.USER : Relation.IdType.POST)) {
+                entries += ownReads()
+                        .storedEntries(new Subject(relation, erasure.id()))
+                        .count();
+            }
+        }
+        return entries;
     }
 
     /** Returns the number of undeleted comments and replies of a user, or of undeleted top-level comments of a post. */

@@ -68,12 +68,14 @@ public interface Erasures {
      *
      * @param likes the number of likes of the user or post that this node still has
      * @param comments the number of comments not yet deleted; for a post, only top-level comments
+     * @param relations the number of entries of named relations in which the id is the user or the target
      */
     record ErasureProgress(
             String proof,
             ErasureState state,
             long likes,
-            @Omit(when = "0") long comments) {}
+            @Omit(when = "0") long comments,
+            @Omit(when = "0") long relations) {}
 
     /**
      * The response to {@code POST /v1/admin/erasures:audit}.

@@ -235,7 +235,8 @@ public record DumpLine(
         return 1_000 + 6 * (recordKey.length() + recordValue.length());
     }
 
-    Relation relation() {
+    /** Returns the relation of the register that this line writes. */
+    public Relation relation() {
         return recordType.isEmpty()
                 ? Relation.LIKE
                 : RecordType.named(recordType, post).relation();

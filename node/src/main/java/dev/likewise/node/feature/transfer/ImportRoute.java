@@ -77,14 +77,23 @@ public record ImportRoute(
         for (DumpLine line : lines) {
             Relation relation = line.relation();
             if (relation.isNamed() && !relations.isDeclared(relation)) {
-                String target = line.post().isEmpty() ? "user" : "post";
-                throw new ServiceException(
-                        ErrorCode.BAD_REQUEST,
-                        "record_type: the relation " + relation.name() + " is not declared with " + target
-                                + "s as targets (expected: a node with --relation " + relation.name() + ":target="
-                                + target + ")");
+                throw new ServiceException(ErrorCode.BAD_REQUEST, "record_type: " + whyUndeclared(relation));
             }
         }
+    }
+
+    private String whyUndeclared(Relation relation) {
+        String name = relation.name();
+        boolean ofUsers = relation.subject() == Relation.IdType.USER;
+        if (relations.find(name).isPresent()) {
+            return "the targets of " + name
+                    + (ofUsers
+                            ? " are posts (expected: the target in the column post)"
+                            : " are users (expected: the target in the column record_key)");
+        }
+        return "the relation " + name + " is not declared (expected: a node with --relation " + name + ":target="
+                + (ofUsers ? "user" : "post") + ", or an import with --where 'record_type!="
+                + Relation.NAMED_RECORD_PREFIX + name + "')";
     }
 
     /** Rejects lines that belong to another cell. A dry run needs this too, or it would report them as missing. */

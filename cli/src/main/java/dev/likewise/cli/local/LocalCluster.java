@@ -123,16 +123,7 @@ final class LocalCluster implements AutoCloseable {
         String[] urls =
                 nodes.stream().map(node -> node.cell() + "=" + node.admin()).toArray(String[]::new);
         try {
-            // Each of these two settings is refused without the other.
-            GatewayConfig config = GatewayConfig.parse(
-                            Map.of(
-                                    "region",
-                                    List.of(region),
-                                    "auth",
-                                    List.of("none,visitor"),
-                                    "visitor-key-file",
-                                    List.of(visitorKey().toString())),
-                            Map.of())
+            GatewayConfig config = GatewayConfig.parse(Map.of("region", List.of(region)), Map.of())
                     .with("name", "gw-" + region)
                     .with("cell-url", urls)
                     .with("insecure", "" + hosts.insecure())
@@ -140,7 +131,7 @@ final class LocalCluster implements AutoCloseable {
                     .with("http", hosts.clients() + ":" + ports.http(k))
                     .with("admin", hosts.operators() + ":" + ports.admin(k))
                     .with("drain-notice", "0ms");
-            Map<String, String> shared = new TreeMap<>(settings);
+            Map<String, String> shared = settingsWithAuth();
             shared.keySet().retainAll(config.effective().keySet());
             config = config.with(shared);
             return ports.redisBase() == null ? config : config.with("redis", hosts.clients() + ":" + ports.redis(k));
@@ -197,8 +188,6 @@ final class LocalCluster implements AutoCloseable {
                             directory().resolve(data))
                     .with("bootstrap", "" + (number == 1))
                     .with("chaos", "true")
-                    .with("auth", "none,visitor")
-                    .with("visitor-key-file", visitorKey().toString())
                     .with("insecure", "" + hosts.insecure())
                     // A page under development is served from another port.
                     .with("cors-origins", "localhost")
@@ -214,10 +203,20 @@ final class LocalCluster implements AutoCloseable {
                             ports.redisBase() == null
                                     ? config
                                     : config.with("redis", hosts.clients() + ":" + ports.redis(k)))
-                    .with(settings);
+                    .with(settingsWithAuth());
         } catch (IllegalArgumentException e) {
             throw Failure.usage(e.getMessage(), e);
         }
+    }
+
+    /** Adds visitors, unless the user has chosen an {@code auth} without them, which would refuse their key. */
+    private Map<String, String> settingsWithAuth() {
+        Map<String, String> all = new TreeMap<>(settings);
+        all.putIfAbsent("auth", "none,visitor");
+        if (all.get("auth").contains("visitor")) {
+            all.computeIfAbsent("visitor-key-file", name -> visitorKey().toString());
+        }
+        return all;
     }
 
     /** One key for all nodes, so that a visitor is the same in each region. */

@@ -19,6 +19,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +58,26 @@ class DevCommandTest {
                         .asString(StandardCharsets.UTF_8)
                         .as(kind)
                         .contains("\"live-tick\":\"7s\"");
+            }
+        }
+    }
+
+    @Test
+    void setCanRequireTokensForReads(@TempDir Path dir) throws IOException {
+        Path secret = Files.writeString(dir.resolve("secret"), "0123456789abcdefghijklmnopqrstuvwxyzABCDEFG");
+        try (RunningCommand dev = new RunningCommand(
+                "dev",
+                "--port=0",
+                "--regions=us",
+                "--cells=1",
+                "--json",
+                "--set=auth=jwt",
+                "--set=jwt-secret-file=" + secret,
+                "--set=private-reads=true")) {
+            for (String kind : List.of("nodes", "gateways")) {
+                assertThat(run("count p --url " + dev.json().list(kind).get(0).text("http"))
+                                .err())
+                        .contains("401");
             }
         }
     }

@@ -7,6 +7,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -114,7 +115,7 @@ final class SettingSources {
     private String suggestionFor(String name) {
         return items.values().stream()
                 .filter(item -> isKnown(item.name()) && EditDistance.of(item.name(), name) <= 2)
-                .findFirst()
+                .min(Comparator.comparingInt(item -> EditDistance.of(item.name(), name)))
                 .map(item -> "perhaps " + item.name())
                 .orElse("one of docs/reference/configuration.md");
     }

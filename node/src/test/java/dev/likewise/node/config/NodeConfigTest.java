@@ -128,6 +128,7 @@ class NodeConfigTest {
                     gossip-tls-cert-file | /c.pem | gossip-tls-cert-file: /c.pem (expected: with gossip-tls-key-file)
                     gossip-tls-ca-file | /a.pem | gossip-tls-ca-file: /a.pem (expected: with gossip-tls-cert-file)
                     shard | 4 | setting 'shard' in --shard is not known (expected: perhaps shards)
+                    relations | follows | setting 'relations' in --relations is not known (expected: perhaps relation)
                     colour | red | setting 'colour' in --colour is not known (expected: one of docs/reference/configuration.md)
                     config | missing.properties | config: 'missing.properties' cannot be read, as there is no such file (expected: a properties file)
                     """)

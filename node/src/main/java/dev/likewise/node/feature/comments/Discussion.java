@@ -247,7 +247,12 @@ public final class Discussion {
                         author().stream(),
                         parents.filter(row -> row.status() != CommentStatus.DELETED)
                                 .map(row -> row.comment().author()))
-                .anyMatch(addressee -> Blocks.exists(reader, addressee, viewer));
+                .anyMatch(this::isViewerBlockedBy);
+    }
+
+    /** Returns whether a user's block restricts what the viewer writes here. Nobody can silence the post's author. */
+    boolean isViewerBlockedBy(String user) {
+        return Blocks.exists(reader, user, viewer) && !isViewerPostAuthor();
     }
 
     private Optional<CommentRow> replyIn(Subject thread, String id) {

@@ -26,6 +26,7 @@ import dev.likewise.node.json.JsonObject;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -80,11 +81,22 @@ public final class GatewayComments implements Feature, Route, PostExtra {
         likes.reader().run(responder, reader -> {
             ForwardedRead.Builder call =
                     request.toCell(rates.clientOf(request)).setHidesCounts(reader.hidesAllCounts(user));
+            followedAuthor(request, reader).ifPresent(author -> call.addScopes(WriteRoutes.FOLLOWER_SCOPE + author));
             CompletableFuture<Response> response = request.isSafe()
                     ? callFirstCell(user, call).thenApply(Response::of)
                     : cells.withMap(map -> cells.requestWrite(map.cellOf(0), user, call.build(), dependsOnKey));
             CellResponses.relay(response, responder);
         });
+    }
+
+    /** Returns the post's author if one of their followers adds a comment. The first cell may not have that follow. */
+    private Optional<String> followedAuthor(Request request, LikeReader reader) {
+        String user = request.caller().user();
+        boolean addsComment = !request.isSafe() && request.spec().template().equals(CommentsFeature.COMMENTS);
+        return addsComment && user != null && likes.relations().follows().isPresent()
+                ? reader.author(request.pathId("post"))
+                        .filter(author -> likes.relations().isFollower(reader, user, author))
+                : Optional.empty();
     }
 
     /** Returns whether only its idempotency record makes a retry of a write safe. Most routes ignore the key. */

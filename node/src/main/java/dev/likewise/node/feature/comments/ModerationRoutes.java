@@ -173,7 +173,7 @@ final class ModerationRoutes {
                 throw new ServiceException(
                         ErrorCode.NOT_ALLOWED, "the comment is hidden by moderation; only a moderator can publish it");
             }
-            if (row.status() != CommentStatus.VISIBLE) {
+            if (row.status().apparent() != CommentStatus.VISIBLE) {
                 CommentRequests.requireChanged(before, result);
             }
             respond(responder, discussion, row);
@@ -260,7 +260,7 @@ final class ModerationRoutes {
                             || (found.status() == CommentStatus.VISIBLE
                                     && Blocks.exists(
                                             reader, user, found.comment().author())));
-            boolean discarded = Blocks.exists(reader, row.comment().author(), user);
+            boolean discarded = discussion.isViewerBlockedBy(row.comment().author());
             CommentWrites planner = new CommentWrites(discussion);
             boolean first = !discarded && !planner.hasReported(row);
             // A discarded report still passes through the writer, so that it fails whenever a real one would.

@@ -42,6 +42,9 @@ import java.util.function.Predicate;
  * and then writes.
  */
 final class WriteRoutes {
+    /** With an author's id appended, the scope of that author's followers. */
+    static final String FOLLOWER_SCOPE = "follows:";
+
     private static final String TEXT = "text";
     private static final String PARENT = "parent";
     private static final String FOLLOWER = "follower";
@@ -129,15 +132,19 @@ final class WriteRoutes {
     }
 
     /**
-     * Returns a test of whether the user follows an author. Only the application knows that, and asserts it either as a
-     * scope in the user's token or as a flag in its own request.
+     * Returns a test of whether the user follows an author. Besides the relation, the application can assert that
+     * as a scope in the user's token, or as a flag in its own request. The test may block.
      */
     private Predicate<String> follows(Request request, JsonFields body) {
         boolean asserted = body.flag(FOLLOWER, false);
         if (asserted) {
             services.credentials().requireScope(request, PostPolicy.WRITE_SCOPE);
         }
-        return author -> asserted || request.caller().scopes().contains("follows:" + author);
+        return author -> asserted
+                || request.caller().scopes().contains(FOLLOWER_SCOPE + author)
+                || (!author.isEmpty()
+                        && likes.relations()
+                                .isFollower(likes.reader(), request.caller().user(), author));
     }
 
     /** Derives the id from the idempotency key and the time of the first attempt, which is the record's version. */

@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.likes;
 
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.IdType;
 import dev.likewise.crdt.Subject;
@@ -35,6 +36,19 @@ public final class Relations {
     /** Returns the relation with this name, or empty if it is not declared. */
     public Optional<Relation> find(String name) {
         return Optional.ofNullable(byName.get(name)).map(RelationDeclaration::relation);
+    }
+
+    /** Returns the relation that says who follows whom, if the operator has declared it. */
+    public Optional<Relation> follows() {
+        return find(RelationDeclaration.FOLLOWS).filter(relation -> relation.subject() == IdType.USER);
+    }
+
+    /** Returns whether one user follows another according to {@link #follows}. May block as the reader does. */
+    public boolean isFollower(LikeReader reader, String user, String followed) {
+        return follows()
+                .filter(relation -> reader.register(new RegisterKey(new Subject(relation, followed), user))
+                        .present())
+                .isPresent();
     }
 
     /** @throws ServiceException 400 if this cannot be a name, or 404 if no relation has it */

@@ -1,11 +1,9 @@
 package dev.likewise.node.feature.sample;
 
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.Relation;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.config.AuthSettings.LikersVisibility;
-import dev.likewise.node.config.RelationDeclaration;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.LikerSample;
@@ -58,13 +56,6 @@ public final class SampleExtra implements LikerSample {
         this.viewer = viewer;
     }
 
-    /** Returns the relation that says who follows whom, if the operator has declared it. */
-    static Optional<Relation> followRelation(LikeServices likes) {
-        return likes.relations()
-                .find(RelationDeclaration.FOLLOWS)
-                .filter(relation -> relation.subject() == Relation.IdType.USER);
-    }
-
     /** Returns an empty sample for each post. */
     static List<Optional<List<Liker>>> nobody(SampleQuery query) {
         return Collections.nCopies(query.getPostsCount(), Optional.of(List.of()));
@@ -114,7 +105,7 @@ public final class SampleExtra implements LikerSample {
                 SampleQuery.newBuilder().setViewer(user).setFollowsApplyToHidden(hasScope || follows.isEmpty());
         if (mayList && follows.isPresent()) {
             query.setFollows(Follows.encode(follows.get()));
-        } else if (!mayList || user.isEmpty() || followRelation(likes).isEmpty()) {
+        } else if (!mayList || user.isEmpty() || likes.relations().follows().isEmpty()) {
             query.setFollows("");
         }
         return new SampleExtra(likes, source, query.build());

@@ -45,7 +45,7 @@ public final class SampleFeature implements Feature, SampleExtra.SampleSource {
         Services services = likes.services();
         cache = new LikerCache(
                 likes.reader(),
-                SampleExtra.followRelation(likes),
+                likes.relations().follows(),
                 services.settings().serving().sampleCacheBytes(),
                 services.supervisor().worker("sample-scans"));
     }

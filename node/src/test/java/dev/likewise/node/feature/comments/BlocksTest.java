@@ -173,6 +173,18 @@ class BlocksTest extends SingleNodeFixture {
     }
 
     @Test
+    void commenterCannotSilenceTheAuthorOfThePost() {
+        String id = guest.comment(post, "slander");
+        block(guest, owner);
+
+        author.reply(post, id, "not true");
+
+        assertThat(textsIn(replies(reader, id))).containsExactly("not true");
+        assertThat(textsIn(replies(guest, id))).isEmpty();
+        assertThat(reportsAfter(author, id)).isOne();
+    }
+
+    @Test
     void onlyReportsAgainstTheBlockerAreDiscarded() {
         String ofBlocker = guest.comment(post, "mine");
         String ofAlice = alice.comment(post, "hers");

@@ -91,6 +91,21 @@ class ModerationTest extends SingleNodeFixture {
     }
 
     @Test
+    void followerStatusComesFromTheRelation() {
+        settings(Map.of("comments", "followers"));
+        String follow = "/v1/me/relations/follows/" + owner;
+
+        // Behind a gateway, these users are in different cells.
+        for (int i = 0; i < 8; i++) {
+            UserClient fan = site.as(node, "follower" + i);
+            fan.call("PUT", follow).is(201);
+            fan.comment(post, "x");
+            fan.call("DELETE", follow).is(200);
+            fan.tryComment(post, "x").isProblem(403, "comments-closed");
+        }
+    }
+
+    @Test
     void hiddenWordsFilterCommentsAndEditsAndEditingCannotUnhide() {
         author.call("PUT", "/v1/me/hidden-words", Map.of("words", List.of("spam")))
                 .is(200);

@@ -44,14 +44,16 @@ public final class Admission {
     private final NewPosts newPosts;
     private final FilterHook filter;
     private final Reactions reactions;
+    private final Relations relations;
     private final EnumCounters<NewPostOutcome> newPostCounters = new EnumCounters<>(NewPostOutcome.class);
     private final EnumCounters<FilterOutcome> filterCounters = new EnumCounters<>(FilterOutcome.class);
 
     /** @throws IOException if the token file of the filter hook cannot be used */
-    Admission(Services services, LikeReader reader, Reactions reactions) throws IOException {
+    Admission(Services services, LikeReader reader, Reactions reactions, Relations relations) throws IOException {
         ApiSettings settings = services.settings();
         this.reader = reader;
         this.reactions = reactions;
+        this.relations = relations;
         this.newPosts =
                 new NewPosts(settings.rates().newPosts(), services.rates(), reader, newPostCounters, services.nanos());
         this.filter = new FilterHook(
@@ -211,7 +213,12 @@ public final class Admission {
             // The route has checked that the comment exists.
             filtered.run();
         } else {
-            newPosts.admitSubject(request, key.subject(), requester, filtered);
+            newPosts.admitSubject(
+                    request,
+                    key.subject(),
+                    relations.hasPublicCount(key.subject().relation()),
+                    requester,
+                    filtered);
         }
     }
 

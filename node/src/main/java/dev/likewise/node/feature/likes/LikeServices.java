@@ -41,7 +41,7 @@ public final class LikeServices {
                 services.reads(), readRunner, services.supervisor().unreadableRows());
         reactions = new Reactions(services.settings().comments().reactionNames());
         relations = new Relations(services.settings().relations());
-        admission = new Admission(services, reader, reactions);
+        admission = new Admission(services, reader, reactions, relations);
         keys = new IdempotencyKeys(records, services.nanos());
         executor = executors.apply(this);
         taps = new TapService(services.writes(), admission, executor);

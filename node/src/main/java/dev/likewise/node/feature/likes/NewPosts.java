@@ -187,13 +187,15 @@ final class NewPosts {
     /**
      * Admits a write to a subject that is not a post and need not exist, such as a user's followers. Even a removal leaves
      * a tombstone, so the write counts as a new post unless the subject is known to have been counted before.
+     *
+     * @param isPublic whether its count is public; otherwise every write is charged, so that the limit reveals nothing
      */
-    void admitSubject(Request request, Subject subject, Requester requester, Runnable admitted) {
+    void admitSubject(Request request, Subject subject, boolean isPublic, Requester requester, Runnable admitted) {
         if (!enabled) {
             admitted.run();
             return;
         }
-        lookUp(requester, from -> from.counterEntries(subject).isEmpty(), (isNew, failure) -> {
+        lookUp(requester, from -> !isPublic || from.counterEntries(subject).isEmpty(), (isNew, failure) -> {
             if (failure != null || isNew) {
                 charge(request, List.of(subject.id()));
             }

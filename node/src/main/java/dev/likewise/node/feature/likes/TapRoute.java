@@ -102,6 +102,7 @@ public final class TapRoute implements Route {
      * @throws ServiceException if the request is not a valid tap
      */
     public Runnable prepare(Request request, Responder responder, Subject subject) {
+        rejectMethodOverride(request);
         String user = credentials.requireUser(request);
         Session session = SessionToken.of(request, user);
         TapRequest tap = new TapRequest(
@@ -173,7 +174,7 @@ public final class TapRoute implements Route {
     }
 
     /**
-     * Rejects any parameter, method override or body that could contradict the request. The method, path and headers
+     * Rejects any parameter or body that could contradict the request. The method, path and headers
      * fully describe a tap except for its reaction, so ignoring such input could do the opposite of what the client
      * meant: a POST would like the post even with {@code {"action":"unlike"}} in its body.
      */
@@ -181,16 +182,21 @@ public final class TapRoute implements Route {
         String hint =
                 like ? "this request is a like; use DELETE to unlike" : "this request is an unlike; use POST to like";
         request.query().requireOnly(request.hasPath(POST) ? USER_ONLY : USER_AND_POST, hint);
-        for (AsciiString header : METHOD_OVERRIDES) {
-            if (request.header(header) != null) {
-                throw ServiceException.field(header.toString(), header + ": not supported (" + hint + ")");
-            }
-        }
+
         if (request.body().length > 0
                 && !JsonFields.read(request.body())
                         .without(Reactions.FIELD)
                         .isWithin(Map.of("action", like ? "like" : "unlike"))) {
             throw ServiceException.field("body", "body: contradicts the request (" + hint + ")");
+        }
+    }
+
+    private static void rejectMethodOverride(Request request) {
+        for (AsciiString header : METHOD_OVERRIDES) {
+            if (request.header(header) != null) {
+                throw ServiceException.field(
+                        header.toString(), header + ": not supported (use DELETE to unlike or remove)");
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package dev.likewise.node.feature.relations;
 
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.PostExtra;
@@ -68,11 +69,18 @@ public final class RelationsFeature implements Feature {
     }
 
     private RouteSpec write(HttpMethod method) {
-        TapRoute taps = new TapRoute(likes, method.equals(HttpMethod.PUT));
+        boolean adds = method.equals(HttpMethod.PUT);
+        TapRoute taps = new TapRoute(likes, adds);
         RouteSpec spec = RouteSpec.change(
                 method, "/v1/me/relations/{relation}/{target}", resolving((relation, request, responder) -> {
                     request.query().requireOnly(Set.of("user"), "PUT adds the target, and DELETE removes it");
-                    taps.prepare(request, responder, new Subject(relation, request.pathId(TARGET)))
+                    String target = request.pathId(TARGET);
+                    if (adds
+                            && relation.subject() == Relation.IdType.USER
+                            && target.equals(request.caller().user())) {
+                        throw ServiceException.field(TARGET, "target: the caller's own id (expected: another user)");
+                    }
+                    taps.prepare(request, responder, new Subject(relation, target))
                             .run();
                 }));
         return likes.services().afterInitialSync(spec);

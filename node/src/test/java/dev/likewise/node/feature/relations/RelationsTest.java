@@ -109,6 +109,41 @@ class RelationsTest {
     }
 
     @Test
+    void usersCannotTargetThemselvesButMaySaveAPostWithTheirId() {
+        fan.call("PUT", "/v1/me/relations/follows/" + fanId).isProblem(400, "bad-request");
+
+        // An import may have stored one.
+        fan.call("DELETE", "/v1/me/relations/follows/" + fanId).is(200);
+        add(fan, "saves", fanId);
+    }
+
+    @Test
+    void methodOverrideIsRejected() {
+        fan.call("PUT", "/v1/me/relations/follows/" + star, Map.of(), "X-HTTP-Method-Override", "DELETE")
+                .isProblem(400, "bad-request");
+    }
+
+    @Test
+    void limitOnNewTargetsSparesFollowedUsersAndRevealsNoPrivateRelation(@TempDir Path dir) throws IOException {
+        try (Site limited = new Site(dir)) {
+            Node other = limited.start(
+                    "us",
+                    "us-1",
+                    config -> config.with("relation", "follows", "mutes:target=user")
+                            .with("rate-new-posts", "1")
+                            .with("rate-new-posts-burst", "2"));
+            add(limited.as(other, "ann"), "follows", "famous");
+            add(limited.as(other, "ann"), "mutes", "loud");
+            UserClient next = limited.as(other, "cy");
+
+            add(next, "follows", "famous");
+            next.call("PUT", "/v1/me/relations/follows/invented").is(429);
+            next.call("DELETE", "/v1/me/relations/mutes/quiet").is(429);
+            next.call("DELETE", "/v1/me/relations/mutes/loud").is(429);
+        }
+    }
+
+    @Test
     void targetsOfAUserAreCountedAndListedNewestFirst() {
         List.of("c", "a", "d", "b").forEach(target -> add(fan, "follows", target));
         add(fan, "mutes", "e");

@@ -4087,6 +4087,11 @@ components:
         active:
           description: Whether the user has the target.
           type: boolean
+        record_type:
+          description: >-
+            The type that such a register has in an export, for example `author` or `block`. The subject of a block
+            is the blocker.
+          type: string
         relation_id:
           description: The kind of relation that the register belongs to.
           type: integer
@@ -4717,8 +4722,8 @@ components:
           type: boolean
     Commenters:
       description: >-
-        Who may comment. A user is a follower if the token has the scope `follows:AUTHOR`, or if the request sets
-        `follower`.
+        Who may comment. A user is a follower if the relation `follows` says so, if the token has the scope
+        `follows:AUTHOR`, or if the request sets `follower`.
       type: string
       enum: ["on", "off", followers]
     DeletedThreads:
@@ -6065,6 +6070,10 @@ components:
       type: object
       required: [proof, state, likes]
       properties:
+        relations:
+          description: Entries of named relations in which the id is the user or the target. Absent if there are none.
+          type: integer
+          format: int64
         comments:
           description: >-
             Comments that are not deleted yet; of a post, only its top-level comments. Absent if there are none.

@@ -204,7 +204,16 @@ class ChangeStreamTest {
             running.like("p", "u");
 
             assertThat(next(counts::next, 1).changes()).containsExactly(Map.of("post", "p", "count", 1L));
-            assertThat(next(everything::next, 2).each("element")).contains("u");
+            assertThat(next(everything::next, 2).each("relation")).contains("shares");
+        }
+    }
+
+    @Test
+    void otherRegistersHaveTheirRecordType() {
+        try (EventWatcher everything = follow(EventWatcher.Version.HTTP_1_1, "?of=everything")) {
+            running.send("PUT", "/v1/me/blocked/tom", "ann", "");
+
+            assertThat(next(everything::next, 1).each("record_type")).containsExactly("block");
         }
     }
 

@@ -130,6 +130,9 @@ public record Change(
             json.writeStringField("user", key.element());
         } else {
             json.writeNumberField("relation_id", relation.id());
+            if (relation.recordType().isPresent()) {
+                json.writeStringField("record_type", relation.recordType().get());
+            }
             json.writeStringField("subject", key.subject().id());
             json.writeStringField("element", key.element());
         }

@@ -73,7 +73,6 @@ public record RegisterKey(Subject subject, String element) implements Comparable
     static RegisterKey readFrom(Canonical.Input in) {
         long relation = in.unsigned();
         in.require(relation >= 1 && relation <= Relation.MAX, "a relation out of range");
-
         return new RegisterKey(Subject.decode((int) relation, in.text()), Ids.check("member", in.text()));
     }
 

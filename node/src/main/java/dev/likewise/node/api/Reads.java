@@ -80,7 +80,10 @@ public interface Reads {
                     : Optional.empty();
         }
 
-        /** Returns the id of the topic that covers a subject: its post or its user, or the whole subject if it is {@link #NAMED}. */
+        /**
+         * Returns the id of the topic that covers a subject: its post or its user, or the whole subject if it is
+         * {@link #NAMED}.
+         */
         public static String idOf(Subject subject) {
             return subject.relation().isNamed() ? subject.relation().id() + " " + subject.qualifiedId() : subject.id();
         }

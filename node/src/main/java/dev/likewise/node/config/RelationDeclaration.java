@@ -21,8 +21,8 @@ public record RelationDeclaration(Relation relation, boolean publicCount, boolea
     private static final Set<String> RESERVED = Set.of("likes", "visitor");
 
     /**
-     * Parses {@code NAME[:OPTION=VALUE]...}. Without options, a relation is about posts and private, so that an omission
-     * reveals nothing. Only follows and the count of shares are public by default.
+     * Parses {@code NAME[:OPTION=VALUE]...}. Without options, a relation is about posts and private, so that an
+     * omission reveals nothing. Only follows and the count of shares are public by default.
      *
      * @throws IllegalArgumentException if the text is invalid
      */

@@ -37,8 +37,8 @@ public record RelationSettings(
     }
 
     /**
-     * Returns a new map of the values that two processes compare. Each relation has its own entry, so that one can be added
-     * in a rolling restart.
+     * Returns a new map of the values that two processes compare. Each relation has its own entry, so that one can be
+     * added in a rolling restart.
      */
     public SortedMap<String, String> shared() {
         SortedMap<String, String> shared = new TreeMap<>();

@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Publishes changed counts on the channels {@code likes:POST} and {@code RELATION:TARGET} once per tick; a tap only
- * marks its subject as changed. Unlike the live counts over HTTP, a pattern subscription covers posts that no client has
- * named. Thread-safe.
+ * marks its subject as changed. Unlike the live counts over HTTP, a pattern subscription covers posts that no client
+ * has named. Thread-safe.
  */
 final class Publisher implements CountWatch, AutoCloseable {
     private static final String PREFIX = "likes:";

@@ -42,7 +42,9 @@ final class ApiCases {
                         .anyMatch(field -> field.getKey().equals("Upgrade"));
     }
 
-    /** Returns the handwritten cases. The first case of each operation succeeds, as does the first that uses an input. */
+    /**
+     * Returns the handwritten cases. The first case of each operation succeeds, as does the first that uses an input.
+     */
     static Stream<ApiCase> handwritten() {
         return Stream.of(
                         TapCases.all(),

@@ -84,7 +84,6 @@ final class SampleWorkloads {
     }
 
     private static void importFollows(List<Nodes> cells, int viewers, int users) {
-
         IntStream.range(0, viewers).forEach(viewer -> {
             String id = Protocol.userId(viewer);
             cells.get((int) (UserRange.positionOf(id) * cells.size() / UserRange.POSITIONS))
@@ -104,7 +103,6 @@ final class SampleWorkloads {
 
     /** The settings route would also leave a tombstone for each post, which makes the plain page slower. */
     private static void importAuthors(Nodes nodes, int posts) {
-
         for (int from = 0; from < posts; from += Protocol.BATCH_TAPS) {
             nodes.importLines(IntStream.range(from, Math.min(posts, from + Protocol.BATCH_TAPS))
                     .mapToObj(post -> JsonText.of(Map.of(

@@ -185,8 +185,8 @@ final class NewPosts {
     }
 
     /**
-     * Admits a write to a subject that is not a post and need not exist, such as a user's followers. Even a removal leaves
-     * a tombstone, so the write counts as a new post unless the subject is known to have been counted before.
+     * Admits a write to a subject that is not a post and need not exist, such as a user's followers. Even a removal
+     * leaves a tombstone, so the write counts as a new post unless the subject is known to have been counted before.
      *
      * @param isPublic whether its count is public; otherwise every write is charged, so that the limit reveals nothing
      */

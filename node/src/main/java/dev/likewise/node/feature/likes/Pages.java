@@ -21,8 +21,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Paginates both directions of a relation between users and subjects, such as likes. Each method parses the request, and
- * returns a read in the sense of {@link LikeReader#runCold}. The read takes one row more than the limit to find out
+ * Paginates both directions of a relation between users and subjects, such as likes. Each method parses the request,
+ * and returns a read in the sense of {@link LikeReader#runCold}. The read takes one row more than the limit to find out
  * whether another page follows. Thread-safe.
  */
 public final class Pages {
@@ -60,7 +60,9 @@ public final class Pages {
         }
     }
 
-    /** Pages through the users of a subject, ordered by id and excluding visitors and {@linkplain Blocks blocked} users. */
+    /**
+     * Pages through the users of a subject, ordered by id and excluding visitors and {@linkplain Blocks blocked} users.
+     */
     public Function<LikeReader, Page<UserEntry>> usersOf(Request request, Subject subject) {
         int limit = Cursor.limit(request, LIMIT_DEFAULT);
         String list = "users in " + subject;
@@ -88,8 +90,8 @@ public final class Pages {
     }
 
     /**
-     * Pages through the subjects of a user, newest first. The list omits those that the session has removed. It cannot add
-     * those that only the session has, because a session holds only hashes. Another user's list is subject to the
+     * Pages through the subjects of a user, newest first. The list omits those that the session has removed. It cannot
+     * add those that only the session has, because a session holds only hashes. Another user's list is subject to the
      * viewer's blocks, whereas one's own is complete, so that every entry can be removed.
      *
      * @param entry creates an entry from the id of a subject and the time of the write

@@ -16,8 +16,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 
 /**
- * Provides {@code with=reactions}, and the routes for reactions on posts that allow several per user. Each of these is a
- * register with the same shape as a like, which PUT sets and DELETE clears.
+ * Provides {@code with=reactions}, and the routes for reactions on posts that allow several per user. Each of these is
+ * a register with the same shape as a like, which PUT sets and DELETE clears.
  */
 final class ReactionRoutes implements PostExtra {
     private static final int TYPICAL_BYTES = 256;

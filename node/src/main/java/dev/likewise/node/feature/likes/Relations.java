@@ -62,7 +62,8 @@ public final class Relations {
     }
 
     /**
-     * Returns a relation whose counts may be pushed. Subscribers share their messages, so no scope unlocks a private count.
+     * Returns a relation whose counts may be pushed. Subscribers share their messages, so no scope unlocks a private
+     * count.
      *
      * @throws ServiceException 404 if no relation has this name, or 400 if its count is private
      */

@@ -18,8 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
- * A snapshot of the likes of a post, or of a count in a named relation, which has no extras. Each wire format is encoded once and shared by all clients, as a plain array that needs
- * no reference counting. Thread-safe.
+ * A snapshot of the likes of a post, or of a count in a named relation, which has no extras. Each wire format is
+ * encoded once and shared by all clients, as a plain array that needs no reference counting. Thread-safe.
  */
 final class LiveCount {
     private static final byte[] ID = JsonBytes.ascii("id: ");

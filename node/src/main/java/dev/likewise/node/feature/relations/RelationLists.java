@@ -55,7 +55,9 @@ final class RelationLists {
         this.pages = new Pages(services);
     }
 
-    /** {@code GET /v1/relations/{relation}/{target}/users}. The list is hidden with the count, which it would reveal. */
+    /**
+     * {@code GET /v1/relations/{relation}/{target}/users}. The list is hidden with the count, which it would reveal.
+     */
     void users(Relation relation, Request request, Responder responder) {
         Subject subject = new Subject(relation, request.pathId(RelationsFeature.TARGET));
         Function<LikeReader, Page<UserEntry>> read = pages.usersOf(request, subject);

@@ -38,7 +38,10 @@ final class Follows {
         return String.join(String.valueOf(SEPARATOR), distinctUsers);
     }
 
-    /** Encodes rows of the relation. The store orders those of the same time, as in an import, by user id, which this undoes. */
+    /**
+     * Encodes rows of the relation. The store orders those of the same time, as in an import, by user id, which this
+     * undoes.
+     */
     static String newestFirst(List<ElementRow> rows) {
         List<ElementRow> sorted = new ArrayList<>(rows);
         sorted.sort((a, b) -> {

@@ -38,7 +38,9 @@ final class LikerCache implements CountWatch, AutoCloseable {
     /** Further posts advance by one page for each request until there is room. */
     private static final int BACKGROUND_SCANS_MAX = 1_000;
 
-    /** Enough for the fingerprints of 196,608 likers. Growing a larger table would noticeably stall the group commit. */
+    /**
+     * Enough for the fingerprints of 196,608 likers. Growing a larger table would noticeably stall the group commit.
+     */
     private static final int SLOTS_MAX = 1 << 18;
 
     /** The cache has room for about this many posts of any size. */

@@ -79,7 +79,10 @@ final class PostLikers {
         return post;
     }
 
-    /** Returns the newest likers that are known. Until the first scan ends, they are those who have liked since it began. */
+    /**
+     * Returns the newest likers that are known. Until the first scan ends, they are those who have liked since it
+     * began.
+     */
     synchronized List<Liker> newest(int max) {
         return summary.newest.best(max);
     }
@@ -195,7 +198,6 @@ final class PostLikers {
 
     /** Estimates its size on the heap. */
     synchronized int bytes() {
-
         return POST_BYTES + post.length() + summary.bytes() + (scan == null ? 0 : scan.found.bytes());
     }
 }

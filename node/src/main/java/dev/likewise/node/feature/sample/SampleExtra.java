@@ -88,8 +88,8 @@ public final class SampleExtra implements LikerSample {
     }
 
     /**
-     * Follows ask whether particular users like a post, so they apply only for callers who may list its likers. Those of
-     * a request can name anybody at no cost, which would let an end user add up a hidden count.
+     * Follows ask whether particular users like a post, so they apply only for callers who may list its likers. Those
+     * of a request can name anybody at no cost, which would let an end user add up a hidden count.
      */
     private SampleExtra forCaller(Caller caller, Optional<List<String>> follows) {
         LikersVisibility visibility = likes.services().settings().auth().likersVisibility();

@@ -1,7 +1,8 @@
 package dev.likewise.node.feature.sample;
 
+import com.dynatrace.hash4j.hashing.Hasher64;
+import com.dynatrace.hash4j.hashing.Hashing;
 import dev.likewise.crdt.LwwRegister;
-import dev.likewise.crdt.SubjectHash;
 import java.security.SecureRandom;
 import java.util.Arrays;
 
@@ -13,8 +14,13 @@ import java.util.Arrays;
 final class Fingerprints {
     static final int ABSENT = -1;
 
-    /** Random, so that nobody can choose an id that collides with another. */
-    private static final long SEED = new SecureRandom().nextLong();
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /**
+     * A universal hash with a secret key, so that nobody can choose an id that collides with another. A seeded hash
+     * without this guarantee, such as MurmurHash3, has collisions that do not depend on the seed.
+     */
+    private static final Hasher64 HASH = Hashing.polymurHash2_0(0, RANDOM.nextLong(), RANDOM.nextLong());
 
     // A slot is FREE, REMOVED, or a fingerprint, which is negative, with the kind in its lowest bits.
     private static final long FREE = 0;
@@ -37,22 +43,9 @@ final class Fingerprints {
         allocate(SLOTS_PER_WORD);
     }
 
+    /** Returns the fingerprint of a user id. It differs between processes. */
     static long of(String user) {
-        return of(user, 0, user.length());
-    }
-
-    /** Returns the fingerprint of the user id in {@code text[from, to)}. It differs between processes. */
-    static long of(String text, int from, int to) {
-        long hash = SEED;
-        long chars = 0;
-        for (int at = from; at < to; at++) {
-            chars = (chars << Character.SIZE) | text.charAt(at);
-            if ((at - from) % 4 == 3) {
-                hash = SubjectHash.mix(hash ^ chars);
-                chars = 0;
-            }
-        }
-        return (SubjectHash.mix(hash ^ chars) | Long.MIN_VALUE) & ~KIND;
+        return (HASH.hashCharsToLong(user) | Long.MIN_VALUE) & ~KIND;
     }
 
     /** Returns false once the post has had too many likers. The table then ignores writes, and cannot be read. */

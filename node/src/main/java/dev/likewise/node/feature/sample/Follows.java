@@ -5,37 +5,26 @@ import dev.likewise.replication.store.ElementRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.stream.IntStream;
 
-/**
- * The users whom a viewer follows, best first. They stay in one string, as in a {@link SampleQuery}, because a page
- * needs few of the ids themselves. Not thread-safe.
- */
+/** The users whom a viewer follows, best first. The cache and a {@link SampleQuery} hold them as one string. */
 final class Follows {
     /** The maximum number in a request, and the number that is read from the relation. */
     static final int MAX = 500;
 
     /** No id contains a control character. */
-    private static final char SEPARATOR = '\n';
+    private static final String SEPARATOR = "\n";
 
-    private final String encoded;
-    private final int[] starts = new int[MAX + 1];
-    private final long[] fingerprints = new long[MAX];
-    private int size;
-    private List<String> users;
+    private final List<String> users;
+    private final long[] fingerprints;
 
+    /** @param encoded a result of {@link #encode} or {@link #newestFirst} */
     Follows(String encoded) {
-        this.encoded = encoded;
-        while (size < MAX && starts[size] < encoded.length()) {
-            int separator = encoded.indexOf(SEPARATOR, starts[size]);
-            int end = separator < 0 ? encoded.length() : separator;
-            fingerprints[size] = Fingerprints.of(encoded, starts[size], end);
-            starts[++size] = end + 1;
-        }
+        users = encoded.lines().limit(MAX).toList();
+        fingerprints = users.stream().mapToLong(Fingerprints::of).toArray();
     }
 
     static String encode(List<String> distinctUsers) {
-        return String.join(String.valueOf(SEPARATOR), distinctUsers);
+        return String.join(SEPARATOR, distinctUsers);
     }
 
     /**
@@ -48,7 +37,7 @@ final class Follows {
             int byTime = b.time().compareTo(a.time());
             return byTime != 0 ? byTime : Long.compare(tieBreaker(a), tieBreaker(b));
         });
-        StringJoiner users = new StringJoiner(String.valueOf(SEPARATOR));
+        StringJoiner users = new StringJoiner(SEPARATOR);
         for (ElementRow row : sorted) {
             users.add(row.subject().id());
         }
@@ -63,10 +52,10 @@ final class Follows {
     /** Returns the first {@code max} of them who are among the likers. */
     List<Liker> among(Fingerprints likers, int max) {
         List<Liker> found = new ArrayList<>();
-        for (int i = 0; i < size; i++) {
+        for (int i = 0; i < fingerprints.length; i++) {
             int kind = likers.kindOf(fingerprints[i]);
             if (kind != Fingerprints.ABSENT) {
-                found.add(Liker.followed(user(i), kind, i));
+                found.add(Liker.followed(users.get(i), kind, i));
                 if (found.size() == max) {
                     break;
                 }
@@ -76,13 +65,6 @@ final class Follows {
     }
 
     List<String> users() {
-        if (users == null) {
-            users = IntStream.range(0, size).mapToObj(this::user).toList();
-        }
         return users;
-    }
-
-    private String user(int index) {
-        return encoded.substring(starts[index], starts[index + 1] - 1);
     }
 }

@@ -163,6 +163,26 @@ class SampleRoutesTest {
         assertThat(sample("")).containsExactly("u2", "u1", "u0");
     }
 
+    @Test
+    void blockedFollowsLeaveRoomForOtherLikers() {
+        like(0, 100);
+        setAuthor("ann", false);
+        IntStream.range(0, 60).forEach(i -> block("ann", "u" + i));
+
+        assertThat(sample("follows=" + ids(60))).containsExactly("u99", "u98", "u97");
+    }
+
+    @Test
+    void hiddenCountKeepsItsSampleDespiteUnlikesAndAFewBlocks() {
+        setAuthor("ann", true);
+        like(0, 50);
+        IntStream.range(20, 24).forEach(i -> block("ann", "u" + i));
+        for (int i = 0; i < 30; i++) {
+            running.unlike("p", "u" + i);
+            assertThat(sample("user=u24")).as("after u%d", i).hasSize(3);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void blockedViewerSeesTheSameAsBefore(boolean hidden) {

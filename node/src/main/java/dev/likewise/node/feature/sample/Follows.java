@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** The users whom a viewer follows, best first. The cache and a {@link SampleQuery} hold them as one string. */
+/** The users whom a viewer follows, best first. The cache and a gateway's query hold them as one string. */
 final class Follows {
     /** The maximum number in a request, and the number that is read from the relation. */
     static final int MAX = 500;

@@ -18,8 +18,8 @@ import java.util.function.Function;
  * <p>Thread-safe. The lock that writes need is never held during I/O.
  */
 final class PostLikers {
-    static final int NEWEST = 16;
-    static final int OLDEST = 8;
+    /** The capacity of each list. Unlikes can drain it to half, which must still leave room for blocked likers. */
+    static final int LISTED = 16;
 
     /** If more users tap while one page is being read, the scan reads that page again. */
     static final int CONCURRENT_TAPS_MAX = 10_000;
@@ -31,8 +31,8 @@ final class PostLikers {
         /** @param isComplete whether it is going to see every liker */
         Summary(boolean isComplete, int slotsMax) {
             this(
-                    new Shortlist(Liker.NEWEST_FIRST, NEWEST, isComplete),
-                    new Shortlist(Liker.OLDEST_FIRST, OLDEST, isComplete),
+                    new Shortlist(Liker.NEWEST_FIRST, LISTED, isComplete),
+                    new Shortlist(Liker.OLDEST_FIRST, LISTED, isComplete),
                     new Fingerprints(isComplete ? slotsMax : 0));
         }
 

@@ -28,6 +28,10 @@ final class Sampler {
     private final LikeReader reader;
     private final SampleQuery query;
     private final int candidatesMax;
+
+    /** Followed likers do not take all the places of an exhaustive query, because they may all be blocked. */
+    private final int followedMax;
+
     private final UserRange range;
     private final Follows follows;
 
@@ -37,13 +41,14 @@ final class Sampler {
         this.reader = reader;
         this.query = query;
         this.candidatesMax = candidatesMax(query);
+        this.followedMax = Math.min(candidatesMax, PostLikers.LISTED);
         this.range = range;
         this.follows = new Follows(allFollows);
     }
 
-    /** Returns how many candidates a cell finds for each post. */
+    /** Returns how many candidates a cell finds for each post: followed likers, the newest and the oldest. */
     static int candidatesMax(SampleQuery query) {
-        return query.getExhaustive() ? PostLikers.NEWEST + PostLikers.OLDEST : SIZE;
+        return query.getExhaustive() ? 3 * PostLikers.LISTED : SIZE;
     }
 
     /** Returns this cell's best likers of the post at an index of the query, regardless of blocks. */
@@ -55,16 +60,17 @@ final class Sampler {
         List<Liker> found = new ArrayList<>(candidatesMax);
         int withViewer = candidatesMax + 1;
         if (!hidden || query.getFollowsApplyToHidden()) {
-            post.followed(follows, withViewer)
+            post.followed(follows, followedMax + 1)
                     .ifPresentOrElse(
-                            followed -> addAll(found, followed), () -> addFollowedFromStore(found, post.post()));
+                            followed -> addAll(found, followed, followedMax),
+                            () -> addFollowedFromStore(found, post.post()));
         }
         // Polling the newest likers would let anyone count the likes as they arrive.
         if (!hidden && found.size() < candidatesMax) {
-            addAll(found, post.newest(withViewer));
+            addAll(found, post.newest(withViewer), candidatesMax);
         }
         if (found.size() < candidatesMax) {
-            addAll(found, post.oldest(withViewer));
+            addAll(found, post.oldest(withViewer), candidatesMax);
         }
         return found;
     }
@@ -73,7 +79,7 @@ final class Sampler {
         Subject subject = Subject.post(post);
         int futile = 0;
         for (String user : reader.reads().possibleElements(subject, follows.users())) {
-            if (found.size() == candidatesMax || futile == FUTILE_LOOKUPS_MAX) {
+            if (found.size() == followedMax || futile == FUTILE_LOOKUPS_MAX) {
                 return;
             }
             RegisterKey key = new RegisterKey(subject, user);
@@ -88,8 +94,8 @@ final class Sampler {
         }
     }
 
-    private void addAll(List<Liker> found, List<Liker> more) {
-        for (int i = 0; i < more.size() && found.size() < candidatesMax; i++) {
+    private void addAll(List<Liker> found, List<Liker> more, int max) {
+        for (int i = 0; i < more.size() && found.size() < max; i++) {
             add(found, more.get(i));
         }
     }

@@ -94,7 +94,7 @@ class PostLikersTest {
 
             String where = "seed " + seed + ", step " + step;
             List<Liker> followed = likers.followed(follows, all.size()).orElse(List.of());
-            assertThat(Stream.of(likers.newest(PostLikers.NEWEST), likers.oldest(PostLikers.OLDEST), followed)
+            assertThat(Stream.of(likers.newest(PostLikers.LISTED), likers.oldest(PostLikers.LISTED), followed)
                             .flatMap(List::stream))
                     .as(where)
                     .allMatch(liker -> store.containsKey(liker.user())
@@ -102,11 +102,11 @@ class PostLikersTest {
             if (!likers.needsScan()) {
                 Comparator<String> byDate =
                         Comparator.comparing(user -> store.get(user).since());
-                assertThat(users(likers.oldest(PostLikers.OLDEST), 4))
+                assertThat(users(likers.oldest(PostLikers.LISTED), 8))
                         .as(where)
                         .isEqualTo(
-                                store.keySet().stream().sorted(byDate).limit(4).toList());
-                assertThat(users(likers.newest(PostLikers.NEWEST), 8))
+                                store.keySet().stream().sorted(byDate).limit(8).toList());
+                assertThat(users(likers.newest(PostLikers.LISTED), 8))
                         .as(where)
                         .isEqualTo(store.keySet().stream()
                                 .sorted(byDate.reversed())
@@ -123,8 +123,8 @@ class PostLikersTest {
         likers = new PostLikers("p", SLOTS);
         scanPage(() -> like(50, 51));
 
-        assertThat(users(likers.newest(PostLikers.NEWEST), 3)).containsExactly("u50");
-        assertThat(likers.oldest(PostLikers.OLDEST)).isEmpty();
+        assertThat(users(likers.newest(PostLikers.LISTED), 3)).containsExactly("u50");
+        assertThat(likers.oldest(PostLikers.LISTED)).isEmpty();
     }
 
     @Test
@@ -135,7 +135,7 @@ class PostLikersTest {
         for (int post = 0; post < 400; post++) {
             likers = new PostLikers("p" + post, SLOTS);
             scan();
-            winners.addAll(users(likers.newest(PostLikers.NEWEST), 1));
+            winners.addAll(users(likers.newest(PostLikers.LISTED), 1));
         }
 
         assertThat(all)
@@ -152,7 +152,7 @@ class PostLikersTest {
         });
         scan();
 
-        assertThat(likers.newest(PostLikers.NEWEST)).isEmpty();
+        assertThat(likers.newest(PostLikers.LISTED)).isEmpty();
     }
 
     @Test
@@ -164,7 +164,7 @@ class PostLikersTest {
                 }));
         scan();
 
-        assertThat(users(likers.oldest(PostLikers.OLDEST), 3)).containsExactly("u0", "u1", "u2");
+        assertThat(users(likers.oldest(PostLikers.LISTED), 3)).containsExactly("u0", "u1", "u2");
     }
 
     @Test

@@ -4449,6 +4449,8 @@ components:
         active:
           description: Whether the user has this target. Present only if the request identifies a user.
           type: boolean
+        by_session:
+          $ref: "#/components/schemas/BySession"
     PostRelations:
       description: The state of the post in each relation whose targets are posts. A private count is always hidden.
       type: object
@@ -4473,6 +4475,8 @@ components:
         active:
           description: Whether the user has this target. Present only if the request identifies a user.
           type: boolean
+        by_session:
+          $ref: "#/components/schemas/BySession"
         as_of:
           $ref: "#/components/schemas/AsOf"
         behind:
@@ -4859,8 +4863,8 @@ components:
           $ref: "#/components/schemas/Sample"
     BySession:
       description: >-
-        Present and true if only `Likewise-Session` knows the user's last tap. `liked` and `count` include that tap.
-        Anonymous reads and pushed counts do not include it yet.
+        Present and true if only `Likewise-Session` knows the user's last tap. `liked` or `active`, and `count`,
+        include that tap. Anonymous reads and pushed counts do not include it yet.
       type: boolean
     Hidden:
       description: Present and true if the author or the viewer hides the count.

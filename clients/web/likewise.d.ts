@@ -125,6 +125,8 @@ export interface TargetState {
   target: string;
   /** Whether the user has this target. Absent for an anonymous viewer. */
   active?: boolean;
+  /** Whether `active` and `count` include a write that only the session knows. */
+  by_session?: boolean;
   count?: number;
   display?: string;
   approx?: boolean;

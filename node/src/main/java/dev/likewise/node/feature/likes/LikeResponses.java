@@ -179,6 +179,12 @@ public final class LikeResponses {
         return like.bySession() ? json.raw(BY_SESSION) : json;
     }
 
+    /** Like {@link #liked(JsonBytes, SessionOverlay)}, but appends {@code active} for a named relation. */
+    public static JsonBytes active(JsonBytes json, SessionOverlay entry) {
+        json.raw(ACTIVE).bool(entry.liked());
+        return entry.bySession() ? json.raw(BY_SESSION) : json;
+    }
+
     /** Appends {@code ,"version":…} in the format of {@link Stamp#toString}, or null for {@link Stamp#NEVER}. */
     static JsonBytes version(JsonBytes json, Stamp stamp) {
         json.raw(VERSION);

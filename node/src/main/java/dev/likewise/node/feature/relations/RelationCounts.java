@@ -39,13 +39,13 @@ final class RelationCounts implements PostExtra {
     /**
      * What a caller sees of one target.
      *
-     * @param active empty for an anonymous caller
+     * @param own the caller's entry; empty for an anonymous caller
      * @param count empty if it is private
      */
-    private record State(Optional<Boolean> active, OptionalLong count) {
+    private record State(Optional<SessionOverlay> own, OptionalLong count) {
         JsonBytes appendTo(JsonBytes json, boolean hidden) {
             LikeResponses.count(json, count.orElse(0), hidden || count.isEmpty());
-            active.ifPresent(value -> json.plain(",\"active\":").bool(value));
+            own.ifPresent(entry -> LikeResponses.active(json, entry));
             return json;
         }
     }
@@ -120,7 +120,7 @@ final class RelationCounts implements PostExtra {
         LwwRegister register = user == null ? LwwRegister.NEVER : reader.register(new RegisterKey(subject, user));
         SessionOverlay own = SessionOverlay.of(register, session.tapOn(subject));
         return new State(
-                user == null ? Optional.empty() : Optional.of(own.liked()),
+                user == null ? Optional.empty() : Optional.of(own),
                 counted ? OptionalLong.of(own.count(reader.counterEntries(subject))) : OptionalLong.empty());
     }
 

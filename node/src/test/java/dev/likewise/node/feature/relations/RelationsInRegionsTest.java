@@ -50,7 +50,7 @@ class RelationsInRegionsTest {
         }
         String session = site.as(us, "local").call("PUT", FOLLOW).session();
         assertThat(site.as(eu, "local").get(COUNT, "Likewise-Session", session).toString())
-                .contains("\"count\":2", "\"active\":true");
+                .contains("\"count\":2", "\"active\":true", "\"by_session\":true");
 
         Site.heal(us, "eu");
         site.cluster.awaitConverged();

@@ -7,6 +7,7 @@ import dev.likewise.node.text.UnicodeText;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -101,6 +102,17 @@ public record ApiSettings(
         boolean filtered = comments.filterUrl().isPresent();
         values.require(filtered || !values.has("filter-token-file"), "filter-token-file", "with filter-url");
         values.require(filtered || comments.filterTaps().equals("off"), "filter-taps", "with filter-url");
+    }
+
+    /**
+     * Returns a setting, such as {@code private-reads}, by which another process protects data that this one publishes.
+     *
+     * @param shared the values that the other process reports for comparison, by name
+     */
+    public Optional<String> missingProtection(Map<String, String> shared) {
+        return !auth.privateReads() && Boolean.parseBoolean(shared.get(AuthSettings.PRIVATE_READS))
+                ? Optional.of(AuthSettings.PRIVATE_READS)
+                : relations.morePrivateAmong(shared).map(declaration -> "relation " + declaration);
     }
 
     /** Enforces the secure default that a port which other machines can reach must authenticate its clients. */

@@ -59,6 +59,11 @@ public record RelationDeclaration(Relation relation, boolean publicCount, boolea
         return relation.name();
     }
 
+    /** Returns whether this publishes a count or a list that another declaration keeps private. */
+    boolean isMorePublicThan(RelationDeclaration other) {
+        return relation == other.relation && ((publicCount && !other.publicCount) || (publicList && !other.publicList));
+    }
+
     /** Returns {@code post} or {@code user}. */
     public String target() {
         return relation.subject() == IdType.USER ? "user" : "post";

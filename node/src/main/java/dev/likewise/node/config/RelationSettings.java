@@ -1,6 +1,8 @@
 package dev.likewise.node.config;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -17,6 +19,8 @@ public record RelationSettings(
 
     /** Bounds the cost of a feed page, which can include every relation. */
     private static final int DECLARED_MAX = 16;
+
+    private static final String SHARED_PREFIX = "relation ";
 
     private static final List<RelationDeclaration> DEFAULTS =
             Stream.of("shares", "saves").map(RelationDeclaration::parse).toList();
@@ -42,7 +46,16 @@ public record RelationSettings(
      */
     public SortedMap<String, String> shared() {
         SortedMap<String, String> shared = new TreeMap<>();
-        byName().forEach((name, declaration) -> shared.put("relation " + name, declaration.toString()));
+        byName().forEach((name, declaration) -> shared.put(SHARED_PREFIX + name, declaration.toString()));
         return shared;
+    }
+
+    /** Returns an entry of another process's {@link #shared} values that keeps private what this process publishes. */
+    Optional<RelationDeclaration> morePrivateAmong(Map<String, String> shared) {
+        return byName().values().stream()
+                .flatMap(own -> Stream.ofNullable(shared.get(SHARED_PREFIX + own.name()))
+                        .map(RelationDeclaration::parse)
+                        .filter(own::isMorePublicThan))
+                .findFirst();
     }
 }

@@ -43,7 +43,7 @@ public final class CellClient implements AutoCloseable {
         long cacheMillis = config.cells().countCacheMillis();
         // The links need about half as much CPU time as the clients' connections.
         int linkThreads = (settings.serving().eventLoops() + 1) / 2;
-        cells = new Cells(config, settings.auth().privateReads(), linkThreads, this::pushed, supervisor);
+        cells = new Cells(config, settings, linkThreads, this::pushed, supervisor);
         parts = new PartialCounts(cells, cacheMillis);
         subscriptions = new CellSubscriptions(
                 cells,

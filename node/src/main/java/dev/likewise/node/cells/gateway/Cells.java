@@ -7,7 +7,7 @@ import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.cells.link.InternalRoutes;
-import dev.likewise.node.config.AuthSettings;
+import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.json.JsonObject;
@@ -63,7 +63,7 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
     }
 
     private final String region;
-    private final boolean privateReads;
+    private final ApiSettings settings;
     private final LinkPool links;
     private final CellMapTracker mapTracker;
 
@@ -89,24 +89,24 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
      */
     Cells(
             GatewayConfig config,
-            boolean privateReads,
+            ApiSettings settings,
             int threads,
             BiConsumer<CellLink, Push> pushes,
             Supervisor supervisor)
             throws IOException {
         this.pushes = pushes;
         region = config.region();
-        this.privateReads = privateReads;
+        this.settings = settings;
         links = new LinkPool(config, threads, this, supervisor);
         mapTracker = new CellMapTracker(config.urlsByCell(), links);
     }
 
-    /** A gateway that lacks {@code private-reads} would publish what the node protects. The opposite is harmless. */
+    /** A gateway must not publish what the node protects. It may be stricter, which allows a rolling restart. */
     @Override
     public Optional<String> refusal(CellNodeStatus status) {
-        return !privateReads && Boolean.parseBoolean(status.getAdmissionRulesOrDefault(AuthSettings.PRIVATE_READS, ""))
-                ? Optional.of("the node has private-reads (expected: private-reads on this gateway too)")
-                : Optional.empty();
+        return settings.missingProtection(status.getAdmissionRulesMap())
+                .map(setting -> "the node keeps private what this gateway would publish (expected: " + setting
+                        + " on this gateway too)");
     }
 
     /** Returns the latest map, which is {@link CellMap#EMPTY} until a cell has one. */

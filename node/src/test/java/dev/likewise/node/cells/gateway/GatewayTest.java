@@ -434,6 +434,32 @@ class GatewayTest {
     }
 
     @Test
+    void gatewayRefusesANodeThatKeepsPrivateWhatItWouldPublish() throws Exception {
+        cells.cell("a", config -> config.with("relation", "follows:list=private", "mutes:target=user"), "us");
+
+        for (String declaration : List.of("follows", "mutes:target=user:count=public")) {
+            String name = declaration.split(":", -1)[0];
+            Gateway lax = cells.start(cells.config("us").with("relation", declaration));
+            Awaitility.await()
+                    .untilAsserted(() -> assertThat(lax.status().toString())
+                            .contains("(expected: relation " + name + ":target=user", "on this gateway too"));
+            assertThat(lax.status().cells()).allMatch(cell -> cell.linksUp() == 0);
+        }
+    }
+
+    @Test
+    void gatewayCanMakeARelationPrivateBeforeItsNodes() throws Exception {
+        cells.cell("a", config -> config.with("relation", "follows"), "us");
+
+        Gateway ready = cells.gateway(cells.config("us").with("relation", "follows:list=private", "bookmarks"));
+
+        assertThat(ready.status().settingMismatches())
+                .singleElement()
+                .asString()
+                .startsWith("relation follows is");
+    }
+
+    @Test
     void removingAnAdminTokenClosesOnlyTheLinksThatUseIt() throws Exception {
         String old = "the-old-admin-token\n";
         String newer = "the-new-admin-token\n";

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.security.TestAuthority;
 import dev.likewise.node.work.Supervisor;
@@ -41,7 +42,7 @@ class LinkErrorsTest {
     void resetAndTlsTimeoutAreNamed() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String url = "https://127.0.0.1:" + server.getLocalPort();
-            try (Cells cells = new Cells(config(url), false, 1, (link, push) -> {}, new Supervisor())) {
+            try (Cells cells = new Cells(config(url), ApiSettings.DEFAULT, 1, (link, push) -> {}, new Supervisor())) {
                 cells.mapTracker().tick();
                 try (Socket first = server.accept()) {
                     assertThat(first.getInputStream().read()).isPositive();
@@ -51,7 +52,11 @@ class LinkErrorsTest {
                 awaitReason(cells, url, "connection reset");
             }
             try (Cells cells = new Cells(
-                    config(url).with("link-timeout", "1100ms"), false, 1, (link, push) -> {}, new Supervisor())) {
+                    config(url).with("link-timeout", "1100ms"),
+                    ApiSettings.DEFAULT,
+                    1,
+                    (link, push) -> {},
+                    new Supervisor())) {
                 awaitReason(cells, url, "the TLS handshake timed out after 1100 ms");
             }
         }
@@ -61,7 +66,7 @@ class LinkErrorsTest {
     void connectionInItsTlsHandshakeIsClosedAtShutdown() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String url = "https://127.0.0.1:" + server.getLocalPort();
-            Cells cells = new Cells(config(url), false, 1, (link, push) -> {}, new Supervisor());
+            Cells cells = new Cells(config(url), ApiSettings.DEFAULT, 1, (link, push) -> {}, new Supervisor());
             cells.mapTracker().tick();
             try (Socket silent = server.accept()) {
                 silent.setSoTimeout((int) Waits.TIMEOUT.toMillis());
@@ -88,7 +93,11 @@ class LinkErrorsTest {
                     cluster.start(cluster.config("us").with("bootstrap", "true").with("config", tls.toString()));
             String url = "https://127.0.0.1:" + node.adminAddress().getPort();
             try (Cells cells = new Cells(
-                    config(url).with("cell-ca-file", ca.toString()), false, 1, (link, push) -> {}, new Supervisor())) {
+                    config(url).with("cell-ca-file", ca.toString()),
+                    ApiSettings.DEFAULT,
+                    1,
+                    (link, push) -> {},
+                    new Supervisor())) {
                 awaitReason(cells, url, "the other side's certificate has expired");
             }
         }

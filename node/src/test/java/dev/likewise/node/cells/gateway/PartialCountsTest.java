@@ -10,6 +10,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.TestCells;
+import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.work.Supervisor;
 import java.util.ArrayList;
@@ -40,7 +41,8 @@ class PartialCountsTest {
 
     @Test
     void subjectThatIsNotAdmittedUsesAFreshPartButRemovesAStaleOne() throws Exception {
-        try (Cells cells = new Cells(GatewayConfig.of("us"), false, 1, (link, push) -> {}, new Supervisor())) {
+        try (Cells cells =
+                new Cells(GatewayConfig.of("us"), ApiSettings.DEFAULT, 1, (link, push) -> {}, new Supervisor())) {
             PartialCounts parts = new PartialCounts(cells, 1_000);
             CellLink link = new CellLink("http://127.0.0.1:1", 1_000, cells);
             long later = TimeUnit.SECONDS.toNanos(2);
@@ -58,7 +60,8 @@ class PartialCountsTest {
 
     @Test
     void readDoesNotRequestAPartThatHasArrivedSinceItMissedTheCache() throws Exception {
-        try (Cells cells = new Cells(GatewayConfig.of("us"), false, 1, (link, push) -> {}, new Supervisor())) {
+        try (Cells cells =
+                new Cells(GatewayConfig.of("us"), ApiSettings.DEFAULT, 1, (link, push) -> {}, new Supervisor())) {
             PartialCounts parts = new PartialCounts(cells, TimeUnit.HOURS.toMillis(1));
             Total total = new Total(POST);
             parts.fill(total, MAP, System.nanoTime(), subject -> true);
@@ -75,7 +78,8 @@ class PartialCountsTest {
 
     @Test
     void staleReplyDoesNotOverwriteNewerPart() throws Exception {
-        try (Cells cells = new Cells(GatewayConfig.of("us"), false, 1, (link, push) -> {}, new Supervisor())) {
+        try (Cells cells =
+                new Cells(GatewayConfig.of("us"), ApiSettings.DEFAULT, 1, (link, push) -> {}, new Supervisor())) {
             PartialCounts parts = new PartialCounts(cells, 1_000);
             CellLink link = new CellLink("http://127.0.0.1:1", 1_000, cells);
             CellLink other = new CellLink("http://127.0.0.1:2", 1_000, cells);

@@ -141,7 +141,7 @@ final class Keys {
         return elementRow(in.terminatedId(), relation(in), in);
     }
 
-    /** Decodes the rest of a key of {@code elements}, after its {@link #elementList} prefix. */
+    /** Decodes the part of an element row's key that follows its {@link #elementList} prefix. */
     static ElementRow elementRow(String element, Relation relation, ByteReader in) {
         HybridTimestamp time = new HybridTimestamp(~in.u64());
         if (!in.hasTerminatedId()) {

@@ -9,7 +9,7 @@ export const declared = {
   } satisfies Record<keyof typeof web, 1>,
   react: { LikewiseProvider: 1, useLike: 1, useLikewise: 1 } satisfies Record<keyof typeof react, 1>,
   client: {
-    region: 1, session: 1, state: 1, watch: 1, focus: 1, observe: 1, like: 1, unlike: 1, toggle: 1, flush: 1, close: 1,
+    region: 1, session: 1, state: 1, watch: 1, focus: 1, observe: 1, like: 1, unlike: 1, toggle: 1, relation: 1, flush: 1, close: 1,
   } satisfies Record<keyof web.Likewise, 1>,
   state: {
     post: 1, liked: 1, count: 1, display: 1, approx: 1, hidden: 1, likers: 1, pending: 1, delayed: 1, error: 1,

@@ -9,9 +9,9 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Relation.IdType;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
-import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Writes;
@@ -26,11 +26,15 @@ final class NodeFixtures {
 
     /** A session of u1 without taps. */
     static final String EMPTY_SESSION = SessionToken.encode("u1", Session.EMPTY);
-    /** A session of u1 with a like of p1 that has not been replicated to this node. */
-    static final String AHEAD =
-            SessionToken.encode("u1", Session.EMPTY.after(new Session.SessionTap(SubjectHash.of("p1"), LATER, true)));
+    /** A session of u1 with a like and a share of p1 that have not been replicated to this node. */
+    static final String AHEAD = SessionToken.encode(
+            "u1", Session.EMPTY.after(tapOnP1(Relation.LIKE)).after(tapOnP1(Relation.named("shares", IdType.POST))));
 
     private NodeFixtures() {}
+
+    private static Session.SessionTap tapOnP1(Relation relation) {
+        return new Session.SessionTap(Session.hashOf(new Subject(relation, "p1")), LATER, true);
+    }
 
     static void liked(RunningNode running) {
         running.like("p1", "u1");

@@ -91,7 +91,13 @@ final class RelationCases {
                 // A stream has no event for a hidden count.
                 .filter(call -> !(call.name().equals("hidden shares")
                         && call.operation().endsWith("/stream")));
-        return Stream.concat(Stream.of(ApiCase.of("the relations", "GET", "/v1/relations", "/v1/relations")), reads)
+        Stream<ApiCase> behind = Stream.of(
+                        ofShares("GET", "/v1/relations/{relation}", "&targets=p1"),
+                        ofShares("GET", "/v1/relations/{relation}/{target}", ""))
+                .map(call -> call.named("shares at a node that is behind the session")
+                        .with("Likewise-Session", NodeFixtures.AHEAD));
+        return Stream.of(Stream.of(ApiCase.of("the relations", "GET", "/v1/relations", "/v1/relations")), reads, behind)
+                .flatMap(cases -> cases)
                 .toList();
     }
 

@@ -15,7 +15,7 @@ class RecordTypeTest {
         JsonNode schemas =
                 new YAMLMapper().readTree(new File("../docs/openapi.yaml")).at("/components/schemas");
 
-        String pattern = schemas.findPath("record_type").path("pattern").asText();
+        String pattern = schemas.at("/DumpLine/properties/record_type/pattern").asText();
 
         assertThat(pattern.replace(Relation.NAME.pattern(), "NAME")
                         .replaceAll("[()^$]", "")

@@ -393,7 +393,7 @@ class CommentCommandsTest {
                 "comments p --limit 51 | --limit: 51 (expected: 1 to 50)",
                 "moderate ID --set visible | VERSION is missing",
                 "moderate --set visible | ID is missing",
-                "moderate ID --set nice | (expected: one of visible, pending, filtered, restricted, deleted)",
+                "moderate ID --set nice | (expected: one of visible, pending, filtered, restricted, deleted, blocked)",
                 "moderate ID --set visible --url localhost:9 | specify --post",
                 "moderate --post p | --post requires --set and --url",
                 "moderate --url localhost:9 --admin localhost:9 | specify either --admin or --url"

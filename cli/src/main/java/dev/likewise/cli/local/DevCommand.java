@@ -30,6 +30,7 @@ import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -223,7 +224,8 @@ public final class DevCommand extends BaseCommand {
         output.line("Example page:   " + nodes.get(0).http() + "/example");
         output.line("API reference:  " + nodes.get(0).http() + "/docs");
         output.line("");
-        linesToCopy(nodes).forEach(output::line);
+        linesToLike(nodes.get(0).http()).forEach(output::line);
+        linesToPartition(nodes).forEach(output::line);
         output.line("ready");
     }
 
@@ -243,7 +245,7 @@ public final class DevCommand extends BaseCommand {
         output.line("Example page:   " + first.http() + "/example");
         output.line("API reference:  " + first.http() + "/docs");
         output.line("");
-        output.line(Shell.program() + " like " + POST + " --user you --url " + first.http());
+        linesToLike(first.http()).forEach(output::line);
         output.line(Shell.program() + " count " + POST + " --url "
                 + gateways.get(gateways.size() - 1).http());
         output.line(Shell.program() + " status --admin " + first.admin());
@@ -282,8 +284,27 @@ public final class DevCommand extends BaseCommand {
         return lines;
     }
 
-    /** Returns three commands to try: like a post, partition the last region for 30 seconds, and watch it catch up. */
-    private List<String> linesToCopy(List<LocalNode> nodes) {
+    /** Returns the commands that like a post. If the nodes require a token, it also serves the commands after them. */
+    private List<String> linesToLike(String url) {
+        String like = Shell.program() + " like " + POST;
+        if (settings.getOrDefault("auth", "none").contains("none")) {
+            return List.of(like + " --user you --url " + url);
+        }
+        String secret = settings.get("jwt-secret-file");
+        String claims = Stream.of("issuer", "audience")
+                .filter(claim -> settings.containsKey("jwt-" + claim))
+                .map(claim -> " --" + claim + " " + settings.get("jwt-" + claim))
+                .collect(Collectors.joining());
+        return List.of(
+                secret == null
+                        ? "# set LIKEWISE_TOKEN to a token with the scope inspect"
+                        : "export LIKEWISE_TOKEN=$(%s token --user you --scope inspect --secret-file %s%s)"
+                                .formatted(Shell.program(), secret, claims),
+                like + " --url " + url);
+    }
+
+    /** Returns the commands that partition the last region for 30 seconds, and watch it catch up. */
+    private List<String> linesToPartition(List<LocalNode> nodes) {
         String program = Shell.program();
         String last = regions.get(regions.size() - 1);
         String admins = nodes.stream()
@@ -298,7 +319,6 @@ public final class DevCommand extends BaseCommand {
                 .collect(Collectors.joining(" && "));
         String urls = nodes.stream().map(node -> " --url " + node.http()).collect(Collectors.joining());
         return List.of(
-                program + " like " + POST + " --user you --url " + nodes.get(0).http(),
                 partition.isEmpty() ? "# one region has no links to partition" : partition,
                 program + " vector " + POST + " --watch" + urls);
     }

@@ -83,6 +83,30 @@ class DevCommandTest {
     }
 
     @Test
+    void exampleCommandsSignATokenIfTheNodesRequireOne(@TempDir Path dir) throws IOException {
+        Path secret = Files.writeString(dir.resolve("secret"), "0123456789abcdefghijklmnopqrstuvwxyzABCDEFG");
+        try (RunningCommand dev = new RunningCommand(
+                "dev",
+                "--port=0",
+                "--regions=us",
+                "--set=auth=jwt",
+                "--set=jwt-secret-file=" + secret,
+                "--set=jwt-audience=likes",
+                "--set=private-reads=true")) {
+            List<String> toCopy = dev.out()
+                    .lines()
+                    .dropWhile(line -> !line.startsWith("export LIKEWISE_TOKEN=$("))
+                    .toList();
+            String sign = toCopy.get(0).replaceAll("^[^(]*\\(|\\)$", "");
+            String token = " --token-file "
+                    + Files.writeString(dir.resolve("token"), run(sign).out());
+
+            assertThat(run(toCopy.get(1) + token).exitCode()).isEqualTo(ExitCode.OK);
+            assertThat(run(toCopy.get(3) + " --for 0s" + token).exitCode()).isEqualTo(ExitCode.OK);
+        }
+    }
+
+    @Test
     void setRejectsAMisspelledNameWithASuggestion() {
         CommandRun run = run("dev --port 0 --set link-timout=30s");
 

@@ -136,7 +136,7 @@ public final class Likewise extends CommandGroup {
                         command(new LikedCommand(shell), "Check whether a user likes posts"),
                         command(new ListCommand.Likers(shell), "List the users who like a post"),
                         command(new ListCommand.Likes(shell), "List the posts that a user likes"),
-                        command(relation(shell), "Manage follows, shares, saves and other relations"),
+                        command(relation(shell), "Manage follows, saves, blocks and other relations"),
                         command(new ViewCommand(shell), "Record that a user has viewed posts"),
                         command(new TrendingCommand(shell), "Show the most liked posts of the last minute"),
                         command(new CommentCommand(shell), "Write, edit, delete, like, pin or report a comment"),
@@ -198,7 +198,10 @@ public final class Likewise extends CommandGroup {
                 .addSubcommand(command(
                         new RelationCommand.Count(shell), "Count the users of a target, or the targets of a user"))
                 .addSubcommand(command(new RelationCommand.Users(shell), "List the users of a target"))
-                .addSubcommand(command(new RelationCommand.Targets(shell), "List the targets of a user"));
+                .addSubcommand(command(new RelationCommand.Targets(shell), "List the targets of a user"))
+                .addSubcommand(command(new RelationCommand.Block(shell), "Block a user"))
+                .addSubcommand(command(new RelationCommand.Unblock(shell), "Unblock a user"))
+                .addSubcommand(command(new RelationCommand.Blocked(shell), "List the users whom a user has blocked"));
     }
 
     private static CommandLine cells(Shell shell) {
@@ -279,8 +282,8 @@ public final class Likewise extends CommandGroup {
 
     @Command(
             name = "relation",
-            description =
-                    "Reads and writes named relations: shares, saves, and those that the setting relation declares.",
+            description = "Reads and writes blocks and named relations: shares, saves, and those that the setting"
+                    + " relation declares.",
             footer = {"", "Examples:", "  likewise relation list", "  likewise relation add shares p1 --user u1"})
     private static final class RelationGroup extends CommandGroup {
 

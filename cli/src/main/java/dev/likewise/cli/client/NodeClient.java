@@ -9,6 +9,7 @@ import dev.likewise.node.json.JsonText;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -105,6 +106,27 @@ public final class NodeClient implements AutoCloseable {
     /** Returns a client for a named relation. */
     public RelationClient relation(CallerIdentity who, String name) {
         return new RelationClient(caller, who, name);
+    }
+
+    /** Blocks or unblocks another user. */
+    public void setBlocked(CallerIdentity who, String other, boolean blocked) {
+        caller.send(who.call(blocked ? "PUT" : "DELETE", "v1", "me", "blocked", other));
+    }
+
+    /** Returns all users whom the user has blocked, ordered by id. A long list takes several requests. */
+    public List<String> blocked(CallerIdentity who) {
+        List<String> users = new ArrayList<>();
+        Optional<String> cursor = Optional.empty();
+        do {
+            HttpCall call = who.call("GET", "v1", "me", "blocked");
+            cursor.ifPresent(at -> call.withQuery("cursor", at));
+            cursor = caller.send(call, page -> {
+                        users.addAll(page.texts("users"));
+                        return page.optionalText("next_cursor");
+                    })
+                    .value();
+        } while (cursor.isPresent());
+        return users;
     }
 
     /** Returns a page of the moderation queue. */

@@ -14,6 +14,7 @@ import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.node.json.JsonObject;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import picocli.CommandLine.Command;
@@ -226,6 +227,77 @@ public abstract class RelationCommand extends ClientCommand {
         @Override
         ListPage fetch(NodeClient node, CallerIdentity who, Optional<String> from, int size) {
             return node.relation(who, relation).targets(Optional.ofNullable(actor), from, size);
+        }
+    }
+
+    private abstract static class SetBlocked extends RelationCommand {
+        @Parameters(paramLabel = "OTHER", description = "The other user.")
+        String other;
+
+        private final boolean blocked;
+
+        SetBlocked(Shell shell, boolean blocked) {
+            super(shell);
+            this.blocked = blocked;
+        }
+
+        @Override
+        protected final int run(Output output) {
+            checkId("user", other);
+            CallerIdentity who = identity.whoRequired();
+            urls.nearest().call(node -> {
+                node.setBlocked(who, other, blocked);
+                return other;
+            });
+            output.result(
+                    Map.of("user", other, "blocked", blocked), other + (blocked ? " is" : " is not") + " blocked");
+            return ExitCode.OK;
+        }
+    }
+
+    /** {@code likewise relation block}. */
+    @Command(
+            name = "block",
+            description = "Hides another user from the user everywhere, and from everybody under the user's posts;"
+                    + " see docs/how-to/integrate/blocks.md.",
+            footer = {"", "Examples:", "  likewise relation block tom --user ann"})
+    public static final class Block extends SetBlocked {
+        public Block(Shell shell) {
+            super(shell, true);
+        }
+    }
+
+    /** {@code likewise relation unblock}. */
+    @Command(
+            name = "unblock",
+            description = "Ends a block. If there is none, nothing changes.",
+            footer = {"", "Examples:", "  likewise relation unblock tom --user ann"})
+    public static final class Unblock extends SetBlocked {
+        public Unblock(Shell shell) {
+            super(shell, false);
+        }
+    }
+
+    /** {@code likewise relation blocked}. */
+    @Command(
+            name = "blocked",
+            description = "Lists all users whom the user has blocked, by id.",
+            footer = {"", "Examples:", "  likewise relation blocked --user ann"})
+    public static final class Blocked extends RelationCommand {
+        public Blocked(Shell shell) {
+            super(shell);
+        }
+
+        @Override
+        protected int run(Output output) {
+            CallerIdentity who = identity.whoRequired();
+            List<String> users = urls.nearest().call(node -> node.blocked(who));
+            if (output.isJson()) {
+                output.json(Map.of("users", users));
+            } else {
+                users.forEach(output::line);
+            }
+            return ExitCode.OK;
         }
     }
 }

@@ -171,7 +171,8 @@ public final class Columns {
         if (!has(Role.RECORD_TYPE) && !(has(Role.POST) && hasLikers)) {
             String role = has(Role.POST) ? "user" : "post";
             throw new MismatchException("no column is recognized as the " + role + ": choose one with --column NAME="
-                    + role + ". If the file has no header, " + Format.RECIPES);
+                    + role + ". Follows and other relations need a column record_type instead; see"
+                    + " docs/how-to/integrate/relations.md. If the file has no header, " + Format.RECIPES);
         }
         for (Role role : Role.values()) {
             List<String> rivals = names(column -> column.is(role));

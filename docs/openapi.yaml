@@ -3570,7 +3570,8 @@ components:
       example: alice
       in: header
       description: >-
-        The user id under `auth none`, as plain UTF-8; ignored under `auth jwt`. An id with a question mark is rejected,
+        The user id, as plain UTF-8. Under `auth jwt`, it is ignored without a token, and naming another user than the
+        token's requires the scope `users:act`. An id with a question mark is rejected,
         because many clients substitute one for characters that they cannot encode.
       schema:
         $ref: "#/components/schemas/Id"

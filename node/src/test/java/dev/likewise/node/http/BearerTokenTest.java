@@ -115,22 +115,49 @@ class BearerTokenTest {
     }
 
     @Test
-    void identityClaimedByTheRequestIsIgnored() {
+    void identityClaimedWithoutATokenIsIgnored() {
         assertProblem(running.like("p1", "u1"), 401, "unauthorized", "Bearer");
         assertProblem(running.call("POST", running.uri(COUNT), "", "X-User-Id", "u1"), 401, "unauthorized", "Bearer");
         assertThat(TestJson.object(
                         running.get(COUNT + "?user=u1", "X-User-Id", "u1").body()))
                 .doesNotContainKey("liked");
+    }
 
-        HttpResponse<String> both = running.call(
-                "POST",
-                running.uri(COUNT + "?user=u2"),
-                "",
-                "X-User-Id",
-                "u3",
-                "Authorization",
-                "Bearer " + TestTokens.longLived("u1", ""));
-        assertThat(TestJson.at(both.body(), "user")).isEqualTo("u1");
+    @Test
+    void namingAnotherUserRequiresTheScopeToAct() {
+        String challenge = "Bearer error=\"insufficient_scope\", scope=\"users:act\"";
+        String[] withHeader = {"X-User-Id", "u2", "Authorization", "Bearer " + TestTokens.longLived("u1", "likes:batch")
+        };
+
+        assertProblem(likeAs("u2", bearer("u1", "")), 403, "insufficient-scope", challenge);
+        assertProblem(running.call("POST", running.uri(COUNT), "", withHeader), 403, "insufficient-scope", challenge);
+        assertThat(TestJson.at(running.get(COUNT).body(), "count")).hasToString("0");
+        assertThat(likeAs("u1", bearer("u1", "")).statusCode()).isEqualTo(201);
+    }
+
+    @Test
+    void backEndActsForTheNamedUser() {
+        assertThat(TestJson.at(likeAs("u2", bearer("shop", "users:act")).body(), "user"))
+                .isEqualTo("u2");
+        assertThat(TestJson.at(running.get(COUNT, bearer("u2", "")).body(), "liked"))
+                .isEqualTo(true);
+        assertThat(TestJson.at(running.get(COUNT, bearer("shop", "users:act")).body(), "liked"))
+                .isEqualTo(false);
+        assertThat(likeAs("~visitor:abc", bearer("shop", "users:act")).statusCode())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void userDoesNotGainTheScopesOfTheBackEnd() {
+        String[] shop = bearer("shop", "users:act moderate");
+
+        assertThat(running.get("/v1/moderation/queue", shop).statusCode()).isEqualTo(200);
+        assertThat(running.get("/v1/moderation/queue?user=u2", shop).statusCode())
+                .isEqualTo(403);
+    }
+
+    private HttpResponse<String> likeAs(String user, String[] bearer) {
+        return running.call("POST", running.uri(COUNT + "?user=" + user), "", bearer);
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.link.ForwardedTaps;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
+import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Query;
@@ -169,7 +170,7 @@ public final class SiblingForwarding implements Feature {
 
     /**
      * Serves a request forwarded by a sibling. The home node sees all requests of a user, so it applies the user's rate
-     * limit.
+     * limit. A back end's reads are exempt, and the entry node has counted those that it makes for a user.
      */
     private void serve(Region.IncomingForward incoming, HttpServer server) {
         ForwardFrame request = incoming.request();
@@ -177,7 +178,9 @@ public final class SiblingForwarding implements Feature {
         callback.guard(() -> {
             String user = Query.checkedInternalId("user", request.getUser());
             services.writes().requireInThisCell(user);
-            services.rates().countUser(user);
+            if (!request.hasRead() || !Caller.of(user, request.getRead()).isBackEnd()) {
+                services.rates().countUser(user);
+            }
             if (request.hasTap()) {
                 taps.executeLocally(
                         ForwardedTaps.decode(user, request.getTap(), incoming.transitMicros(), incoming.fence()),

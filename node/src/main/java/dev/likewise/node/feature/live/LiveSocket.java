@@ -245,7 +245,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         verifyingToken = true;
         updateReading();
         try {
-            credentials.identify(token, this, this::onAuthenticated);
+            credentials.identify(token, this, bearer -> onAuthenticated(credentials.callerOf(request, bearer)));
         } catch (ServiceException problem) {
             refuse(problem);
         }

@@ -71,9 +71,24 @@ public final class BearerCredentials implements Credentials {
             return;
         }
         identify(token, requester, caller -> {
-            request.setCaller(caller);
+            request.setCaller(callerOf(request, caller));
             next.run();
         });
+    }
+
+    @Override
+    public Caller callerOf(Request request, Caller bearer) {
+        String named = ClaimedCredentials.user(request);
+        if (named == null) {
+            return bearer;
+        }
+        if (bearer.has(Caller.ACT_SCOPE)) {
+            return bearer.onBehalfOf(named);
+        }
+        if (!named.equals(bearer.user())) {
+            throw insufficientScope(Caller.ACT_SCOPE);
+        }
+        return bearer;
     }
 
     @Override

@@ -65,7 +65,12 @@ public final class ClaimedCredentials implements Credentials {
         return visitorCredentials.flatMap(BearerCredentials::visitors);
     }
 
-    private static String user(Request request) {
+    /**
+     * Returns the user whom a request names, or {@code null}.
+     *
+     * @throws ServiceException 400 if the id is invalid or ambiguous
+     */
+    static String user(Request request) {
         String header = request.onlyHeader(HeaderNames.USER_ID, HEADER);
         String parameter = request.query().text(PARAMETER);
         if (header == null) {

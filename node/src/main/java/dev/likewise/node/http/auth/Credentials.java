@@ -20,6 +20,15 @@ public interface Credentials extends Authenticator {
      */
     void identify(String token, Requester requester, Consumer<Caller> next);
 
+    /**
+     * Returns the caller of a request that has a valid token, which is a user whom the request names or else the bearer.
+     *
+     * @throws ServiceException 403 if the bearer may not act for the named user
+     */
+    default Caller callerOf(Request request, Caller bearer) {
+        return bearer;
+    }
+
     /** Whether the headers have a back end's token that has been verified before. Never verifies a signature. */
     default boolean isKnownBackEnd(HttpHeaders headers) {
         return false;

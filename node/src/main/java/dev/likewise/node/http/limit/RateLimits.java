@@ -86,8 +86,8 @@ public final class RateLimits {
     public void countSocketMessage(Request opened) {
         if (!opened.caller().isBackEnd()) {
             countAddress(opened.client(), opened.headers());
-            countCaller(opened);
         }
+        countCaller(opened);
     }
 
     /**
@@ -101,7 +101,9 @@ public final class RateLimits {
 
     private void countCaller(Request request) {
         String user = request.caller().user();
-        if (user != null && !request.caller().isBackEnd()) {
+        if (request.caller().delegated()) {
+            countUser(user);
+        } else if (user != null && !request.caller().isBackEnd()) {
             warning.observe(request.chargedTo(), user);
             countUser(user);
         }

@@ -1,6 +1,8 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.replication.proto.ForwardedRead;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -13,13 +15,24 @@ import java.util.function.BooleanSupplier;
  * @param trusted whether the caller has all scopes, as on a node without authentication
  * @param untilMillis when the permissions expire, in epoch milliseconds, or {@link #NO_EXPIRY}
  * @param revoked whether the caller's admin token, or the key that signed its token, has been removed; never blocks
+ * @param delegated whether a back end has sent the request on behalf of the user
  */
-public record Caller(String user, Set<String> scopes, boolean trusted, long untilMillis, BooleanSupplier revoked) {
+public record Caller(
+        String user,
+        Set<String> scopes,
+        boolean trusted,
+        long untilMillis,
+        BooleanSupplier revoked,
+        boolean delegated) {
+    /** The scope with which a back end acts on behalf of any user. */
+    public static final String ACT_SCOPE = "users:act";
+
     /** The permissions never expire. */
     public static final long NO_EXPIRY = Long.MAX_VALUE;
 
     /** The scopes that act on other users' data, and that an application therefore grants to no end user. */
     private static final Set<String> BACK_END_SCOPES = Set.of(
+            ACT_SCOPE,
             "likes:batch",
             "views:write",
             "posts:write",
@@ -39,11 +52,16 @@ public record Caller(String user, Set<String> scopes, boolean trusted, long unti
 
     /** A caller whose permissions cannot be revoked. */
     public Caller(String user, Set<String> scopes, boolean trusted, long untilMillis) {
-        this(user, scopes, trusted, untilMillis, () -> false);
+        this(user, scopes, trusted, untilMillis, () -> false, false);
     }
 
     public Caller {
         scopes = Set.copyOf(scopes);
+    }
+
+    /** Returns the caller whom a sibling or a gateway has identified. */
+    public static Caller of(String user, ForwardedRead read) {
+        return new Caller(user, Set.copyOf(read.getScopesList()), read.getTrusted());
     }
 
     /** Returns whether the permissions have expired. */
@@ -53,7 +71,18 @@ public record Caller(String user, Set<String> scopes, boolean trusted, long unti
 
     /** Returns a copy of this caller that is revoked once the condition becomes true. */
     public Caller revokedWhen(BooleanSupplier condition) {
-        return new Caller(user, scopes, trusted, untilMillis, condition);
+        return new Caller(user, scopes, trusted, untilMillis, condition, delegated);
+    }
+
+    /**
+     * Returns this back end as a user. It loses its other back-end scopes, because the user could otherwise read or
+     * delete through it what only a moderator may, for example.
+     */
+    public Caller onBehalfOf(String other) {
+        Set<String> kept = new HashSet<>(scopes);
+        kept.removeAll(BACK_END_SCOPES);
+        kept.add(ACT_SCOPE);
+        return new Caller(other, kept, trusted, untilMillis, revoked, true);
     }
 
     /**
@@ -69,7 +98,7 @@ public record Caller(String user, Set<String> scopes, boolean trusted, long unti
         return revoked.getAsBoolean() ? Optional.of("the token has been revoked") : Optional.empty();
     }
 
-    /** Whether the caller's token shows it to be a back end, to which the request rates of end users do not apply. */
+    /** Whether the caller's token shows it to be a back end, to which the limits of an address do not apply. */
     public boolean isBackEnd() {
         return !scopes.isEmpty() && !Collections.disjoint(BACK_END_SCOPES, scopes);
     }

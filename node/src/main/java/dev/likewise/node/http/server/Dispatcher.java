@@ -271,7 +271,7 @@ public final class Dispatcher {
                 Request.clientOf(read).orElse(null),
                 System.nanoTime(),
                 server);
-        request.setCaller(new Caller(user, Set.copyOf(read.getScopesList()), read.getTrusted()));
+        request.setCaller(Caller.of(user, read));
         request.setForwarded(read);
         request.spec().route().admit(request);
         request.spec().route().handle(request, responder);

@@ -16,12 +16,13 @@
     </license>
   </licenses>
 
-  <!-- Dependencies point one way: crdt <- replication <- node <- cli; simulations beside them. -->
+  <!-- Dependencies point one way: crdt <- replication <- node <- cli; simulations beside them. The client needs none. -->
   <modules>
     <module>testkit</module>
     <module>crdt</module>
     <module>replication</module>
     <module>node</module>
+    <module>clients/java</module>
     <module>cli</module>
     <module>simulations</module>
   </modules>
@@ -168,6 +169,11 @@
       </dependency>
       <dependency>
         <groupId>dev.likewise</groupId>
+        <artifactId>likewise-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.likewise</groupId>
         <artifactId>likewise-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -198,6 +204,16 @@
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.datatype</groupId>
+        <artifactId>jackson-datatype-jdk8</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.datatype</groupId>
+        <artifactId>jackson-datatype-jsr310</artifactId>
+        <version>${jackson.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.dataformat</groupId>

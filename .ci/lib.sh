@@ -88,7 +88,7 @@ run_tests() {
     local reports=surefire-reports-$1 status=0
     shift
     install python3 python3
-    rm -rf ./*/target/"$reports"
+    rm -rf {.,clients}/*/target/"$reports"
     maven -Dmaven.test.failure.ignore "-Dtest.reports=$reports" "$@" || status=$?
     .ci/check-reports --failures "$reports" && return "$status"
 }

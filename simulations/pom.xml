@@ -62,6 +62,11 @@
       <scope>compile</scope>
     </dependency>
     <dependency>
+      <groupId>dev.likewise</groupId>
+      <artifactId>likewise-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit6</artifactId>
       <scope>test</scope>

@@ -42,4 +42,4 @@ jobs:
           path: |
             target/ci
             !target/ci/**/*.img
-            */target/surefire-reports-*
+            **/target/surefire-reports-*

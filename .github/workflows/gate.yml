@@ -34,4 +34,4 @@ jobs:
           name: logs
           path: |
             target/ci
-            */target/surefire-reports
+            **/target/surefire-reports

@@ -55,8 +55,8 @@ export const pause = (internals, ms) => new Promise((resolve) => internals.optio
 
 /**
  * A state that a user toggles at a URL of its own: the like of a comment, a reaction or a relation. Its taps follow
- * the rules in docs/how-to/integrate/java.md: one at a time, each with its own idempotency key, and retries carry
- * their age.
+ * the rules in docs/how-to/integrate/other-languages.md: one at a time, each with its own idempotency key, and
+ * retries carry their age.
  */
 export class Toggle {
   /** The tap that is waiting for a response, or null. */

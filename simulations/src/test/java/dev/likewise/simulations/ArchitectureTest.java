@@ -237,6 +237,8 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackages(
                     "dev.likewise.node.ops.metrics..", "dev.likewise.node.telemetry..", "dev.likewise.cli.consumer..")
+            .and()
+            .doNotHaveFullyQualifiedName("dev.likewise.client.MicrometerListener")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.micrometer..", "io.prometheus..");

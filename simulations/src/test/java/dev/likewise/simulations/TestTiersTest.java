@@ -37,7 +37,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Keeps {@code mvn verify} fast and self-contained: what could make it slow or skip a test needs {@link Slow}. */
 class TestTiersTest {
     private static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
-    private static final List<String> MODULES = List.of("crdt", "replication", "node", "cli", "simulations");
+    private static final List<String> MODULES =
+            List.of("crdt", "replication", "node", "clients/java", "cli", "simulations");
 
     /** Classes that skip a test or decide whether to. */
     private static final Set<String> SKIPPING = Set.of(

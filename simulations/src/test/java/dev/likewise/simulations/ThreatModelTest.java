@@ -17,7 +17,7 @@ class ThreatModelTest {
     @Test
     void everyProtectionNamesExistingTests() throws IOException {
         List<Path> sources = new ArrayList<>();
-        for (String module : List.of("crdt", "replication", "node", "cli", "simulations")) {
+        for (String module : List.of("crdt", "replication", "node", "clients/java", "cli", "simulations")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
                 files.forEach(sources::add);
             }

@@ -69,7 +69,7 @@ class TutorialsTest {
         "README.md, Quick start",
         "docs/how-to/integrate/relations.md, Add follows",
         "docs/how-to/integrate/authentication.md, Sign tokens with a shared secret",
-        "docs/how-to/integrate/java.md, Call the API with java.net.http"
+        "docs/how-to/integrate/other-languages.md, Call the API over plain HTTP"
     })
     void sectionWorksAsDocumented(String page, String heading) throws Throwable {
         String section = Stream.of(Files.readString(ROOT.resolve(page)).split("(?m)^## "))

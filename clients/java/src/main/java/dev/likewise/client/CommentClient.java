@@ -1,0 +1,161 @@
+package dev.likewise.client;
+
+import static dev.likewise.client.Transport.await;
+
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The comments of one post, as one user. A text is 1 to 10,000 bytes of UTF-8. */
+public final class CommentClient {
+    private static final String ALL = "/v1/posts/{}/comments";
+    private static final String ONE = ALL + "/{}";
+
+    private final Transport transport;
+    private final String user;
+    private final String post;
+
+    CommentClient(Transport transport, String user, String post) {
+        this.transport = transport;
+        this.user = user;
+        this.post = post;
+    }
+
+    /**
+     * Writes a comment. The client's retries create it once, even across regions. That requires this machine's clock to
+     * be less than a minute ahead of the cluster's.
+     */
+    public Comment add(String text) {
+        return await(addAsync(text));
+    }
+
+    /** The asynchronous form of {@link #add}. */
+    public CompletableFuture<Comment> addAsync(String text) {
+        return create(Map.of("text", text));
+    }
+
+    /** Like {@link #add}, as a reply to the comment with the id {@code parent}. */
+    public Comment reply(String parent, String text) {
+        return await(replyAsync(parent, text));
+    }
+
+    /** The asynchronous form of {@link #reply}. */
+    public CompletableFuture<Comment> replyAsync(String parent, String text) {
+        return create(Map.of("text", text, "parent", parent));
+    }
+
+    private CompletableFuture<Comment> create(Map<String, String> fields) {
+        Map<String, String> body = new HashMap<>(fields);
+        body.put("id", newId());
+        return comment(Request.write("POST", ALL, post).json(body));
+    }
+
+    /** Returns a version 7 UUID (RFC 9562), which is a random one with the time in its first 48 bits. */
+    private static String newId() {
+        UUID random = UUID.randomUUID();
+        long high = (Clock.systemUTC().millis() << 16) | 0x7000 | (random.getMostSignificantBits() & 0xFFF);
+        return new UUID(high, random.getLeastSignificantBits()).toString();
+    }
+
+    /** Returns a comment. The call is refused with {@code not-found} if the user may not see it. */
+    public Comment get(String id) {
+        return await(getAsync(id));
+    }
+
+    /** The asynchronous form of {@link #get}. */
+    public CompletableFuture<Comment> getAsync(String id) {
+        return comment(Request.read("GET", ONE, post, id));
+    }
+
+    /** Replaces the text of the user's own comment, which is possible for the cluster's {@code comment-edit-time}. */
+    public Comment edit(String id, String text) {
+        return await(editAsync(id, text));
+    }
+
+    /** The asynchronous form of {@link #edit}. */
+    public CompletableFuture<Comment> editAsync(String id, String text) {
+        return comment(Request.write("PATCH", ONE, post, id).json(Map.of("text", text)));
+    }
+
+    private CompletableFuture<Comment> comment(Request request) {
+        return transport.send(request.as(user), json -> Json.read(json, Comment.class));
+    }
+
+    /** Deletes a comment permanently. Allowed for its author, the post's author and moderators. */
+    public void delete(String id) {
+        await(deleteAsync(id));
+    }
+
+    /** The asynchronous form of {@link #delete}. */
+    public CompletableFuture<Void> deleteAsync(String id) {
+        return transport.send(Request.write("DELETE", ONE, post, id).as(user));
+    }
+
+    /** Likes or unlikes a comment. */
+    public TapResult setLiked(String id, boolean liked) {
+        return await(setLikedAsync(id, liked));
+    }
+
+    /** The asynchronous form of {@link #setLiked}. */
+    public CompletableFuture<TapResult> setLikedAsync(String id, boolean liked) {
+        Request request = Request.write(liked ? "PUT" : "DELETE", ONE + "/like", post, id);
+        return transport.send(request.as(user).keyed(Tap.randomKey(), Optional.empty()), TapResult::of);
+    }
+
+    /** Pins or unpins a top-level comment. The post's author can pin up to three. */
+    public void setPinned(String id, boolean pinned) {
+        await(setPinnedAsync(id, pinned));
+    }
+
+    /** The asynchronous form of {@link #setPinned}. */
+    public CompletableFuture<Void> setPinnedAsync(String id, boolean pinned) {
+        return transport.send(
+                Request.write(pinned ? "PUT" : "DELETE", ONE + "/pin", post, id).as(user));
+    }
+
+    /**
+     * Reports a comment to the moderators.
+     *
+     * @param reason up to 200 bytes of UTF-8; may be empty
+     */
+    public void report(String id, String reason) {
+        await(reportAsync(id, reason));
+    }
+
+    /** The asynchronous form of {@link #report}. */
+    public CompletableFuture<Void> reportAsync(String id, String reason) {
+        Request request = Request.write("POST", ONE + "/reports", post, id).as(user);
+        return transport.send(request.json(reason.isEmpty() ? Map.of() : Map.of("reason", reason)));
+    }
+
+    /** Lists the top-level comments that the user may see. A page has up to 50. */
+    public Listing<Comment> list(Order order) {
+        return listing(
+                () -> Request.read("GET", ALL, post).query("sort", order.name().toLowerCase(Locale.ROOT)));
+    }
+
+    /** Lists the replies to a top-level comment, oldest first. A page has up to 50. */
+    public Listing<Comment> replies(String id) {
+        return listing(() -> Request.read("GET", ONE + "/replies", post, id));
+    }
+
+    private Listing<Comment> listing(Supplier<Request> request) {
+        return new Listing<>(
+                transport, () -> request.get().as(user), json -> Json.list(json.required("comments"), Comment.class));
+    }
+
+    /** The order of top-level comments. */
+    public enum Order {
+        /** The first page is ranked, and later pages are newest first. */
+        TOP,
+        /** Newest first. */
+        NEW,
+        /** Oldest first. */
+        OLD
+    }
+}

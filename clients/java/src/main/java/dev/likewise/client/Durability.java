@@ -1,0 +1,9 @@
+package dev.likewise.client;
+
+/** What a write survives at the time of its response. Other regions receive it asynchronously. */
+public enum Durability {
+    /** It is on one disk, and survives a crash or a power loss. */
+    NODE,
+    /** It is on two disks in the region, and survives the loss of either. */
+    REGION
+}

@@ -1,0 +1,112 @@
+package dev.likewise.client;
+
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.net.http.WebSocket;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The JDK's HTTP client, with the timers and threads that it lacks. Thread-safe. */
+final class Http {
+    /** Its threads end when they are idle, so it needs no shutdown, and no task is ever rejected. */
+    final Executor executor =
+            new ThreadPoolExecutor(0, Integer.MAX_VALUE, 5, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
+                Thread thread = new Thread(task, "likewise-client");
+                thread.setDaemon(true);
+                return thread;
+            });
+
+    private final HttpClient client;
+    private final boolean ownsClient;
+    private volatile boolean isClosed;
+
+    Http(Optional<HttpClient> given, Duration connectTimeout) {
+        ownsClient = given.isEmpty();
+        // With HTTP/2, Java 17 fails the requests that exceed the server's limit of streams instead of queueing them.
+        client = given.orElseGet(() -> HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(connectTimeout)
+                .executor(executor)
+                .build());
+    }
+
+    /** Sends one request. Unlike the JDK's own timeout, this one also covers the body of the response. */
+    CompletableFuture<HttpResponse<byte[]>> send(HttpRequest.Builder request, Duration timeout) {
+        CompletableFuture<HttpResponse<byte[]>> exchange =
+                client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+        return exchange.copy()
+                .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .exceptionallyAsync(
+                        failure -> {
+                            // This closes the connection, so that a node skips the request if it has not begun.
+                            exchange.cancel(true);
+                            throw new CompletionException(
+                                    failure instanceof TimeoutException
+                                            ? new HttpTimeoutException("no response in " + timeout.toMillis() + " ms")
+                                            : cause(failure));
+                        },
+                        executor);
+    }
+
+    WebSocket.Builder newSocket() {
+        return client.newWebSocketBuilder();
+    }
+
+    /** Returns an executor that runs each task after a delay. */
+    Executor after(Duration delay) {
+        return delay.isZero()
+                ? executor
+                : CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, executor);
+    }
+
+    /** Runs a task after a delay, unless the client has been closed by then. */
+    void later(Duration delay, Runnable task) {
+        after(delay).execute(() -> {
+            if (!isClosed) {
+                task.run();
+            }
+        });
+    }
+
+    /** Returns an exponential backoff with full jitter, which is between zero and {@code first} for attempt 0. */
+    static Duration backoff(Duration first, int attempt, Duration max) {
+        long bound = Math.min(max.toNanos(), first.toNanos() << Math.min(attempt, 20));
+        return Duration.ofNanos(ThreadLocalRandom.current().nextLong(bound));
+    }
+
+    static Duration min(Duration a, Duration b) {
+        return a.compareTo(b) <= 0 ? a : b;
+    }
+
+    static Duration max(Duration a, Duration b) {
+        return a.compareTo(b) >= 0 ? a : b;
+    }
+
+    static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    void close() {
+        isClosed = true;
+        // Before Java 21, the client releases its connections when it is garbage-collected.
+        if (ownsClient && client instanceof AutoCloseable closeable) {
+            executor.execute(() -> {
+                try {
+                    closeable.close();
+                } catch (Exception e) {
+                    throw new IllegalStateException(e);
+                }
+            });
+        }
+    }
+}

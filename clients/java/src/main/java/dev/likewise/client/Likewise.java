@@ -1,0 +1,261 @@
+package dev.likewise.client;
+
+import static dev.likewise.client.Transport.await;
+import static java.util.Objects.requireNonNull;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A client for one Likewise cluster. Create one for each process and share it:
+ *
+ * <pre>{@code
+ * try (Likewise likes = Likewise.builder().seed("https://us.likes.example").token(tokens::current).build()) {
+ *     TapResult result = likes.as("alice").like("sunrise");
+ *     Map<String, PostLikes> page = likes.as("alice").lookup(List.of("sunrise", "cats"));
+ * }
+ * }</pre>
+ *
+ * <p>The client discovers the regions, calls the nearest one that works, and returns to a nearer one when that has
+ * recovered. It retries each call until {@link Builder#timeout}. A retried like counts once and does not override a
+ * later unlike, even in another region.
+ */
+public final class Likewise implements AutoCloseable {
+    private final Transport transport;
+
+    private Likewise(Builder builder) {
+        transport = new Transport(builder);
+    }
+
+    /** Returns a builder, which needs at least one {@linkplain Builder#seed seed}. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /**
+     * Returns a client that acts for a user. It is cheap, so there is no need to keep it. If the cluster requires
+     * tokens, the token must have the scope {@code users:act}, or be this user's own.
+     */
+    public UserClient as(String user) {
+        return new UserClient(transport, Request.checkId("user", user));
+    }
+
+    /**
+     * Like {@link #as(String)}, but replaces the session that this client remembers for the user, so that the user also
+     * reads the writes that other processes have made for them.
+     *
+     * @param session the latest result of {@link UserClient#session()}. It may come from a cookie, because a damaged
+     *     session is discarded and a forged one misleads only its owner.
+     */
+    public UserClient as(String user, String session) {
+        UserClient client = as(user);
+        transport.sessions.restore(user, session);
+        return client;
+    }
+
+    /**
+     * Returns a client that acts as the subject of the token, with all of its scopes, or anonymously if there is no
+     * token. Use it for public counts.
+     */
+    public UserClient self() {
+        return new UserClient(transport, Request.SELF);
+    }
+
+    /**
+     * Applies up to 10,000 taps of any users. Those for the same user and post are applied in order, but a batch is not
+     * ordered with other calls, and does not update sessions. Requires the scope {@code likes:batch}.
+     *
+     * @return the outcome, in which single taps may have been {@linkplain BatchResult#rejected rejected}
+     */
+    public BatchResult batch(List<Tap.ByUser> taps) {
+        return await(batchAsync(taps));
+    }
+
+    /** The asynchronous form of {@link #batch}. */
+    public CompletableFuture<BatchResult> batchAsync(List<Tap.ByUser> taps) {
+        List<Tap.ByUser> lines = List.copyOf(taps);
+        List<String> keys = lines.stream().map(line -> line.tap().keyOrRandom()).toList();
+        Request request = Request.write("POST", "/v1/likes:batch")
+                .lines(lines.size(), (index, delay) -> lines.get(index).toLine(keys.get(index), delay));
+        return transport.send(request, json -> BatchResult.of(json, lines));
+    }
+
+    /**
+     * Names the author of a post, which notifications, blocks and comment moderation depend on. Requires the scope
+     * {@code posts:write}.
+     *
+     * @param hideCount whether only the author sees the post's counts
+     */
+    public void setAuthor(String post, String author, boolean hideCount) {
+        await(setAuthorAsync(post, author, hideCount));
+    }
+
+    /** The asynchronous form of {@link #setAuthor}. */
+    public CompletableFuture<Void> setAuthorAsync(String post, String author, boolean hideCount) {
+        Map<String, Object> settings = Map.of("author", author, "hide_count", hideCount);
+        return transport.send(
+                Request.write("PUT", "/v1/posts/{}/settings", post).json(settings));
+    }
+
+    /** Watches one post; see {@link #watch(Collection, Consumer)}. */
+    public Subscription watch(String post, Consumer<LiveCount> listener) {
+        return watch(List.of(post), listener);
+    }
+
+    /**
+     * Reports the current like counts of posts, and then their changes, over one WebSocket. It reconnects and fails
+     * over by itself, and polls while no socket can be opened. Does not block.
+     *
+     * @param posts 1 to 500 ids, or up to 50,000 with the scope {@code live:gateway}
+     * @param listener is called by one thread at a time. A busy post's intermediate counts are skipped.
+     */
+    public Subscription watch(Collection<String> posts, Consumer<LiveCount> listener) {
+        return Subscription.open(transport, Optional.empty(), posts, listener);
+    }
+
+    /** Like {@link #watch(Collection, Consumer)}, for a relation whose count is public, such as {@code follows}. */
+    public Subscription watch(String relation, Collection<String> targets, Consumer<LiveCount> listener) {
+        return Subscription.open(transport, Optional.of(relation), targets, listener);
+    }
+
+    /** Returns the region that calls go to at the moment, or empty if no node has responded to a ping yet. */
+    public Optional<String> region() {
+        return transport.router.region();
+    }
+
+    /**
+     * Ends all subscriptions, and blocks until the pending calls have completed, which takes at most
+     * {@link Builder#timeout}. Later calls throw {@link IllegalStateException}.
+     */
+    @Override
+    public void close() {
+        transport.close();
+    }
+
+    /** The settings of a client. Not thread-safe. */
+    public static final class Builder {
+        final List<URI> seeds = new ArrayList<>();
+        Optional<Supplier<String>> token = Optional.empty();
+        Optional<HttpClient> httpClient = Optional.empty();
+        Consumer<Attempt> listener = attempt -> {};
+        boolean discovery = true;
+        Duration timeout = Duration.ofSeconds(30);
+        Duration attemptTimeout = Duration.ofSeconds(3);
+        int requestsMax = 256;
+        int sessionsMax = 100_000;
+
+        private Builder() {}
+
+        /**
+         * Adds the base URL of a node, a gateway or a load balancer, such as {@code https://us.likes.example}. Name one
+         * in each region, so that the client can start while a region is down. The first is used until the latencies
+         * are known.
+         *
+         * @throws IllegalArgumentException if it is not an HTTP or HTTPS URL
+         */
+        public Builder seed(String url) {
+            seeds.add(Endpoint.parse(url)
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "seed: " + url + " (expected: a URL such as https://us.likes.example)")));
+            return this;
+        }
+
+        /**
+         * Sets the source of the bearer token. It is called on one of the client's threads for each attempt, so it
+         * should cache the token and renew it before it expires. Without a token, only {@code auth none} accepts writes.
+         */
+        public Builder token(Supplier<String> source) {
+            token = Optional.of(source);
+            return this;
+        }
+
+        /**
+         * Sets whether the client also calls the nodes that the cluster advertises, which is the default. Turn it off
+         * if all traffic must pass through the seeds. If all seeds use HTTPS, only such nodes are used.
+         */
+        public Builder discovery(boolean enabled) {
+            discovery = enabled;
+            return this;
+        }
+
+        /** Sets how long a call may take, including all waits and retries: up to a day, and by default 30 seconds. */
+        public Builder timeout(Duration duration) {
+            timeout = checkTimeout("timeout", duration);
+            return this;
+        }
+
+        /**
+         * Sets how long a node may take to respond before the client fails over. The default is 3 seconds. A batch gets
+         * as much again for every 1,000 taps.
+         */
+        public Builder attemptTimeout(Duration duration) {
+            attemptTimeout = checkTimeout("attemptTimeout", duration);
+            return this;
+        }
+
+        /** Limits the requests in flight, each of which needs a connection. Further calls wait. The default is 256. */
+        public Builder requestsMax(int requests) {
+            requestsMax = checkPositive("requestsMax", requests);
+            return this;
+        }
+
+        /**
+         * Limits the number of users whose sessions the client remembers, in up to 600 bytes each. It forgets the least
+         * recently active. The default is 100,000.
+         */
+        public Builder sessionsMax(int users) {
+            sessionsMax = checkPositive("sessionsMax", users);
+            return this;
+        }
+
+        /** Sets the HTTP client, for example to configure TLS or a proxy. {@link Likewise#close} does not close it. */
+        public Builder httpClient(HttpClient client) {
+            httpClient = Optional.of(client);
+            return this;
+        }
+
+        /**
+         * Adds a listener for each attempt of a call, such as {@link MicrometerListener}. It must be thread-safe and
+         * must not block. Its exceptions are logged.
+         */
+        public Builder listener(Consumer<Attempt> added) {
+            listener = listener.andThen(requireNonNull(added));
+            return this;
+        }
+
+        /**
+         * Creates the client. It does not block, and succeeds even if the cluster is unreachable.
+         *
+         * @throws IllegalStateException if there is no seed
+         */
+        public Likewise build() {
+            if (seeds.isEmpty()) {
+                throw new IllegalStateException("no seed is set: call seed(URL) with the address of a node");
+            }
+            return new Likewise(this);
+        }
+
+        private static Duration checkTimeout(String name, Duration duration) {
+            if (duration.toMillis() < 1 || duration.compareTo(Tap.AGE_MAX) > 0) {
+                throw new IllegalArgumentException(name + ": " + duration + " (expected: 1 ms to 1 day)");
+            }
+            return duration;
+        }
+
+        private static int checkPositive(String name, int value) {
+            if (value < 1) {
+                throw new IllegalArgumentException(name + ": " + value + " (expected: at least 1)");
+            }
+            return value;
+        }
+    }
+}

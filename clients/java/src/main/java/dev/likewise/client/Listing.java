@@ -1,0 +1,97 @@
+package dev.likewise.client;
+
+import static dev.likewise.client.Transport.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * A list in the cluster, which is read in pages. Concurrent writes do not cause other items to be skipped or repeated.
+ *
+ * @param <T> the type of the items
+ */
+public final class Listing<T> {
+    private static final int STREAM_PAGE_SIZE = 50;
+
+    private final Transport transport;
+    private final Supplier<Request> request;
+    private final Function<JsonNode, List<T>> items;
+
+    Listing(Transport transport, Supplier<Request> request, Function<JsonNode, List<T>> items) {
+        this.transport = transport;
+        this.request = request;
+        this.items = items;
+    }
+
+    /**
+     * @param list the name of the array in a response
+     * @param id the name of the id in each of its objects
+     */
+    static Listing<Entry> ofEntries(Transport transport, Supplier<Request> request, String list, String id) {
+        return new Listing<>(
+                transport,
+                request,
+                json -> json.required(list)
+                        .valueStream()
+                        .map(entry ->
+                                new Entry(entry.required(id).asText(), Json.read(entry.required("at"), Instant.class)))
+                        .toList());
+    }
+
+    /**
+     * Returns one page.
+     *
+     * @param cursor {@link Page#next} of the previous page, from any process, or empty for the first page
+     * @param size the maximum number of items: 1 to 1,000, unless the list states another limit
+     */
+    public Page<T> page(Optional<String> cursor, int size) {
+        return await(pageAsync(cursor, size));
+    }
+
+    /** The asynchronous form of {@link #page}. */
+    public CompletableFuture<Page<T>> pageAsync(Optional<String> cursor, int size) {
+        Request page = request.get().query("limit", Integer.toString(size));
+        cursor.ifPresent(position -> page.query("cursor", position));
+        return transport.send(
+                page,
+                json -> new Page<>(
+                        items.apply(json),
+                        Optional.ofNullable(json.required("next_cursor").textValue())));
+    }
+
+    /** Returns all items. It blocks to read the first page now, and each further page when the stream reaches it. */
+    public Stream<T> stream() {
+        return Stream.iterate(
+                        page(Optional.empty(), STREAM_PAGE_SIZE),
+                        Objects::nonNull,
+                        previous -> previous.next().isEmpty() ? null : page(previous.next(), STREAM_PAGE_SIZE))
+                .flatMap(page -> page.items().stream());
+    }
+
+    /**
+     * One page, which can be short or empty even if more follow.
+     *
+     * @param <T> the type of the items
+     * @param next the cursor of the next page, or empty if this is the last
+     */
+    public record Page<T>(List<T> items, Optional<String> next) {
+        /** Copies the list. */
+        public Page {
+            items = List.copyOf(items);
+        }
+    }
+
+    /**
+     * A user, a post or another target in a list.
+     *
+     * @param at when the like or the relation began
+     */
+    public record Entry(String id, Instant at) {}
+}

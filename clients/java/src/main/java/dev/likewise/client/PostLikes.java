@@ -1,0 +1,69 @@
+package dev.likewise.client;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What a feed shows of one post. The components after {@code behind} are empty unless the lookup has asked for their
+ * {@link UserClient.Detail}.
+ *
+ * @param count the number of likes; empty if the author or the user hides it
+ * @param display the count rounded for display, such as {@code 12.3K}
+ * @param liked whether the user likes the post; false without a user
+ * @param asOf the count includes the taps of all regions up to this time
+ * @param behind the regions whose writes are more than five seconds late
+ * @param reactions the number of users for each reaction
+ * @param ownReactions the user's reactions
+ * @param commentCount the number of visible top-level comments
+ * @param comments the two highest-ranked comments
+ * @param relations the state of the post in each relation whose targets are posts
+ * @param viewers the number of unique viewers, with a standard error of 0.8%
+ * @param sample up to three other likers: those whom the user follows, and then the newest
+ */
+public record PostLikes(
+        OptionalLong count,
+        Optional<String> display,
+        boolean liked,
+        Instant asOf,
+        List<String> behind,
+        Map<String, Long> reactions,
+        @JsonProperty("mine") List<String> ownReactions,
+        OptionalLong commentCount,
+        List<Comment> comments,
+        Map<String, RelationState> relations,
+        @JsonProperty("viewers_approx") OptionalLong viewers,
+        List<Liker> sample) {
+    /** Copies the collections. */
+    public PostLikes {
+        behind = List.copyOf(behind);
+        reactions = Map.copyOf(reactions);
+        ownReactions = List.copyOf(ownReactions);
+        comments = List.copyOf(comments);
+        relations = Map.copyOf(relations);
+        sample = List.copyOf(sample);
+    }
+
+    static Map<String, PostLikes> of(ObjectNode json, List<String> posts) {
+        Map<String, PostLikes> found = new HashMap<>();
+        for (String post : posts) {
+            ObjectNode entry = (ObjectNode) json.required("posts").required(post);
+            entry.set("as_of", json.required("as_of"));
+            entry.set("behind", json.required("behind"));
+            found.put(post, Json.read(entry, PostLikes.class));
+        }
+        return found;
+    }
+
+    /**
+     * A user in a sample.
+     *
+     * @param followed whether the viewer follows this user
+     */
+    public record Liker(String user, String reaction, boolean followed) {}
+}

@@ -1,0 +1,158 @@
+package dev.likewise.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpRequest;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Describes a call, and builds the HTTP request for each of its attempts. It is not modified after it was sent. */
+final class Request {
+    /** Stands for the subject of the token, or for an anonymous caller. No user has this id. */
+    static final String SELF = "";
+
+    /** The ids that a header carries unchanged. Others go into the query, which proxies are more likely to log. */
+    private static final Pattern HEADER_SAFE = Pattern.compile("[!->@-~]+");
+
+    private static final int LINES_PER_TIMEOUT = 1_000;
+
+    private final String method;
+    private final String template;
+    private final boolean isWrite;
+    private final StringBuilder target = new StringBuilder();
+    private boolean hasQuery;
+
+    private Optional<String> user = Optional.empty();
+    private Optional<String> key = Optional.empty();
+    private Optional<Duration> age = Optional.empty();
+
+    private String contentType;
+    private Function<Optional<Duration>, byte[]> body;
+    private int lines;
+
+    private Request(String method, String template, boolean isWrite, String... ids) {
+        this.method = method;
+        this.template = template;
+        this.isWrite = isWrite;
+        String[] literals = template.split("\\{}", -1);
+        target.append(literals[0]);
+        for (int i = 0; i < ids.length; i++) {
+            target.append(encode(checkId("id", ids[i]))).append(literals[i + 1]);
+        }
+    }
+
+    /** @param template a path with {@code {}} in place of each id */
+    static Request read(String method, String template, String... ids) {
+        return new Request(method, template, false, ids);
+    }
+
+    /** Like {@link #read}, for a request that has an effect. Repeating it must be safe. */
+    static Request write(String method, String template, String... ids) {
+        return new Request(method, template, true, ids);
+    }
+
+    /** Rejects only what a node would not see: an empty id changes the path, and UTF-8 has no unpaired surrogates. */
+    static String checkId(String name, String id) {
+        if (id.isEmpty() || !UTF_8.newEncoder().canEncode(id)) {
+            throw new IllegalArgumentException(
+                    name + ": empty or not valid Unicode (expected: 1 to 128 bytes of UTF-8)");
+        }
+        return id;
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+    }
+
+    /** Sends the request with this user's identity and session. */
+    Request as(String id) {
+        user = Optional.of(id);
+        return id.equals(SELF) || HEADER_SAFE.matcher(id).matches() ? this : query("user", id);
+    }
+
+    Request query(String name, String value) {
+        target.append(hasQuery ? '&' : '?').append(name).append('=').append(encode(checkId(name, value)));
+        hasQuery = true;
+        return this;
+    }
+
+    /**
+     * Adds an idempotency key, and to delayed attempts the age that protects a later write in other regions.
+     *
+     * @param initialAge the age of the write when the call begins
+     */
+    Request keyed(String idempotencyKey, Optional<Duration> initialAge) {
+        key = Optional.of(idempotencyKey);
+        age = initialAge;
+        return this;
+    }
+
+    Request json(Object value) {
+        byte[] bytes = Json.write(value);
+        contentType = "application/json";
+        body = delay -> bytes;
+        return this;
+    }
+
+    /** @param line returns the value of the line with an index, for an attempt with a delay as in {@link #build} */
+    Request lines(int count, BiFunction<Integer, Optional<Duration>, Object> line) {
+        lines = count;
+        contentType = "application/x-ndjson";
+        body = delay -> {
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            for (int i = 0; i < count; i++) {
+                out.writeBytes(Json.write(line.apply(i, delay)));
+                out.write('\n');
+            }
+            return out.toByteArray();
+        };
+        return this;
+    }
+
+    static Optional<Duration> ageAfter(Optional<Duration> initial, Optional<Duration> delay) {
+        return delay.map(initial.orElse(Duration.ZERO)::plus).or(() -> initial);
+    }
+
+    /** @param delay the time since the call began; empty for a prompt first attempt */
+    HttpRequest.Builder build(Endpoint endpoint, Optional<Duration> delay) {
+        HttpRequest.Builder http = HttpRequest.newBuilder(URI.create(endpoint.url() + target.toString()));
+        user.filter(HEADER_SAFE.asMatchPredicate()).ifPresent(id -> http.header("X-User-Id", id));
+        key.ifPresent(value -> {
+            Optional<Duration> total = ageAfter(age, delay);
+            http.header("Idempotency-Key", value);
+            total.ifPresent(since -> http.header("Likewise-Tap-Age", Long.toString(since.toMillis())));
+            // The time also covers a request that is held up in transit until after the user's next tap.
+            endpoint.clockMillis()
+                    .map(now -> now - total.orElse(Duration.ZERO).toMillis())
+                    .ifPresent(time -> http.header("Likewise-Tap-Time", time.toString()));
+        });
+        return body == null
+                ? http.method(method, HttpRequest.BodyPublishers.noBody())
+                : http.header("Content-Type", contentType)
+                        .method(method, HttpRequest.BodyPublishers.ofByteArray(body.apply(delay)));
+    }
+
+    /** Returns the user whose session the request carries. */
+    Optional<String> user() {
+        return user;
+    }
+
+    boolean isWrite() {
+        return isWrite;
+    }
+
+    Duration attemptTimeout(Duration usual) {
+        return usual.multipliedBy(1L + lines / LINES_PER_TIMEOUT);
+    }
+
+    /** Returns the method and the path without ids, which is safe to log. */
+    String route() {
+        return method + " " + template;
+    }
+}

@@ -1,0 +1,190 @@
+package dev.likewise.client;
+
+import static dev.likewise.client.Transport.await;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reads and writes as one user; see {@link Likewise#as(String)}.
+ *
+ * <p>A user's writes are sent one at a time, in the order of the calls, so the last one wins. A read that starts after
+ * a write has completed reflects it in every region, if it is among the user's last 16 writes. This covers the user's
+ * own state and counts, but a list includes the write only once it has replicated.
+ */
+public final class UserClient {
+    private static final int LOOKUP_POSTS_MAX = 200;
+    private static final int LOOKUP_DETAILED_POSTS_MAX = 50;
+
+    private final Transport transport;
+    private final String user;
+
+    UserClient(Transport transport, String user) {
+        this.transport = transport;
+        this.user = user;
+    }
+
+    /** Likes a post, and returns once that is durable. If the user already likes it, nothing changes. */
+    public TapResult like(String post) {
+        return tap(Tap.like(post));
+    }
+
+    /** The asynchronous form of {@link #like}. */
+    public CompletableFuture<TapResult> likeAsync(String post) {
+        return tapAsync(Tap.like(post));
+    }
+
+    /** Removes a like, and returns once that is durable. If there is none, nothing changes. */
+    public TapResult unlike(String post) {
+        return tap(Tap.unlike(post));
+    }
+
+    /** The asynchronous form of {@link #unlike}. */
+    public CompletableFuture<TapResult> unlikeAsync(String post) {
+        return tapAsync(Tap.unlike(post));
+    }
+
+    /** Sends a like with a reaction, or a tap with the idempotency key and the age that the user's device has sent. */
+    public TapResult tap(Tap tap) {
+        return await(tapAsync(tap));
+    }
+
+    /** The asynchronous form of {@link #tap}. */
+    public CompletableFuture<TapResult> tapAsync(Tap tap) {
+        // The id goes into the query, because a proxy may decode a slash in the path.
+        Request request = Request.write(tap.liked() ? "PUT" : "DELETE", "/v1/me/likes")
+                .as(user)
+                .query("post", tap.post())
+                .keyed(tap.keyOrRandom(), tap.age());
+        tap.reaction().ifPresent(reaction -> request.json(Map.of("reaction", reaction)));
+        return transport.send(request, TapResult::of);
+    }
+
+    /**
+     * Adds or removes one reaction on a post that allows several for each user. For other posts, use
+     * {@link Tap#withReaction}.
+     *
+     * @return the user's reactions to the post
+     */
+    public List<String> setReaction(String post, String reaction, boolean present) {
+        return await(setReactionAsync(post, reaction, present));
+    }
+
+    /** The asynchronous form of {@link #setReaction}. */
+    public CompletableFuture<List<String>> setReactionAsync(String post, String reaction, boolean present) {
+        Request request = Request.write(present ? "PUT" : "DELETE", "/v1/posts/{}/reactions/{}", post, reaction);
+        return transport.send(request.as(user), json -> Json.list(json.required("mine"), String.class));
+    }
+
+    /** Returns the count of a post, and whether the user likes it. The count of an unknown post is 0. */
+    public PostLikes lookup(String post, Detail... details) {
+        return await(lookupAsync(post, details));
+    }
+
+    /** The asynchronous form of {@link #lookup(String, Detail...)}. */
+    public CompletableFuture<PostLikes> lookupAsync(String post, Detail... details) {
+        List<String> one = List.of(Request.checkId("post", post));
+        return transport.send(
+                lookupRequest(one, details), json -> PostLikes.of(json, one).get(post));
+    }
+
+    /**
+     * Returns an entry for each post, in the given order. One request covers 200 posts, or 50 with comments or samples.
+     */
+    public Map<String, PostLikes> lookup(Collection<String> posts, Detail... details) {
+        return await(lookupAsync(posts, details));
+    }
+
+    /** The asynchronous form of {@link #lookup(Collection, Detail...)}. */
+    public CompletableFuture<Map<String, PostLikes>> lookupAsync(Collection<String> posts, Detail... details) {
+        boolean isDetailed =
+                Stream.of(details).anyMatch(detail -> detail == Detail.COMMENTS || detail == Detail.SAMPLE);
+        return Transport.inChunks(
+                posts,
+                isDetailed ? LOOKUP_DETAILED_POSTS_MAX : LOOKUP_POSTS_MAX,
+                chunk -> transport.send(lookupRequest(chunk, details), json -> PostLikes.of(json, chunk)));
+    }
+
+    private Request lookupRequest(List<String> posts, Detail... details) {
+        String with = Stream.of(details)
+                .distinct()
+                .map(detail -> detail.name().toLowerCase(Locale.ROOT))
+                .collect(Collectors.joining(","));
+        Request request = Request.read("POST", "/v1/likes:lookup").as(user).json(Map.of("posts", posts));
+        return with.isEmpty() ? request : request.query("with", with);
+    }
+
+    /** Lists the users who like a post, by id. By default, this requires a user. */
+    public Listing<Listing.Entry> likers(String post) {
+        return Listing.ofEntries(
+                transport,
+                () -> Request.read("GET", "/v1/posts/{}/likers", post).as(user),
+                "likers",
+                "user");
+    }
+
+    /** Lists the posts that the user likes, newest first. */
+    public Listing<Listing.Entry> likes() {
+        return Listing.ofEntries(
+                transport, () -> Request.read("GET", "/v1/me/likes").as(user), "likes", "post");
+    }
+
+    /** Returns a client for {@code shares}, {@code saves} or a relation that the cluster declares, such as follows. */
+    public RelationClient relation(String name) {
+        return new RelationClient(transport, user, name);
+    }
+
+    /** Returns a client for the comments of a post. */
+    public CommentClient comments(String post) {
+        return new CommentClient(transport, user, post);
+    }
+
+    /** Blocks or unblocks another user, which hides them from this user, and from everybody under this user's posts. */
+    public void setBlocked(String other, boolean blocked) {
+        await(setBlockedAsync(other, blocked));
+    }
+
+    /** The asynchronous form of {@link #setBlocked}. */
+    public CompletableFuture<Void> setBlockedAsync(String other, boolean blocked) {
+        return transport.send(Request.write(blocked ? "PUT" : "DELETE", "/v1/me/blocked/{}", other)
+                .as(user));
+    }
+
+    /** Lists the users whom this user has blocked, by id. */
+    public Listing<String> blocked() {
+        return new Listing<>(
+                transport,
+                () -> Request.read("GET", "/v1/me/blocked").as(user),
+                json -> Json.list(json.required("users"), String.class));
+    }
+
+    /**
+     * Returns the user's session, which records their latest writes in up to 512 characters that are safe in a cookie.
+     * If another process may serve the user's next request, pass it to {@link Likewise#as(String, String)} there.
+     *
+     * @return empty if this client knows of no write by the user
+     */
+    public Optional<String> session() {
+        return transport.sessions.get(user);
+    }
+
+    /** Additional data in a {@link PostLikes}. */
+    public enum Detail {
+        /** Fills {@link PostLikes#reactions} and {@link PostLikes#ownReactions}. */
+        REACTIONS,
+        /** Fills {@link PostLikes#commentCount} and {@link PostLikes#comments}. */
+        COMMENTS,
+        /** Fills {@link PostLikes#relations}. */
+        RELATIONS,
+        /** Fills {@link PostLikes#viewers}. */
+        VIEWERS,
+        /** Fills {@link PostLikes#sample}. */
+        SAMPLE
+    }
+}

@@ -1,0 +1,78 @@
+package dev.likewise.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.node.TestCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Java examples of the documentation. */
+class ExamplesTest {
+    private static final Path ROOT = Path.of(System.getProperty("likewise.root", "../.."));
+
+    @TempDir
+    Path dir;
+
+    @Test
+    void readmeExampleLikesAPostInFiveLines() throws Exception {
+        String example = examples("README.md").get(0);
+        assertThat(example).hasLineCount(5);
+        try (TestCluster cluster = new TestCluster(dir)) {
+            compile(example.replace(
+                    "8080", "" + cluster.bootstrap("us").httpAddress().getPort()));
+            try (URLClassLoader loader = new URLClassLoader(
+                    new URL[] {dir.toUri().toURL()}, getClass().getClassLoader())) {
+                loader.loadClass("Example").getMethod("run").invoke(null);
+            }
+
+            assertThat(TestCluster.count(cluster.get("us"), "sunrise")).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void examplesOfTheGuideCompile() throws IOException {
+        List<String> examples = examples("docs/how-to/integrate/java.md");
+
+        assertThat(examples).isNotEmpty();
+        compile(examples.stream().collect(Collectors.joining("}{", "{", "}")));
+    }
+
+    private static List<String> examples(String page) throws IOException {
+        return Pattern.compile("(?s)```java\n(.*?)```")
+                .matcher(Files.readString(ROOT.resolve(page)))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+    }
+
+    private void compile(String statements) throws IOException {
+        Path source = Files.writeString(dir.resolve("Example.java"), """
+                import dev.likewise.client.*;
+                import java.time.*;
+                import java.util.*;
+
+                public class Example {
+                    interface Tokens { String current(); }
+                    static Tokens tokens;
+                    static Likewise likes;
+                    static String cookie;
+
+                    public static void run() { %s }
+                }
+                """.formatted(statements));
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        int status = ToolProvider.getSystemJavaCompiler()
+                .run(null, errors, errors, "-proc:none", "-encoding", "UTF-8", source.toString());
+        assertThat(status).as("%s", errors).isZero();
+    }
+}

@@ -1,0 +1,367 @@
+package dev.likewise.client;
+
+import static dev.likewise.client.ScriptedNode.ACCEPTED;
+import static dev.likewise.client.ScriptedNode.after;
+import static dev.likewise.client.ScriptedNode.hangUp;
+import static dev.likewise.client.ScriptedNode.problem;
+import static dev.likewise.client.ScriptedNode.respond;
+import static dev.likewise.client.ScriptedNode.session;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.client.ScriptedNode.Received;
+import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.Waits;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The rules for clients, against a node that misbehaves on cue. */
+class RetryTest {
+    private final ScriptedNode node = new ScriptedNode();
+    private final CompletableFuture<Void> release = new CompletableFuture<>();
+    private final List<Likewise> clients = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        release.complete(null);
+        clients.forEach(Likewise::close);
+        node.close();
+    }
+
+    private Likewise client(UnaryOperator<Likewise.Builder> settings) {
+        Likewise.Builder builder =
+                Likewise.builder().seed(node.url()).timeout(Waits.TIMEOUT).attemptTimeout(Waits.TIMEOUT);
+        clients.add(settings.apply(builder).build());
+        return clients.get(clients.size() - 1);
+    }
+
+    private Likewise client() {
+        return client(UnaryOperator.identity());
+    }
+
+    private List<String> headers(String name) {
+        return node.received.stream().map(request -> request.header(name)).toList();
+    }
+
+    private void awaitRequests(int count) {
+        await().until(() -> node.received.size() >= count);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "408,request-timeout",
+        "409,tap-in-flight",
+        "425,",
+        "429,too-many-requests",
+        "500,internal-error",
+        "502,",
+        "503,outcome-unknown"
+    })
+    void retryKeepsTheKeyAndStatesTheAge(int status, String type) {
+        node.play(type == null ? respond(status, "<html>") : problem(status, type));
+
+        assertThat(client().as("ann").like("p").liked()).isTrue();
+
+        assertThat(headers("Idempotency-Key"))
+                .hasSize(2)
+                .doesNotContainNull()
+                .containsOnly(headers("Idempotency-Key").get(0));
+        assertThat(headers("Likewise-Tap-Age").get(1)).containsOnlyDigits();
+    }
+
+    @Test
+    void eachTapHasItsOwnKeyAndAPromptOneHasNoAge() {
+        UserClient ann = client().as("ann");
+        for (int i = 0; i < 5; i++) {
+            ann.like("p");
+        }
+
+        assertThat(headers("Idempotency-Key")).doesNotHaveDuplicates();
+        assertThat(headers("Likewise-Tap-Age")).containsNull();
+    }
+
+    @Test
+    void retryAddsItsWaitToTheAgeThatTheDeviceStated() {
+        node.play(problem(429, "too-many-requests", "Retry-After", "1"));
+
+        client().as("ann").tap(Tap.like("p").withKey("k1").withAge(Duration.ofSeconds(5)));
+
+        assertThat(headers("Idempotency-Key")).containsOnly("k1");
+        assertThat(Long.parseLong(headers("Likewise-Tap-Age").get(0))).isGreaterThanOrEqualTo(5_000);
+        assertThat(Long.parseLong(headers("Likewise-Tap-Age").get(1))).isGreaterThanOrEqualTo(6_000);
+    }
+
+    @Test
+    void retriedBatchKeepsItsKeysAndStatesItsAge() {
+        node.play(hangUp());
+
+        client().batch(List.of(Tap.like("p").by("ann")));
+
+        var lines = node.received.stream()
+                .map(request -> Json.parse(request.body().getBytes(UTF_8)))
+                .toList();
+        assertThat(lines.get(1).required("key")).isEqualTo(lines.get(0).required("key"));
+        assertThat(lines.get(1).has("age_ms")).isTrue();
+    }
+
+    @Test
+    void onlyNodeIsNotCalledBeforeItsRetryAfter() {
+        node.play(problem(503, "overloaded", "Retry-After", "1"));
+
+        client().as("ann").like("p");
+
+        assertThat(node.received.get(1).nanos() - node.received.get(0).nanos()).isGreaterThan(1_000_000_000L);
+    }
+
+    @Test
+    void rateLimitCausesNoFailover() {
+        try (ScriptedNode other = new ScriptedNode()) {
+            Likewise likes = client(builder -> builder.seed(other.url()));
+            // Both nodes are in one region, so the user's node may be either.
+            for (ScriptedNode each : List.of(node, other)) {
+                each.play(problem(429, "too-many-requests", "Retry-After", "3600"));
+            }
+            assertThatThrownBy(() -> likes.as("ann").like("p"))
+                    .isInstanceOfSatisfying(
+                            UnavailableException.class,
+                            e -> assertThat(e.problem()).map(Problem::type).hasValue("too-many-requests"));
+            assertThat(node.received.size() + other.received.size()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void refusalIsFinalAndNamesTheRemedy() {
+        node.play(problem(403, "refused-by-filter"));
+
+        assertThatThrownBy(() -> client().as("ann").like("p"))
+                .isInstanceOf(RefusedException.class)
+                .hasMessage("PUT /v1/me/likes was refused with 403 refused-by-filter: the remedy")
+                .hasStackTraceContaining("refusalIsFinalAndNamesTheRemedy");
+        assertThat(node.received).hasSize(1);
+    }
+
+    @Test
+    void refusalAfterALostResponseLeavesTheOutcomeOfAWriteUnknown() {
+        node.play(hangUp(), problem(403, "refused-by-filter"), hangUp(), problem(403, "insufficient-scope"));
+        UserClient ann = client().as("ann");
+
+        assertThatThrownBy(() -> ann.like("p"))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasCauseInstanceOf(RefusedException.class);
+        assertThatThrownBy(() -> ann.lookup("p")).isInstanceOf(RefusedException.class);
+    }
+
+    @Test
+    void writeThatReachedNoNodeHadNoEffect() {
+        String url = "http://127.0.0.1:" + FreePorts.next();
+        try (Likewise likes =
+                Likewise.builder().seed(url).timeout(Duration.ofSeconds(2)).build()) {
+            assertThatThrownBy(() -> likes.as("ann").like("p"))
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessageContaining(url);
+        }
+    }
+
+    @Test
+    void stalledOrForeignResponseIsRetried() {
+        node.play(
+                exchange -> {
+                    exchange.sendResponseHeaders(200, 100);
+                    exchange.getResponseBody().flush();
+                    release.join();
+                },
+                respond(200, "<html>Sign in to the network</html>"));
+
+        assertThat(client(builder -> builder.attemptTimeout(Duration.ofSeconds(1)))
+                        .as("ann")
+                        .like("p")
+                        .count())
+                .hasValue(1);
+        assertThat(node.received).hasSizeGreaterThanOrEqualTo(3);
+    }
+
+    @Test
+    void rejectedTokenIsFetchedAgainOnce() {
+        AtomicInteger tokens = new AtomicInteger();
+        node.play(problem(401, "unauthorized"), problem(401, "unauthorized"));
+
+        assertThatThrownBy(() -> client(builder -> builder.token(() -> "t" + tokens.incrementAndGet() + "\n"))
+                        .as("ann")
+                        .like("p"))
+                .isInstanceOf(RefusedException.class);
+        assertThat(headers("Authorization")).containsExactly("Bearer t1", "Bearer t2");
+    }
+
+    @Test
+    void tokenWhoseKeyIsNotDeployedYetIsRetried() {
+        ScriptedNode.Step awaitsKey = problem(401, "unauthorized", "Retry-After", "0");
+        node.play(awaitsKey, awaitsKey, awaitsKey);
+
+        assertThat(client().as("ann").like("p").liked()).isTrue();
+    }
+
+    @Test
+    void malformedTokenFailsTheCallWithoutBeingRevealed() {
+        Likewise likes = client(builder -> builder.token(() -> "top\nsecret").requestsMax(1));
+
+        for (int i = 0; i < 2; i++) {
+            assertThatThrownBy(() -> likes.as("ann").like("p"))
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessageContaining("malformed")
+                    .hasMessageNotContaining("secret");
+        }
+    }
+
+    @Test
+    void writesOfOneUserTakeTurnsAndPassOnTheSession() {
+        node.play(after(release, session("s1")), session("bob1"), session("s2"));
+        Likewise likes = client();
+
+        likes.as("ann").likeAsync("p1");
+        CompletableFuture<TapResult> second = likes.as("ann").unlikeAsync("p2");
+        awaitRequests(1);
+        likes.as("bob").like("p3");
+        release.complete(null);
+        second.join();
+
+        assertThat(node.received)
+                .map(Received::target)
+                .map(target -> target.split("=")[1])
+                .containsExactly("p1", "p3", "p2");
+        assertThat(headers("Likewise-Session")).containsExactly(null, null, "s1");
+        assertThat(likes.as("ann").session()).hasValue("s2");
+    }
+
+    @Test
+    void slowReadDoesNotRollBackTheSession() {
+        node.play(after(release, session("old")), session("new"));
+        UserClient ann = client().as("ann", "old");
+
+        CompletableFuture<PostLikes> read = ann.lookupAsync("p");
+        awaitRequests(1);
+        ann.like("p");
+        release.complete(null);
+        read.join();
+
+        assertThat(ann.session()).hasValue("new");
+    }
+
+    @Test
+    void leastRecentlyActiveUserIsForgotten() {
+        Likewise likes = client(builder -> builder.sessionsMax(2));
+        likes.as("ann", "a");
+        likes.as("bob", "b");
+        likes.as("ann").lookup("p");
+        likes.as("cy", "c");
+
+        assertThat(likes.as("ann").session()).hasValue("a");
+        assertThat(likes.as("bob").session()).isEmpty();
+    }
+
+    @Test
+    void canceledWriteIsNotSentAndDoesNotLetTheNextOneOvertake() {
+        node.play(after(release, respond(200, ACCEPTED)));
+        Likewise likes = client();
+
+        likes.as("ann").likeAsync("p1");
+        likes.as("ann").likeAsync("p2").cancel(false);
+        CompletableFuture<TapResult> third = likes.as("ann").likeAsync("p3");
+        awaitRequests(1);
+        likes.as("bob").like("p4");
+        release.complete(null);
+        third.join();
+
+        assertThat(node.received).map(request -> request.target().split("=")[1]).containsExactly("p1", "p4", "p3");
+    }
+
+    @Test
+    void callbackMayBlockOnAnotherWriteOfTheSameUser() {
+        node.play(after(release, respond(200, ACCEPTED)));
+        UserClient ann = client(builder -> builder.requestsMax(1)).as("ann");
+
+        CompletableFuture<TapResult> nested = ann.likeAsync("p1").thenApply(first -> ann.like("p2"));
+        release.complete(null);
+
+        assertThat(nested).succeedsWithin(Waits.TIMEOUT);
+    }
+
+    @Test
+    void requestsBeyondTheLimitWait() {
+        node.play(after(release, respond(200, ACCEPTED)));
+        Likewise likes = client(builder -> builder.requestsMax(1));
+
+        likes.as("ann").likeAsync("p");
+        awaitRequests(1);
+        CompletableFuture<TapResult> waiting = likes.as("bob").likeAsync("p");
+        client().as("cy").like("p");
+        release.complete(null);
+        waiting.join();
+
+        assertThat(headers("X-User-Id")).containsExactly("ann", "cy", "bob");
+    }
+
+    @Test
+    void closeWaitsForPendingWritesAndRejectsNewOnes() {
+        node.play(problem(429, "too-many-requests", "Retry-After", "1"));
+        Likewise likes = client();
+
+        CompletableFuture<TapResult> pending = likes.as("ann").likeAsync("p");
+        likes.close();
+
+        assertThat(node.received).hasSize(2);
+        assertThat(pending).succeedsWithin(Waits.TIMEOUT);
+        assertThatThrownBy(() -> likes.as("ann").like("p")).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void interruptedCallKeepsTheInterruptStatus() {
+        node.play(after(release, respond(200, ACCEPTED)));
+        UserClient ann = client().as("ann");
+
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(() -> ann.like("p")).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void subscriptionPollsIfSocketsAreUnavailable() {
+        List<LiveCount> counts = new CopyOnWriteArrayList<>();
+        node.play(respond(200, ACCEPTED.replace("{\"count\":1}", "{\"count\":7}")));
+
+        client().watch("p", counts::add);
+
+        await().untilAsserted(() ->
+                assertThat(counts).map(live -> live.count().getAsLong()).containsExactly(7L, 1L));
+    }
+
+    @Test
+    void listenersSeeEachAttemptAndCannotFailACall() {
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        node.play(hangUp());
+
+        client(builder -> builder.listener(new MicrometerListener(meters)).listener(attempt -> {
+                    throw new IllegalStateException("a bug in the application");
+                }))
+                .as("ann")
+                .like("p");
+
+        assertThat(meters.get("likewise.client.requests")
+                        .tag("route", "PUT /v1/me/likes")
+                        .timers())
+                .map(timer ->
+                        timer.getId().getTag("status") + " " + timer.getId().getTag("retry"))
+                .containsExactlyInAnyOrder("none false", "200 true");
+    }
+}

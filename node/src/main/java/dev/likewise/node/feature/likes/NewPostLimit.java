@@ -17,6 +17,10 @@ import java.util.function.ObjIntConsumer;
 final class NewPostLimit {
     private final NewPostSettings settings;
     private final ObjIntConsumer<Request> byAddress;
+
+    /** Takes the place of the address for the users of a back end. */
+    private final ObjIntConsumer<String> byUser;
+
     private final ObjIntConsumer<String> total;
 
     NewPostLimit(NewPostSettings settings, RateLimits rates) {
@@ -25,6 +29,11 @@ final class NewPostLimit {
                 "rate-new-posts",
                 rates.perAddressAndNetwork(
                         "new posts", settings.addressPerMinute(), Duration.ofMinutes(1), settings.addressBurst()));
+        byUser = rates.perKey(
+                "new posts from this user",
+                settings.addressPerMinute(),
+                Duration.ofMinutes(1),
+                settings.addressBurst());
         total = rates.perMinute("new posts from all visitors", settings.totalPerMinute());
     }
 
@@ -33,6 +42,9 @@ final class NewPostLimit {
         requireWithinBurst(posts, settings.addressPerMinute(), settings.addressBurst());
         // The address comes first, so that its rejected requests do not consume the total.
         byAddress.accept(request, posts);
+        if (request.caller().delegated()) {
+            byUser.accept(request.caller().user(), posts);
+        }
         if (VisitorTokens.isVisitor(request.caller().user())) {
             requireWithinBurst(posts, settings.totalPerMinute(), settings.totalPerMinute());
             try {

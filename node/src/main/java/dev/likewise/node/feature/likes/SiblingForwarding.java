@@ -170,7 +170,7 @@ public final class SiblingForwarding implements Feature {
 
     /**
      * Serves a request forwarded by a sibling. The home node sees all requests of a user, so it applies the user's rate
-     * limit. A back end's reads are exempt, and the entry node has counted those that it makes for a user.
+     * limit.
      */
     private void serve(Region.IncomingForward incoming, HttpServer server) {
         ForwardFrame request = incoming.request();
@@ -178,7 +178,7 @@ public final class SiblingForwarding implements Feature {
         callback.guard(() -> {
             String user = Query.checkedInternalId("user", request.getUser());
             services.writes().requireInThisCell(user);
-            if (!request.hasRead() || !Caller.of(user, request.getRead()).isBackEnd()) {
+            if (!request.hasRead() || Caller.of(user, request.getRead()).isEndUser()) {
                 services.rates().countUser(user);
             }
             if (request.hasTap()) {

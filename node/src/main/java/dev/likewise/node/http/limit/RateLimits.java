@@ -3,6 +3,7 @@ package dev.likewise.node.http.limit;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.config.RateSettings;
+import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.Dispatcher.Authenticator;
 import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.HeaderNames;
@@ -100,12 +101,12 @@ public final class RateLimits {
     }
 
     private void countCaller(Request request) {
-        String user = request.caller().user();
-        if (request.caller().delegated()) {
-            countUser(user);
-        } else if (user != null && !request.caller().isBackEnd()) {
-            warning.observe(request.chargedTo(), user);
-            countUser(user);
+        Caller caller = request.caller();
+        if (caller.isEndUser()) {
+            if (!caller.delegated()) {
+                warning.observe(request.chargedTo(), caller.user());
+            }
+            countUser(caller.user());
         }
     }
 

@@ -61,7 +61,8 @@ public record Caller(
 
     /** Returns the caller whom a sibling or a gateway has identified. */
     public static Caller of(String user, ForwardedRead read) {
-        return new Caller(user, Set.copyOf(read.getScopesList()), read.getTrusted());
+        return new Caller(
+                user, Set.copyOf(read.getScopesList()), read.getTrusted(), NO_EXPIRY, () -> false, read.getDelegated());
     }
 
     /** Returns whether the permissions have expired. */
@@ -101,6 +102,11 @@ public record Caller(
     /** Whether the caller's token shows it to be a back end, to which the limits of an address do not apply. */
     public boolean isBackEnd() {
         return !scopes.isEmpty() && !Collections.disjoint(BACK_END_SCOPES, scopes);
+    }
+
+    /** Whether the rates of one user apply, as they do unless a back end acts as itself. */
+    public boolean isEndUser() {
+        return user != null && (delegated || !isBackEnd());
     }
 
     /** Whether the caller has a scope. */

@@ -182,6 +182,7 @@ public final class Request {
                 .setClient(ByteString.copyFrom(chargedTo.address()))
                 .addAllScopes(caller.scopes())
                 .setTrusted(caller.trusted())
+                .setDelegated(caller.delegated())
                 .build();
     }
 

@@ -859,6 +859,9 @@ paths:
         node cannot accept at the moment, is rejected without affecting the others. If every line has a `key`, the batch
         can be retried safely. An overloaded node responds with 503 before it reads the body.
 
+        Lines that state an age are ordered by that age instead, and equal ages have no defined order. In a batch that
+        you may retry, therefore send only the last tap for each user and post.
+
         Requires the scope `likes:batch`.
       requestBody:
         required: true

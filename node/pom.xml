@@ -305,6 +305,7 @@
                 <include>dev/likewise/node/TestCells*</include>
                 <include>dev/likewise/node/http/RawClient*</include>
                 <include>dev/likewise/node/http/TestCertificate*</include>
+                <include>dev/likewise/node/http/auth/TestTokens*</include>
                 <include>dev/likewise/node/redis/RedisSocket*</include>
                 <include>dev/likewise/node/runtime/store/Tampering*</include>
                 <include>dev/likewise/node/runtime/store/StoreFiles*</include>

@@ -6,10 +6,10 @@ import java.util.List;
 /**
  * The outcome of a batch.
  *
- * @param accepted the number of taps that are durable
+ * @param accepted the number of taps that are durable, counting one for each user and post
  * @param changed how many of those changed anything
- * @param rejected the taps that were invalid, or that the node could not accept at the moment. The client does not
- *     retry them.
+ * @param rejected the taps that were invalid, or that the node could not confirm at the moment. The latter may have
+ *     been applied. The client does not retry them, but they have their keys, so you can.
  */
 public record BatchResult(int accepted, int changed, List<Rejection> rejected, Durability durability) {
     /** Copies the list. */
@@ -21,17 +21,16 @@ public record BatchResult(int accepted, int changed, List<Rejection> rejected, D
         return new BatchResult(
                 json.required("accepted").intValue(),
                 json.required("changed").intValue(),
-                json.required("rejected")
-                        .valueStream()
-                        .map(line -> new Rejection(
+                Json.map(
+                        json.required("rejected"),
+                        line -> new Rejection(
                                 taps.get(line.required("line").intValue() - 1),
-                                line.required("detail").asText()))
-                        .toList(),
+                                line.required("detail").asText())),
                 Json.read(json.required("durability"), Durability.class));
     }
 
     /**
-     * A tap that the node did not accept.
+     * A tap that the node did not confirm.
      *
      * @param detail the reason, for people
      */

@@ -7,15 +7,19 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
  * Repeats one request until a node accepts or refuses it, or time runs out. It follows the rules for clients in
- * {@code docs/how-to/integrate/other-languages.md}. Its steps run on different threads, but one after another.
+ * {@code docs/how-to/integrate/other-languages.md}. Its steps run on different threads, but one after another. Only the
+ * deadline runs concurrently, and the lock guards what it reads.
  */
 final class Call<T> {
     private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);
@@ -27,102 +31,128 @@ final class Call<T> {
     /** What the application sees. It may cancel it, or block in its callbacks. */
     final CompletableFuture<T> result = new CompletableFuture<>();
 
-    /** Completes when no attempt is in flight and none will follow, just before {@link #result}. */
-    final CompletableFuture<Void> ended = new CompletableFuture<>();
+    /** Completes with {@link System#nanoTime} when no further attempt will follow, just before {@link #result}. */
+    final CompletableFuture<Long> ended = new CompletableFuture<>();
 
     private final Transport transport;
     private final Request request;
     private final Function<ObjectNode, T> parser;
-    private final long deadline;
+    private final long createdNanos = System.nanoTime();
 
-    private long startNanos;
-    private int attempts;
-    private boolean mayBeApplied;
+    /** The endpoints that have failed this call, and from when each may be tried again, by {@link System#nanoTime}. */
+    private final Map<Endpoint, Long> tried = new HashMap<>();
+
+    /** The time from which the age of a write counts. */
+    private long tappedNanos;
+
     private boolean hasRetriedToken;
+
+    private int attempts;
+    private boolean isOver;
+    private boolean isInFlight;
+    private boolean mayBeApplied;
 
     /** How the last attempt failed: with a problem or with an exception. The other one is {@code null}. */
     private Problem problem;
 
     private Throwable failure;
-    private String lastAttempt = "it was never sent, because it waited for earlier calls or for a node to recover";
+    private String lastAttempt = "it was waiting for earlier calls, for its token or for a response";
 
     Call(Transport transport, Request request, Function<ObjectNode, T> parser) {
         this.transport = transport;
         this.request = request;
         this.parser = parser;
-        deadline = System.nanoTime() + transport.timeout.toNanos();
     }
 
-    /** A write's age counts from here, so that it is newer than the write for which it has waited. */
-    void start() {
-        startNanos = System.nanoTime();
-        transport.withPermit(this::attempt);
+    /**
+     * @param turn completes when the call may send its first attempt
+     * @param overridden the end of a pending write that this one must override, or {@code null} if there is none
+     */
+    void start(CompletableFuture<?> turn, CompletableFuture<Long> overridden) {
+        ended.copy()
+                .orTimeout(transport.timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .exceptionally(expired -> {
+                    transport.http.executor.execute(this::giveUp);
+                    return null;
+                });
+        turn.thenRun(() -> {
+            tappedNanos = overridden == null || request.statesAge() ? createdNanos : overridden.getNow(createdNanos);
+            transport.withPermit(this::attempt);
+        });
     }
 
     private void attempt() {
-        Router.Choice choice = transport.router.choose(request.user());
-        if (result.isDone() || remaining().isZero() || !choice.delay().isZero()) {
+        Router.Choice choice = transport.router.choose(request.user(), tried);
+        if (result.isDone() || !choice.delay().isZero()) {
             transport.releasePermit();
             retry(choice.delay());
             return;
         }
-        Endpoint endpoint = choice.endpoint();
-        Optional<String> session = request.user().flatMap(transport.sessions::get);
-        Duration allowed = request.attemptTimeout(transport.attemptTimeout);
-        boolean isCutShort = remaining().compareTo(allowed) < 0;
-        long sent = System.nanoTime();
-        CompletableFuture<HttpResponse<byte[]>> exchange;
         try {
-            exchange = transport.http.send(build(endpoint, session), isCutShort ? remaining() : allowed);
-        } catch (RuntimeException e) {
+            send(choice.endpoint());
+        } catch (Throwable e) {
+            // The application's token source may throw anything, for example a checked exception from Kotlin.
             transport.releasePermit();
-            failed("it could not be sent: " + e, null, e);
+            failed("it could not be sent: " + e, null, e, false);
             giveUp();
-            return;
         }
-        attempts++;
-        exchange.whenCompleteAsync(
-                (response, thrown) -> {
-                    transport.releasePermit();
-                    OptionalInt status = thrown == null ? OptionalInt.of(response.statusCode()) : OptionalInt.empty();
-                    transport.report(new Attempt(
-                            request.route(),
-                            endpoint.url(),
-                            attempts,
-                            status,
-                            Duration.ofNanos(System.nanoTime() - sent)));
-                    if (thrown != null) {
-                        unreachable(
-                                endpoint,
-                                Http.cause(thrown),
-                                isCutShort && remaining().isZero());
-                    } else if (response.statusCode() / 100 == 2) {
-                        accepted(endpoint, response, sent);
-                    } else {
-                        rejected(endpoint, response, session);
-                    }
-                },
-                transport.http.executor);
     }
 
-    private HttpRequest.Builder build(Endpoint endpoint, Optional<String> session) {
+    private void send(Endpoint endpoint) {
         Optional<String> authorization = transport.authorization();
-        Optional<Duration> delay = Optional.of(Duration.ofNanos(System.nanoTime() - startNanos))
-                .filter(elapsed -> attempts > 0 || elapsed.compareTo(PROMPT) > 0);
+        Optional<String> session = request.user().flatMap(transport.sessions::get);
+        Optional<Duration> delay =
+                Optional.of(since(tappedNanos)).filter(elapsed -> attempts > 0 || elapsed.compareTo(PROMPT) > 0);
         HttpRequest.Builder http = request.build(endpoint, delay);
         authorization.ifPresent(value -> http.header("Authorization", value));
         session.ifPresent(value -> http.header("Likewise-Session", value));
-        return http;
+        if (!begin()) {
+            transport.releasePermit();
+            return;
+        }
+        Duration allowed = Http.min(request.attemptTimeout(transport.attemptTimeout), transport.timeout.dividedBy(2));
+        long sent = System.nanoTime();
+        transport
+                .http
+                .send(http, Http.min(allowed, remaining()))
+                .whenCompleteAsync(
+                        (response, thrown) -> {
+                            transport.releasePermit();
+                            OptionalInt status =
+                                    thrown == null ? OptionalInt.of(response.statusCode()) : OptionalInt.empty();
+                            transport.report(
+                                    new Attempt(request.route(), endpoint.url(), attempts, status, since(sent)));
+                            if (thrown != null) {
+                                unreachable(endpoint, Http.cause(thrown));
+                            } else if (response.statusCode() / 100 == 2) {
+                                accepted(endpoint, response, sent);
+                            } else {
+                                rejected(endpoint, response, session);
+                            }
+                        },
+                        transport.http.executor);
+    }
+
+    /** Returns false if the call has ended, because it may have reported that it had no effect. */
+    private synchronized boolean begin() {
+        if (!isOver) {
+            isInFlight = true;
+            attempts++;
+        }
+        return !isOver;
     }
 
     private void accepted(Endpoint endpoint, HttpResponse<byte[]> response, long sent) {
+        // A misrouted request may be accepted by anything, so a success counts only if a node has sent it.
+        if (response.headers().firstValue("Likewise-Node").isEmpty()) {
+            unreachable(endpoint, new IOException("the response is not from Likewise; check the seed and any proxy"));
+            return;
+        }
         T value;
         try {
-            // A misrouted request may be accepted by anything, so a success counts only if a node has sent it.
-            response.headers().firstValue("Likewise-Node").orElseThrow();
             value = parser.apply(Json.parse(response.body()));
-        } catch (RuntimeException e) {
-            unreachable(endpoint, new IOException("the response is not from Likewise", e), false);
+        } catch (RuntimeException | LinkageError e) {
+            unreachable(endpoint, new IOException("the response cannot be read: " + e, e));
             return;
         }
         transport.router.succeeded(endpoint);
@@ -132,20 +162,21 @@ final class Call<T> {
             request.user()
                     .ifPresent(user -> response.headers()
                             .firstValue("Likewise-Session")
-                            .ifPresent(session -> transport.sessions.restore(user, session)));
+                            .ifPresent(session -> transport.sessions.put(user, session)));
         }
-        ended.complete(null);
+        ended.complete(System.nanoTime());
         result.complete(value);
     }
 
-    /** @param isOutOfTime whether the endpoint had less than the usual time, and is therefore not to blame */
-    private void unreachable(Endpoint endpoint, Throwable cause, boolean isOutOfTime) {
-        mayBeApplied |= !(cause instanceof ConnectException
+    private void unreachable(Endpoint endpoint, Throwable cause) {
+        boolean wasSent = !(cause instanceof ConnectException
                 || cause instanceof HttpConnectTimeoutException
                 || cause instanceof SSLHandshakeException);
-        failed(endpoint.url() + " failed with " + cause, null, cause);
-        if (!isOutOfTime) {
-            transport.router.failed(endpoint, Duration.ZERO);
+        failed(endpoint.url() + " failed with " + cause, null, cause, wasSent);
+        tried.put(endpoint, System.nanoTime());
+        // At the deadline, the endpoint has had less than the usual time.
+        if (!remaining().isZero()) {
+            transport.router.unreachable(endpoint);
         }
         retry(Duration.ZERO);
     }
@@ -156,10 +187,14 @@ final class Call<T> {
                 .firstValue("Retry-After")
                 .filter(seconds -> seconds.matches("[0-9]{1,6}"))
                 .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
-        mayBeApplied |= rejection.isAmbiguous();
-        failed(endpoint.url() + " responded with " + rejection, rejection, null);
+        failed(endpoint.url() + " responded with " + rejection, rejection, null, rejection.isAmbiguous());
         if (rejection.status() >= 500) {
-            transport.router.failed(endpoint, wait.orElse(Duration.ZERO));
+            if (tried.put(
+                            endpoint,
+                            System.nanoTime() + wait.orElse(Duration.ZERO).toNanos())
+                    == null) {
+                transport.router.failedCall(endpoint);
+            }
             retry(Duration.ZERO);
         } else if (rejection.isTemporary() || (rejection.status() == 401 && wait.isPresent())) {
             // Failing over would evade a rate limit. After such a 401, the node is waiting for the token's key.
@@ -175,16 +210,17 @@ final class Call<T> {
         }
     }
 
-    private void failed(String description, Problem rejection, Throwable cause) {
+    private synchronized void failed(String description, Problem rejection, Throwable cause, boolean isAmbiguous) {
         lastAttempt = description;
         problem = rejection;
         failure = cause;
+        mayBeApplied |= isAmbiguous;
+        isInFlight = false;
     }
 
     private void retry(Duration wait) {
         // An attempt that has no time to finish would only make the outcome unknown.
-        Duration left = remaining()
-                .minus(Http.min(transport.timeout, transport.attemptTimeout).dividedBy(10));
+        Duration left = remaining().minus(transport.attemptTimeout.dividedBy(3));
         if (result.isDone() || wait.compareTo(left) >= 0) {
             giveUp();
             return;
@@ -194,19 +230,32 @@ final class Call<T> {
     }
 
     private Duration remaining() {
-        return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
+        return Http.max(Duration.ZERO, transport.timeout.minus(since(createdNanos)));
+    }
+
+    private static Duration since(long nanos) {
+        return Duration.ofNanos(System.nanoTime() - nanos);
     }
 
     private void giveUp() {
-        fail(new UnavailableException(
-                request.route() + " failed after " + attempts + " attempt(s); " + lastAttempt, problem, failure));
+        LikewiseException reason;
+        synchronized (this) {
+            String message = request.route() + " failed after " + attempts + " attempt(s); " + lastAttempt;
+            reason = new UnavailableException(message, problem, failure);
+        }
+        fail(reason);
     }
 
     /** Even a refusal says nothing about an earlier attempt, which another region may have applied. */
     private void fail(LikewiseException reason) {
-        ended.complete(null);
+        boolean isUnknown;
+        synchronized (this) {
+            isOver = true;
+            isUnknown = request.isWrite() && (mayBeApplied || isInFlight);
+        }
+        ended.complete(System.nanoTime());
         result.completeExceptionally(
-                request.isWrite() && mayBeApplied
+                isUnknown
                         ? new OutcomeUnknownException("the write may have been applied: " + reason.getMessage(), reason)
                         : reason);
     }

@@ -12,8 +12,6 @@ import java.util.concurrent.TimeUnit;
 
 /** A node, a gateway or a load balancer. Its {@link Router} guards the mutable fields. */
 final class Endpoint {
-    static final long UNKNOWN = Long.MAX_VALUE;
-
     /** A larger difference between the local clocks means that one was set, or that the machine has slept. */
     private static final long CLOCK_JUMP_MILLIS = 1_000;
 
@@ -26,16 +24,16 @@ final class Endpoint {
     /** Empty until the first ping has succeeded. */
     String region = "";
 
-    long latencyNanos = UNKNOWN;
+    long latencyNanos = Long.MAX_VALUE;
 
     /** Whether it is avoided until it responds to a ping. */
     boolean isFailing;
 
-    /** The number of times that it has been found failing since it last served a call. */
-    int failures;
+    /** The number of calls that it has failed with a 5xx since it last served one. */
+    int failedCalls;
 
-    /** When it last failed, plus any wait that it asked for, by {@link System#nanoTime}. */
-    long usableAt;
+    /** The number of times that it has been probed since it last served a call. */
+    int probes;
 
     Endpoint(URI url) {
         this.url = url;

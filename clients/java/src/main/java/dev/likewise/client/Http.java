@@ -32,9 +32,7 @@ final class Http {
 
     Http(Optional<HttpClient> given, Duration connectTimeout) {
         ownsClient = given.isEmpty();
-        // With HTTP/2, Java 17 fails the requests that exceed the server's limit of streams instead of queueing them.
         client = given.orElseGet(() -> HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(connectTimeout)
                 .executor(executor)
                 .build());
@@ -42,6 +40,8 @@ final class Http {
 
     /** Sends one request. Unlike the JDK's own timeout, this one also covers the body of the response. */
     CompletableFuture<HttpResponse<byte[]>> send(HttpRequest.Builder request, Duration timeout) {
+        // With HTTP/2, Java 17 fails the requests that exceed the server's limit of streams instead of queueing them.
+        request.version(HttpClient.Version.HTTP_1_1);
         CompletableFuture<HttpResponse<byte[]>> exchange =
                 client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
         return exchange.copy()

@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.StreamSupport;
 
 /**
  * Maps responses to records. Unknown fields are ignored, so that a newer node can add some. A missing flag is false, a
@@ -48,7 +50,12 @@ final class Json {
     }
 
     static <T> List<T> list(JsonNode array, Class<T> type) {
-        return array.valueStream().map(item -> read(item, type)).toList();
+        return map(array, item -> read(item, type));
+    }
+
+    /** {@code JsonNode.valueStream} would fail in applications that use a Jackson before 2.19. */
+    static <T> List<T> map(JsonNode array, Function<JsonNode, T> mapper) {
+        return StreamSupport.stream(array.spliterator(), false).map(mapper).toList();
     }
 
     /** A replayed response has the state after the original write, and the present one in {@code current}. */

@@ -8,8 +8,10 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -50,15 +52,15 @@ public final class Likewise implements AutoCloseable {
     }
 
     /**
-     * Like {@link #as(String)}, but replaces the session that this client remembers for the user, so that the user also
-     * reads the writes that other processes have made for them.
+     * Like {@link #as(String)}, but the user also reads the writes that other processes have made for them. The session
+     * replaces the one that this client remembers, unless it is one of the 16 that the client has seen before that.
      *
-     * @param session the latest result of {@link UserClient#session()}. It may come from a cookie, because a damaged
-     *     session is discarded and a forged one misleads only its owner.
+     * @param session the latest result of {@link UserClient#session()}, or {@code null} or empty if there is none. It
+     *     may come from a cookie, because a damaged session is discarded and a forged one misleads only its owner.
      */
     public UserClient as(String user, String session) {
         UserClient client = as(user);
-        transport.sessions.restore(user, session);
+        transport.sessions.restore(user, Objects.requireNonNullElse(session, ""));
         return client;
     }
 
@@ -71,8 +73,9 @@ public final class Likewise implements AutoCloseable {
     }
 
     /**
-     * Applies up to 10,000 taps of any users. Those for the same user and post are applied in order, but a batch is not
-     * ordered with other calls, and does not update sessions. Requires the scope {@code likes:batch}.
+     * Applies up to 10,000 taps of any users. Of several for the same user and post, only the latest is sent, which is
+     * the last in the list unless their ages differ. A batch is not ordered with other calls, and does not update
+     * sessions. Requires the scope {@code likes:batch}.
      *
      * @return the outcome, in which single taps may have been {@linkplain BatchResult#rejected rejected}
      */
@@ -82,10 +85,13 @@ public final class Likewise implements AutoCloseable {
 
     /** The asynchronous form of {@link #batch}. */
     public CompletableFuture<BatchResult> batchAsync(List<Tap.ByUser> taps) {
-        List<Tap.ByUser> lines = List.copyOf(taps);
-        List<String> keys = lines.stream().map(line -> line.tap().keyOrRandom()).toList();
+        // A node orders delayed taps by their ages, so a retry would not keep the order of a like and its unlike.
+        Map<List<String>, Tap> latest = new LinkedHashMap<>();
+        taps.forEach(each -> latest.merge(List.of(each.user(), each.tap().post()), each.tap(), Tap::followedBy));
+        List<Tap.ByUser> lines = new ArrayList<>();
+        latest.forEach((ids, tap) -> lines.add(tap.withKey(tap.keyOrRandom()).by(ids.get(0))));
         Request request = Request.write("POST", "/v1/likes:batch")
-                .lines(lines.size(), (index, delay) -> lines.get(index).toLine(keys.get(index), delay));
+                .lines(lines.size(), (index, delay) -> lines.get(index).toLine(delay));
         return transport.send(request, json -> BatchResult.of(json, lines));
     }
 
@@ -180,7 +186,8 @@ public final class Likewise implements AutoCloseable {
 
         /**
          * Sets whether the client also calls the nodes that the cluster advertises, which is the default. Turn it off
-         * if all traffic must pass through the seeds. If all seeds use HTTPS, only such nodes are used.
+         * if all traffic must pass through the seeds. The client uses plain HTTP or a loopback address only if a
+         * seed does.
          */
         public Builder discovery(boolean enabled) {
             discovery = enabled;
@@ -195,7 +202,7 @@ public final class Likewise implements AutoCloseable {
 
         /**
          * Sets how long a node may take to respond before the client fails over. The default is 3 seconds. A batch gets
-         * as much again for every 1,000 taps.
+         * as much again for every 1,000 taps. No attempt gets more than half of {@link #timeout}.
          */
         public Builder attemptTimeout(Duration duration) {
             attemptTimeout = checkTimeout("attemptTimeout", duration);
@@ -209,7 +216,7 @@ public final class Likewise implements AutoCloseable {
         }
 
         /**
-         * Limits the number of users whose sessions the client remembers, in up to 600 bytes each. It forgets the least
+         * Limits the number of users whose sessions the client remembers, in up to 700 bytes each. It forgets the least
          * recently active. The default is 100,000.
          */
         public Builder sessionsMax(int users) {
@@ -217,7 +224,10 @@ public final class Likewise implements AutoCloseable {
             return this;
         }
 
-        /** Sets the HTTP client, for example to configure TLS or a proxy. {@link Likewise#close} does not close it. */
+        /**
+         * Sets the HTTP client, for example to configure TLS or a proxy. {@link Likewise#close} does not close it. Give it
+         * a connect timeout below {@link #attemptTimeout}, or a write to an unreachable node has an unknown outcome.
+         */
         public Builder httpClient(HttpClient client) {
             httpClient = Optional.of(client);
             return this;

@@ -35,14 +35,9 @@ public final class Listing<T> {
      * @param id the name of the id in each of its objects
      */
     static Listing<Entry> ofEntries(Transport transport, Supplier<Request> request, String list, String id) {
-        return new Listing<>(
-                transport,
-                request,
-                json -> json.required(list)
-                        .valueStream()
-                        .map(entry ->
-                                new Entry(entry.required(id).asText(), Json.read(entry.required("at"), Instant.class)))
-                        .toList());
+        Function<JsonNode, Entry> entry =
+                item -> new Entry(item.required(id).asText(), Json.read(item.required("at"), Instant.class));
+        return new Listing<>(transport, request, json -> Json.map(json.required(list), entry));
     }
 
     /**

@@ -121,7 +121,7 @@ final class Request {
 
     /** @param delay the time since the call began; empty for a prompt first attempt */
     HttpRequest.Builder build(Endpoint endpoint, Optional<Duration> delay) {
-        HttpRequest.Builder http = HttpRequest.newBuilder(URI.create(endpoint.url() + target.toString()));
+        HttpRequest.Builder http = HttpRequest.newBuilder(URI.create(endpoint.url() + target()));
         user.filter(HEADER_SAFE.asMatchPredicate()).ifPresent(id -> http.header("X-User-Id", id));
         key.ifPresent(value -> {
             Optional<Duration> total = ageAfter(age, delay);
@@ -141,6 +141,16 @@ final class Request {
     /** Returns the user whose session the request carries. */
     Optional<String> user() {
         return user;
+    }
+
+    /** Returns the path and the query, which are the same for a write and its opposite. */
+    String target() {
+        return target.toString();
+    }
+
+    /** Whether the application has said when the write was made. */
+    boolean statesAge() {
+        return age.isPresent();
     }
 
     boolean isWrite() {

@@ -27,6 +27,8 @@ final class Router {
     private static final Duration PROBE_DELAY_MIN = Duration.ofSeconds(1);
     private static final Duration PROBE_DELAY_MAX = Duration.ofSeconds(10);
 
+    private static final int FAILED_CALLS_MAX = 3;
+
     /** Another region must be faster by this fraction and this time, so that jitter does not move the traffic. */
     private static final double SWITCH_FRACTION = 0.2;
 
@@ -59,19 +61,30 @@ final class Router {
      */
     record Choice(Endpoint endpoint, Duration delay) {}
 
-    /** Spreads users over the region's nodes. If all nodes are failing, they take turns. */
-    synchronized Choice choose(Optional<String> user) {
-        if (!preferred.isEmpty()) {
+    /**
+     * Prefers endpoints that the call has not tried: those of the nearest region, over which users are spread, then
+     * other working ones, and then failing ones. After that, the endpoints take turns.
+     *
+     * @param tried when each endpoint that has failed the call may be tried again, by {@link System#nanoTime}
+     */
+    synchronized Choice choose(Optional<String> user, Map<Endpoint, Long> tried) {
+        List<Endpoint> near = preferred.stream()
+                .filter(endpoint -> !tried.containsKey(endpoint))
+                .toList();
+        if (!near.isEmpty()) {
             int hash = user.filter(id -> !id.equals(Request.SELF))
                     .map(String::hashCode)
                     .orElseGet(ThreadLocalRandom.current()::nextInt);
-            return new Choice(preferred.get(Math.floorMod(hash, preferred.size())), Duration.ZERO);
+            return new Choice(near.get(Math.floorMod(hash, near.size())), Duration.ZERO);
         }
         long now = System.nanoTime();
         Endpoint next = endpoints.values().stream()
-                .min(Comparator.comparingLong(endpoint -> endpoint.usableAt - now))
+                .min(Comparator.<Endpoint>comparingLong(
+                                endpoint -> tried.containsKey(endpoint) ? tried.get(endpoint) - now : Long.MIN_VALUE)
+                        .thenComparing(endpoint -> endpoint.isFailing)
+                        .thenComparingLong(endpoint -> endpoint.latencyNanos))
                 .orElseThrow();
-        return new Choice(next, Duration.ofNanos(Math.max(0, next.usableAt - now)));
+        return new Choice(next, Duration.ofNanos(Math.max(0, tried.getOrDefault(next, now) - now)));
     }
 
     synchronized Optional<String> region() {
@@ -86,21 +99,28 @@ final class Router {
         return !preferred.isEmpty() && !preferred.contains(endpoint);
     }
 
-    /** Records that an endpoint has served a call, which proves that it works only if no other does. */
+    /** Records that an endpoint has served a call, which ends its failure only if no other endpoint works. */
     synchronized void succeeded(Endpoint endpoint) {
         if (!endpoint.isFailing || preferred.isEmpty()) {
-            endpoint.failures = 0;
+            endpoint.failedCalls = 0;
+            endpoint.probes = 0;
             recovered(endpoint);
         }
     }
 
-    /** @param wait the endpoint's {@code Retry-After} */
-    synchronized void failed(Endpoint endpoint, Duration wait) {
-        endpoint.usableAt = System.nanoTime() + wait.toNanos();
+    /** Records a call's first 5xx from an endpoint. A single one may concern only that call, such as a large batch. */
+    synchronized void failedCall(Endpoint endpoint) {
+        if (++endpoint.failedCalls >= FAILED_CALLS_MAX) {
+            unreachable(endpoint);
+        }
+    }
+
+    /** Avoids an endpoint until it responds to a ping. */
+    synchronized void unreachable(Endpoint endpoint) {
         if (!endpoint.isFailing) {
             endpoint.isFailing = true;
             select();
-            probeLater(endpoint, wait);
+            probeLater(endpoint);
         }
     }
 
@@ -112,9 +132,9 @@ final class Router {
     }
 
     /** A node that responds to pings but not to calls, for example with a full disk, is tried less and less often. */
-    private void probeLater(Endpoint endpoint, Duration wait) {
-        Duration backoff = Http.backoff(PROBE_DELAY_MIN, endpoint.failures++, PROBE_DELAY_MAX);
-        http.later(Http.max(wait, PROBE_DELAY_MIN).plus(backoff), () -> probe(endpoint));
+    private void probeLater(Endpoint endpoint) {
+        Duration backoff = Http.backoff(PROBE_DELAY_MIN, endpoint.probes++, PROBE_DELAY_MAX);
+        http.later(PROBE_DELAY_MIN.plus(backoff), () -> probe(endpoint));
     }
 
     private void probe(Endpoint endpoint) {
@@ -128,7 +148,7 @@ final class Router {
                 if (works) {
                     recovered(endpoint);
                 } else {
-                    probeLater(endpoint, Duration.ZERO);
+                    probeLater(endpoint);
                 }
             }
         });
@@ -149,7 +169,7 @@ final class Router {
     private void measureOrFail(Endpoint endpoint) {
         measure(endpoint).thenAccept(works -> {
             if (!works) {
-                failed(endpoint, Duration.ZERO);
+                unreachable(endpoint);
             }
         });
     }
@@ -192,14 +212,13 @@ final class Router {
 
     /** Adds the advertised endpoints, and drops those that are no longer advertised and have stopped working. */
     private synchronized void discovered(JsonNode response) {
-        boolean requiresTls = seeds.stream().allMatch(Router::usesTls);
         Set<URI> known = new HashSet<>(seeds);
         for (JsonNode region : response.required("regions")) {
-            region.path("http")
-                    .valueStream()
-                    .flatMap(url -> Endpoint.parse(url.asText()).stream())
-                    .filter(url -> usesTls(url) || !requiresTls)
-                    .forEach(known::add);
+            for (JsonNode url : region.path("http")) {
+                Endpoint.parse(url.asText())
+                        .filter(found -> isAcceptable(found, seeds))
+                        .ifPresent(known::add);
+            }
         }
         endpoints.values().removeIf(endpoint -> endpoint.isFailing && !known.contains(endpoint.url()));
         known.removeAll(endpoints.keySet());
@@ -219,8 +238,21 @@ final class Router {
         select();
     }
 
+    /**
+     * Whether an advertised URL may receive the token. A remote node that listens behind a proxy may advertise a
+     * loopback address, at which this machine could be running another cluster.
+     */
+    static boolean isAcceptable(URI url, List<URI> seeds) {
+        return (usesTls(url) || !seeds.stream().allMatch(Router::usesTls))
+                && (!isLocal(url) || seeds.stream().anyMatch(Router::isLocal));
+    }
+
     private static boolean usesTls(URI url) {
         return url.getScheme().equals("https");
+    }
+
+    private static boolean isLocal(URI url) {
+        return url.getHost().matches("(?i)localhost|127\\.[0-9.]+|0\\.0\\.0\\.0|\\[[0:]+1?]");
     }
 
     private void select() {

@@ -1,58 +1,62 @@
 package dev.likewise.client;
 
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
-/**
- * Remembers the session tokens of recent users, and makes each user's writes take turns. A node derives the next token
- * from the one in the request, so of two concurrent writes, even to different posts, the session would keep only one.
- * Thread-safe.
- */
+/** The session tokens of the most recently active users. Thread-safe. */
 final class Sessions {
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]{1,512}");
+    private static final int PREDECESSORS_MAX = 16;
+
+    /** @param predecessors the hashes of the tokens that this one has replaced, newest first */
+    @SuppressWarnings("ArrayRecordComponent") // never compared, and a list would take five times the memory
+    private record Session(String token, int[] predecessors) {}
 
     private final int usersMax;
-    private final Map<String, String> tokens = new LinkedHashMap<>(16, 0.75f, true);
-    private final Map<String, CompletableFuture<Void>> lastWrites = new ConcurrentHashMap<>();
+    private final Map<String, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
     Sessions(int usersMax) {
         this.usersMax = usersMax;
     }
 
     synchronized Optional<String> get(String user) {
-        return Optional.ofNullable(tokens.get(user));
+        return Optional.ofNullable(sessions.get(user)).map(Session::token);
     }
 
-    /** Stores a token unless it is obviously damaged, in which case it might not even be a valid header. */
-    void restore(String user, String token) {
-        if (TOKEN.matcher(token).matches()) {
+    /**
+     * Stores a token from the application, unless this client has seen a later one. A browser's concurrent requests
+     * carry the same cookie, which the first of them makes stale.
+     */
+    synchronized void restore(String user, String token) {
+        Session known = sessions.get(user);
+        if (known == null || Arrays.stream(known.predecessors).noneMatch(hash -> hash == token.hashCode())) {
             put(user, token);
         }
     }
 
+    /** Ignores a token that is obviously damaged, because it might not even be a valid header. */
     synchronized void put(String user, String token) {
-        tokens.put(user, token);
-        if (tokens.size() > usersMax) {
-            tokens.remove(tokens.keySet().iterator().next());
+        Session old = sessions.get(user);
+        if (!TOKEN.matcher(token).matches() || (old != null && old.token.equals(token))) {
+            return;
+        }
+        IntStream predecessors = old == null
+                ? IntStream.empty()
+                : IntStream.concat(IntStream.of(old.token.hashCode()), Arrays.stream(old.predecessors));
+        sessions.put(
+                user, new Session(token, predecessors.limit(PREDECESSORS_MAX).toArray()));
+        if (sessions.size() > usersMax) {
+            sessions.remove(sessions.keySet().iterator().next());
         }
     }
 
     synchronized void discard(String user, String token) {
-        tokens.remove(user, token);
-    }
-
-    /**
-     * Returns a future that completes when the user's earlier writes have ended.
-     *
-     * @param ended must complete when this write has ended, and not before its turn
-     */
-    CompletableFuture<Void> turnToWrite(String user, CompletableFuture<Void> ended) {
-        CompletableFuture<Void> previous = lastWrites.put(user, ended);
-        ended.thenRun(() -> lastWrites.remove(user, ended));
-        return previous == null ? CompletableFuture.completedFuture(null) : previous;
+        if (get(user).equals(Optional.of(token))) {
+            sessions.remove(user);
+        }
     }
 }

@@ -91,8 +91,8 @@ public final class Subscription implements AutoCloseable {
     /** @param failures the number of consecutive connections that have delivered nothing */
     private void connect(int failures) {
         if (!done.isDone()) {
-            connection =
-                    new Connection(transport.router.choose(Optional.empty()).endpoint(), failures);
+            connection = new Connection(
+                    transport.router.choose(Optional.empty(), Map.of()).endpoint(), failures);
             connection.open();
         }
     }
@@ -117,7 +117,7 @@ public final class Subscription implements AutoCloseable {
                     listener.accept(count);
                 }
             }
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             fail(e);
         }
     }
@@ -155,7 +155,7 @@ public final class Subscription implements AutoCloseable {
                         end(Duration.ZERO);
                     }
                 });
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 LOG.log(Level.WARNING, "A subscription to live counts cannot connect", e);
                 end(Duration.ZERO);
             }

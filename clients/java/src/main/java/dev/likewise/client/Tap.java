@@ -63,6 +63,14 @@ public record Tap(String post, boolean liked, Optional<String> reaction, Optiona
         return new ByUser(requireNonNull(user, "user"), this);
     }
 
+    /** Returns the one tap that has the effect of this one and then the next, on the same post. */
+    Tap followedBy(Tap next) {
+        if (next.age.orElse(Duration.ZERO).compareTo(age.orElse(Duration.ZERO)) > 0) {
+            return this;
+        }
+        return next.liked && next.reaction.isEmpty() ? new Tap(post, true, reaction, next.key, next.age) : next;
+    }
+
     String keyOrRandom() {
         return key.orElseGet(Tap::randomKey);
     }
@@ -74,9 +82,16 @@ public record Tap(String post, boolean liked, Optional<String> reaction, Optiona
     /** A tap in a batch. */
     public record ByUser(String user, Tap tap) {
         /** @param delay the time since the call began; empty for a prompt first attempt */
-        Map<String, Object> toLine(String key, Optional<Duration> delay) {
-            Map<String, Object> line = new HashMap<>(
-                    Map.of("user", user, "post", tap.post, "action", tap.liked ? "like" : "unlike", "key", key));
+        Map<String, Object> toLine(Optional<Duration> delay) {
+            Map<String, Object> line = new HashMap<>(Map.of(
+                    "user",
+                    user,
+                    "post",
+                    tap.post,
+                    "action",
+                    tap.liked ? "like" : "unlike",
+                    "key",
+                    tap.key.orElseThrow()));
             tap.reaction.ifPresent(name -> line.put("reaction", name));
             Request.ageAfter(tap.age, delay).ifPresent(age -> line.put("age_ms", age.toMillis()));
             return line;

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -35,7 +36,11 @@ final class Transport {
     private final Optional<Supplier<String>> token;
     private final Consumer<Attempt> listener;
 
-    private final Set<CompletableFuture<Void>> pendingCalls = new HashSet<>();
+    private final Set<Call<?>> pendingCalls = new HashSet<>();
+
+    /** The end of the last pending write of each user, and of each user and target. */
+    private final Map<List<String>, CompletableFuture<Long>> lastWrites = new ConcurrentHashMap<>();
+
     private final Set<Subscription> subscriptions = new HashSet<>();
     private final Queue<Runnable> waitingForPermit = new ArrayDeque<>();
     private int permits;
@@ -43,7 +48,8 @@ final class Transport {
 
     Transport(Likewise.Builder settings) {
         timeout = settings.timeout;
-        attemptTimeout = settings.attemptTimeout;
+        // A call needs time to fail over.
+        attemptTimeout = Http.min(settings.attemptTimeout, timeout.dividedBy(2));
         token = settings.token;
         listener = settings.listener;
         permits = settings.requestsMax;
@@ -62,21 +68,31 @@ final class Transport {
     /** @param parser throws a {@link RuntimeException} if the body is not the expected one */
     <T> CompletableFuture<T> send(Request request, Function<ObjectNode, T> parser) {
         Call<T> call = new Call<>(this, request, parser);
+        CompletableFuture<Long> previous = null;
+        CompletableFuture<Long> overridden = null;
         synchronized (this) {
             requireOpen();
-            pendingCalls.add(call.ended);
+            pendingCalls.add(call);
+            // A node derives the next session from the one in the request. Of two concurrent writes, even to different
+            // posts, the session would therefore keep only one.
+            if (request.isWrite() && request.user().isPresent()) {
+                previous = enqueue(List.of(request.user().get()), call);
+                overridden = enqueue(List.of(request.user().get(), request.target()), call);
+            }
         }
         call.ended.thenRun(() -> {
             synchronized (this) {
-                pendingCalls.remove(call.ended);
+                pendingCalls.remove(call);
             }
         });
-        request.user()
-                .filter(user -> request.isWrite())
-                .map(user -> sessions.turnToWrite(user, call.ended))
-                .orElseGet(() -> CompletableFuture.completedFuture(null))
-                .thenRunAsync(call::start, http.executor);
+        call.start(previous == null ? CompletableFuture.completedFuture(null) : previous, overridden);
         return call.result;
+    }
+
+    /** Returns the end of the pending write before this one, or {@code null} if there is none. */
+    private CompletableFuture<Long> enqueue(List<String> key, Call<?> call) {
+        call.ended.thenRun(() -> lastWrites.remove(key, call.ended));
+        return lastWrites.put(key, call.ended);
     }
 
     /** Reads the values of distinct ids in concurrent calls, and returns them in the order of the ids. */
@@ -151,7 +167,7 @@ final class Transport {
     void report(Attempt attempt) {
         try {
             listener.accept(attempt);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             LOG.log(Level.WARNING, "A listener has failed", e);
         }
     }
@@ -177,7 +193,8 @@ final class Transport {
         synchronized (this) {
             isClosed = true;
             open = List.copyOf(subscriptions);
-            drained = CompletableFuture.allOf(pendingCalls.toArray(CompletableFuture<?>[]::new));
+            drained = CompletableFuture.allOf(
+                    pendingCalls.stream().map(call -> call.ended).toArray(CompletableFuture<?>[]::new));
         }
         open.forEach(Subscription::close);
         drained.join();

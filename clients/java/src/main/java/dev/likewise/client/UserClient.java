@@ -14,9 +14,12 @@ import java.util.stream.Stream;
 /**
  * Reads and writes as one user; see {@link Likewise#as(String)}.
  *
- * <p>A user's writes are sent one at a time, in the order of the calls, so the last one wins. A read that starts after
- * a write has completed reflects it in every region, if it is among the user's last 16 writes. This covers the user's
- * own state and counts, but a list includes the write only once it has replicated.
+ * <p>A user's writes are sent one at a time, in the order of the calls. Likes and relations keep that order even if a
+ * failed attempt reaches its node late, which can overwrite a newer edit, block, pin or one of several reactions.
+ *
+ * <p>A read that starts after a like, a change of a relation or a new comment has completed reflects it in every region,
+ * if it is among the user's last 16. This covers the user's own state and counts, but lists of likers and targets
+ * include a write only once it has replicated.
  */
 public final class UserClient {
     private static final int LOOKUP_POSTS_MAX = 200;

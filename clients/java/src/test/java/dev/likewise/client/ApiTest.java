@@ -213,19 +213,31 @@ class ApiTest {
     }
 
     @Test
-    void batchKeepsTheOrderOfEqualAgesAndReturnsWhatItRejects() {
-        Tap.ByUser invalid = Tap.like("batch").withReaction("nonsense").by("cy");
-        Duration age = Duration.ofSeconds(3);
-
+    void batchReturnsWhatTheNodeRejects() {
         BatchResult result = likes.batch(List.of(
-                Tap.like("batch").withAge(age).by("ann"),
-                invalid,
-                Tap.unlike("batch").withAge(age).by("ann"),
-                Tap.like("batch").by("bob")));
+                Tap.like("batch").withReaction("😂").by("bob"),
+                Tap.like("batch").by("bob"),
+                Tap.unlike("batch").withAge(Duration.ofMinutes(1)).by("bob"),
+                Tap.like("batch").withReaction("nonsense").by("cy")));
 
-        assertThat(result.accepted()).isEqualTo(3);
-        assertThat(result.rejected()).map(BatchResult.Rejection::tap).containsExactly(invalid);
-        assertThat(likes.self().likers("batch").stream()).map(Listing.Entry::id).containsExactly("bob");
+        assertThat(result.accepted()).isEqualTo(1);
+        assertThat(result.rejected()).singleElement().satisfies(rejection -> {
+            assertThat(rejection.tap().user()).isEqualTo("cy");
+            assertThat(rejection.tap().tap().key()).isPresent();
+        });
+        assertThat(likes.as("bob").lookup("batch", Detail.REACTIONS).ownReactions())
+                .containsExactly("😂");
+    }
+
+    @Test
+    void largeDelayedBatchLosesNoUnlike() {
+        likes.batch(IntStream.range(0, 10_000)
+                .mapToObj(i -> (i < 5_000 ? Tap.like("undone") : Tap.unlike("undone"))
+                        .withAge(Duration.ofSeconds(3))
+                        .by("u" + i % 5_000))
+                .toList());
+
+        assertThat(likes.self().lookup("undone").count()).hasValue(0);
     }
 
     @Test

@@ -44,7 +44,8 @@ class ExamplesTest {
         List<String> examples = examples("docs/how-to/integrate/java.md");
 
         assertThat(examples).isNotEmpty();
-        compile(examples.stream().collect(Collectors.joining("}{", "{", "}")));
+        // The first example creates the client, and the others are independent of each other.
+        compile(examples.get(0) + examples.stream().skip(1).collect(Collectors.joining("}{", "{", "}")));
     }
 
     private static List<String> examples(String page) throws IOException {
@@ -64,7 +65,6 @@ class ExamplesTest {
                 public class Example {
                     interface Tokens { String current(); }
                     static Tokens tokens;
-                    static Likewise likes;
                     static String cookie;
 
                     public static void run() { %s }

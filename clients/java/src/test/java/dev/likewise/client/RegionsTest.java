@@ -1,6 +1,7 @@
 package dev.likewise.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.Node;
@@ -213,6 +214,26 @@ class RegionsTest {
                         .forEach(CompletableFuture::join);
                 assertThat(attempts).anyMatch(attempt -> attempt.status().orElseThrow() == 429);
             }
+        }
+    }
+
+    @Test
+    void eachUserOfABackEndHasTheirOwnLimitOfNewPosts() throws IOException {
+        Path secret = Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
+        Node node = cluster.start(cluster.config("us")
+                .with(Map.of("bootstrap", "true", "auth", "jwt", "jwt-secret-file", secret.toString()))
+                .with(Map.of("rate-new-posts", "1", "rate-new-posts-burst", "1")));
+        near.forwardTo(node.httpAddress().getPort());
+        try (Likewise likes = builder(near)
+                .token(() -> TestTokens.longLived("shop", "users:act"))
+                .timeout(Duration.ofSeconds(15))
+                .build()) {
+            likes.as("ann").like("p1");
+            likes.as("bob").like("p2");
+
+            assertThatThrownBy(() -> likes.as("ann").like("p3"))
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessageContaining("new posts");
         }
     }
 

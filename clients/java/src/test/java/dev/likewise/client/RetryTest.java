@@ -15,6 +15,7 @@ import dev.likewise.client.ScriptedNode.Received;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Waits;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,6 +143,111 @@ class RetryTest {
     }
 
     @Test
+    void serverErrorDelaysOnlyItsOwnCall() {
+        node.play(problem(503, "overloaded", "Retry-After", "3600"));
+        Likewise likes = client();
+        await().until(() -> likes.region().isPresent());
+
+        assertThatThrownBy(() -> likes.batch(List.of(Tap.like("p").by("ann"))))
+                .isInstanceOf(OutcomeUnknownException.class);
+
+        assertThat(likes.region()).isPresent();
+        assertThat(likes.as("ann").like("p").liked()).isTrue();
+    }
+
+    @Test
+    void callFailsOverEvenIfItsTimeoutIsShorterThanAnAttempt() {
+        try (ScriptedNode other = new ScriptedNode()) {
+            // Both nodes are in one region, so the first attempt may go to either.
+            AtomicInteger requests = new AtomicInteger();
+            ScriptedNode.Step firstHangs =
+                    exchange -> (requests.getAndIncrement() == 0 ? after(release, hangUp()) : respond(200, ACCEPTED))
+                            .play(exchange);
+            node.play(firstHangs);
+            other.play(firstHangs);
+
+            client(builder -> builder.seed(other.url()).timeout(Duration.ofSeconds(6)))
+                    .as("ann")
+                    .like("p");
+
+            assertThat(List.of(node.received.size(), other.received.size())).containsOnly(1);
+        }
+    }
+
+    @Test
+    void waitForAnotherPostCountsTowardTheAgeOfATap() {
+        node.play(problem(429, "too-many-requests", "Retry-After", "2"));
+        UserClient ann = client().as("ann");
+
+        ann.likeAsync("p1");
+        ann.likeAsync("p2");
+        ann.tapAsync(Tap.unlike("p2").withAge(Duration.ofSeconds(10)));
+        ann.unlike("p1");
+
+        List<Long> ages = headers("Likewise-Tap-Age").stream()
+                .map(age -> age == null ? 0 : Long.parseLong(age))
+                .toList();
+        assertThat(ages.get(2)).isGreaterThan(1_000);
+        assertThat(ages.get(3)).isGreaterThan(11_000);
+        assertThat(ages.get(4))
+                .as("the unlike is newer than the like before it")
+                .isLessThan(ages.get(1));
+    }
+
+    @Test
+    void timeoutAlsoCoversATokenSourceThatBlocks() {
+        Likewise likes = client(builder -> builder.timeout(Duration.ofMillis(200))
+                .token(() -> release.thenApply(nothing -> "token").join()));
+
+        assertThatThrownBy(() -> likes.as("ann").like("p")).isInstanceOf(UnavailableException.class);
+        release.complete(null);
+        client().as("bob").like("p");
+
+        assertThat(headers("X-User-Id"))
+                .as("a call that reported no effect is never sent")
+                .containsExactly("bob");
+    }
+
+    @Test
+    void errorInTheTokenSourceFailsOnlyItsCall() {
+        AtomicInteger calls = new AtomicInteger();
+        Likewise likes = client(builder -> builder.requestsMax(1).token(() -> {
+            if (calls.getAndIncrement() == 0) {
+                throw new NoClassDefFoundError("a/Signer");
+            }
+            return "token";
+        }));
+
+        assertThatThrownBy(() -> likes.as("ann").like("p")).hasCauseInstanceOf(NoClassDefFoundError.class);
+        assertThat(likes.as("ann").like("p").liked()).isTrue();
+    }
+
+    @Test
+    void staleCookieDoesNotReplaceANewerSession() {
+        node.play(session("s2"), session("s3"));
+        Likewise likes = client();
+
+        likes.as("ann", "s1").like("p1");
+        likes.as("ann", "s1").like("p2");
+
+        assertThat(likes.as("ann", "s1").session()).hasValue("s3");
+        assertThat(likes.as("ann", null).session()).hasValue("s3");
+        assertThat(likes.as("ann", "from-another-process").session()).hasValue("from-another-process");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://us.example, https://eu.example, true",
+        "https://us.example, http://eu.example, false",
+        "http://us.example, http://127.0.0.1:8080, false",
+        "http://us.example, http://[::1]:8080, false",
+        "http://localhost:8080, http://127.0.0.1:8081, true"
+    })
+    void tokenGoesOnlyToAdvertisedNodesThatAreLikeASeed(URI seed, URI advertised, boolean isAcceptable) {
+        assertThat(Router.isAcceptable(advertised, List.of(seed))).isEqualTo(isAcceptable);
+    }
+
+    @Test
     void refusalIsFinalAndNamesTheRemedy() {
         node.play(problem(403, "refused-by-filter"));
 
@@ -167,7 +273,7 @@ class RetryTest {
     void writeThatReachedNoNodeHadNoEffect() {
         String url = "http://127.0.0.1:" + FreePorts.next();
         try (Likewise likes =
-                Likewise.builder().seed(url).timeout(Duration.ofSeconds(2)).build()) {
+                Likewise.builder().seed(url).timeout(Duration.ofSeconds(4)).build()) {
             assertThatThrownBy(() -> likes.as("ann").like("p"))
                     .isInstanceOf(UnavailableException.class)
                     .hasMessageContaining(url);

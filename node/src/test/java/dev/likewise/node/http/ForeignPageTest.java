@@ -73,7 +73,7 @@ class ForeignPageTest {
     void portWithTokensAcceptsAnyHost() {
         try (RunningNode node = TestNodes.withTokens()) {
             assertThat(status(
-                            node, LIKE, "Host: likes.example|Authorization: Bearer " + TestTokens.longLived("u1", "")))
+                            node, LIKE, "Host: likes.example|Authorization: Bearer " + TestTokens.longLived("ann", "")))
                     .isEqualTo(201);
         }
     }

@@ -111,13 +111,18 @@ abstract class PackageRules {
         assertThat(actual).isNotEmpty().containsExactlyInAnyOrderElementsOf(documented);
     }
 
-    /** Generated protobuf classes are exempt, because each has a nested {@code Builder}. */
+    /**
+     * Generated protobuf classes are exempt, because each has a nested {@code Builder}. The Java client is checked on its
+     * own, because it cannot share the server's types, and its users never see them.
+     */
     @ArchTest
     static void publicTypesHaveUniqueSimpleNames(JavaClasses classes) {
         Map<String, List<String>> byName = classes.stream()
                 .filter(type -> isPublic(type) && !(type.getPackageName().endsWith(".proto") && type.isNestedClass()))
                 .collect(Collectors.groupingBy(
-                        JavaClass::getSimpleName, Collectors.mapping(JavaClass::getName, Collectors.toList())));
+                        type -> (type.getPackageName().equals("dev.likewise.client") ? "client " : "")
+                                + type.getSimpleName(),
+                        Collectors.mapping(JavaClass::getName, Collectors.toList())));
 
         assertThat(byName.values()).filteredOn(types -> types.size() > 1).isEmpty();
     }

@@ -430,15 +430,7 @@ paths:
 
         Requires the scope `events:read`, or `events:everything` for `of=everything`.
       parameters:
-        - name: of
-          in: query
-          description: >-
-            `likes` returns the likes of posts, `counts` one line with the count of each post, and `everything` the
-            registers of all relations, including the text of comments.
-          schema:
-            type: string
-            enum: [likes, counts, everything]
-            default: likes
+        - $ref: "#/components/parameters/feedContent"
         - name: cell
           in: query
           description: >-
@@ -446,6 +438,8 @@ paths:
             its data is partial. A gateway serves all cells.
           schema:
             type: string
+        - $ref: "#/components/parameters/feedUsers"
+        - $ref: "#/components/parameters/feedSlice"
         - name: after
           in: query
           description: >-
@@ -486,6 +480,78 @@ paths:
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
+    post:
+      operationId: changesAfter
+      tags: [Change feed]
+      summary: Read changes, with the cursor in the body
+      description: |
+        Returns the same page as `GET /v1/changes`. Use it if the cursor is too long for a request line.
+
+        Requires the scope `events:read`, or `events:everything` for `of=everything` and for a body above 128 KiB.
+      parameters:
+        - $ref: "#/components/parameters/feedContent"
+        - $ref: "#/components/parameters/feedUsers"
+        - $ref: "#/components/parameters/feedSlice"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/ChangesCursor"
+      responses:
+        "200":
+          $ref: "#/components/responses/Changes"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "410":
+          $ref: "#/components/responses/ChangesGone"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/changes/ranges:
+    get:
+      operationId: changeRanges
+      tags: [Change feed]
+      summary: List the user ranges that consumers can read in parallel
+      description: |
+        Returns one range for each cell. A range remains valid at gateways after its cell has split. A node that owns
+        only some of the users responds with 421.
+
+        Requires the scope `events:read`, or `events:everything` for `of=everything`.
+      parameters:
+        - name: of
+          in: query
+          description: The content that you are going to read, which determines the required scope.
+          schema:
+            type: string
+            enum: [likes, counts, everything]
+            default: likes
+      responses:
+        "200":
+          description: The ranges.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ChangeRanges"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/export:
     get:
       operationId: export
@@ -503,15 +569,7 @@ paths:
         Requires the scope `events:read`, or `events:everything` for `of=everything`. On a node's admin port, the admin
         token replaces all scopes.
       parameters:
-        - name: of
-          in: query
-          description: >-
-            `likes` returns the likes of posts, `counts` one line with the count of each post, and `everything` the
-            registers of all relations, including the text of comments.
-          schema:
-            type: string
-            enum: [likes, counts, everything]
-            default: likes
+        - $ref: "#/components/parameters/feedContent"
         - name: cell
           in: query
           description: >-
@@ -519,6 +577,8 @@ paths:
             its data is partial. A gateway serves all cells.
           schema:
             type: string
+        - $ref: "#/components/parameters/feedUsers"
+        - $ref: "#/components/parameters/feedSlice"
         - name: after
           in: query
           description: The `Likewise-Cursor` of the previous page. Omit it for the first page.
@@ -561,6 +621,41 @@ paths:
           $ref: "#/components/responses/ChangesGone"
         "421":
           $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: exportAfter
+      tags: [Change feed]
+      summary: Export, with the cursor in the body
+      description: |
+        Returns the same page as `GET /v1/export`. Use it if the cursor is too long for a request line.
+
+        Requires the scope `events:read`, or `events:everything` for `of=everything` and for a body above 128 KiB.
+      parameters:
+        - $ref: "#/components/parameters/feedContent"
+        - $ref: "#/components/parameters/feedUsers"
+        - $ref: "#/components/parameters/feedSlice"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/ExportCursors"
+      responses:
+        "200":
+          $ref: "#/components/responses/Changes"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "410":
+          $ref: "#/components/responses/ChangesGone"
         "429":
           $ref: "#/components/responses/SlowDown"
         "503":
@@ -3462,6 +3557,34 @@ components:
       scheme: bearer
       description: A token from `admin-token-file`. `/healthz` and `/readyz` do not need it.
   parameters:
+    feedContent:
+      name: of
+      in: query
+      description: >-
+        `likes` returns the likes of posts, `counts` one line with the count of each post, and `everything` the
+        registers of all relations, including the text of comments.
+      schema:
+        type: string
+        enum: [likes, counts, everything]
+        default: likes
+    feedUsers:
+      name: users
+      in: query
+      description: >-
+        A range from `GET /v1/changes/ranges`, which restricts the feed to the cells of these users. Not for
+        `of=counts`.
+      example: 00000000-ffffffff
+      schema:
+        type: string
+    feedSlice:
+      name: slice
+      in: query
+      description: >-
+        `INDEX/COUNT` restricts the feed to the shards whose number modulo `COUNT` is `INDEX`, so that several consumers
+        can share a cell. A cursor is valid only for its slice. Not for `of=counts`.
+      example: 0/4
+      schema:
+        type: string
     post:
       name: post
       in: path
@@ -4046,6 +4169,33 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
   schemas:
+    ChangesCursor:
+      description: The cursor of a request for changes.
+      type: object
+      properties:
+        after:
+          description: The `Likewise-Cursor` of the previous page, `0` or `end`.
+          type: string
+    ExportCursors:
+      description: The cursors of a request for an export.
+      type: object
+      properties:
+        after:
+          description: The `Likewise-Cursor` of the previous page.
+          type: string
+        not_before:
+          description: Your last cursor for `/v1/changes`.
+          type: string
+    ChangeRanges:
+      description: The values for the `users` parameter of the change feed.
+      type: object
+      required: [ranges]
+      properties:
+        ranges:
+          description: Ranges such as `00000000-7fffffff`, in ascending order. Together they cover all users.
+          type: array
+          items:
+            type: string
     Change:
       description: >-
         A like or an unlike has `post`, `user` and `liked`. A change of a named relation has `relation`, `target_type`,

@@ -31,6 +31,22 @@ public record UserRange(long from, long to) {
         }
     }
 
+    /**
+     * Parses the {@link #toString} of a range that is not empty.
+     *
+     * @throws IllegalArgumentException if it is not such a range
+     */
+    public static UserRange parse(String text) {
+        if (text.matches("[0-9a-f]{8}-[0-9a-f]{8}")) {
+            long first = Long.parseLong(text.substring(0, 8), 16);
+            long last = Long.parseLong(text.substring(9), 16);
+            if (first <= last) {
+                return new UserRange(first, last + 1);
+            }
+        }
+        throw new IllegalArgumentException("users: invalid (expected: a range such as 00000000-7fffffff)");
+    }
+
     /** Returns the position of a user. This function is part of the disk format, and must never change. */
     public static long positionOf(String user) {
         return SubjectHash.of(user) >>> Integer.SIZE;

@@ -33,6 +33,9 @@ public final class NodeClient implements AutoCloseable {
     /** The maximum number of posts in a lookup that includes comments. */
     private static final int LOOKUP_COMMENTED_POSTS_MAX = 50;
 
+    /** A longer cursor is sent in the body, because nodes and proxies limit the request line. */
+    private static final int QUERY_CURSOR_MAX = 4_000;
+
     private final Caller caller;
 
     public NodeClient(URI url, Duration timeout, Consumer<String> trace) {
@@ -288,8 +291,8 @@ public final class NodeClient implements AutoCloseable {
      * @param notBefore a cursor for {@link #changes}
      */
     public ChangesResponse exportNotBefore(CallerIdentity who, String notBefore, boolean everything) {
-        HttpCall call = ofCluster(who, "export", everything ? "everything" : "likes", Optional.empty());
-        return caller.sendForText(call.withQuery("not_before", notBefore), ChangesResponse::of);
+        HttpCall call = withCursor(who, "export", "not_before", notBefore);
+        return caller.sendForText(call.withQuery("of", everything ? "everything" : "likes"), ChangesResponse::of);
     }
 
     /**
@@ -303,9 +306,15 @@ public final class NodeClient implements AutoCloseable {
     }
 
     private static HttpCall ofCluster(CallerIdentity who, String route, String of, Optional<String> after) {
-        HttpCall call = who.call("GET", "v1", route).withQuery("of", of);
-        after.ifPresent(at -> call.withQuery("after", at));
-        return call;
+        return after.map(cursor -> withCursor(who, route, "after", cursor))
+                .orElseGet(() -> who.call("GET", "v1", route))
+                .withQuery("of", of);
+    }
+
+    private static HttpCall withCursor(CallerIdentity who, String route, String name, String cursor) {
+        return cursor.length() > QUERY_CURSOR_MAX
+                ? who.call("POST", "v1", route).withJson(JsonText.of(Map.of(name, cursor)))
+                : who.call("GET", "v1", route).withQuery(name, cursor);
     }
 
     private static String cursor(RawResponse response) {

@@ -52,7 +52,9 @@ public final class RawResponse {
 
     /** Reads responses from one connection, each before a deadline. */
     static final class ResponseReader {
-        private static final int LINE_BYTES_MAX = 16 << 10;
+        /** Enough for the longest change feed cursor that a node accepts. */
+        private static final int LINE_BYTES_MAX = 1 << 20;
+
         private static final int HEADERS_MAX = 100;
         /** A growing buffer briefly needs twice this much memory, which the heap of a client command allows. */
         private static final int BODY_BYTES_MAX = 64 << 20;

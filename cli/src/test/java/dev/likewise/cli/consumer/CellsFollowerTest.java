@@ -106,6 +106,30 @@ class CellsFollowerTest {
     }
 
     @Test
+    void cursorMayBeLongerThanARequestLine() throws Exception {
+        List<String> names = List.of("a", "b", "c", "d", "e");
+        names.forEach(name -> cells.cell(name, config -> config.with("shards", "1024"), "us"));
+        gateway = cells.gateway("us");
+        for (String name : names) {
+            like(cells.get(name).get("us"), name, 0, 2);
+        }
+        try (NodeClient client = new NodeClient(
+                URI.create("http://127.0.0.1:" + gateway.httpAddress().getPort()), Waits.TIMEOUT, line -> {})) {
+            assertThat(client.changes(CallerIdentity.ANONYMOUS, "end", false)
+                            .cursor()
+                            .length())
+                    .isGreaterThan(16 << 10);
+        }
+        follow();
+        awaitSum(10);
+
+        like(cells.get("e").get("us"), "e", 2, 4);
+
+        awaitSum(12);
+        assertThat(exports()).isEqualTo(1);
+    }
+
+    @Test
     void aSplitNeitherLosesNorDoublesALike() throws Exception {
         TestCluster cluster = cells.cell("a", "us");
         Node a = cluster.get("us");

@@ -133,7 +133,8 @@ final class CommonErrorCases {
     private static boolean reads(Operation operation) {
         return usesStore(operation)
                 && (isGet(operation)
-                        || List.of("/v1/likes:lookup", "/v1/posts:warm").contains(operation.template()));
+                        || List.of("/v1/likes:lookup", "/v1/posts:warm", "/v1/changes", "/v1/export")
+                                .contains(operation.template()));
     }
 
     private static boolean taps(Operation operation) {

@@ -26,6 +26,8 @@ final class ParameterBoundaryCases {
             Map.entry("query cursor", "x"),
             Map.entry("query not_before", "x"),
             Map.entry("query after", "x"),
+            Map.entry("query users", "x"),
+            Map.entry("query slice", "x"),
             Map.entry("header Idempotency-Key", "k".repeat(129)),
             Map.entry("header Likewise-Tap-Time", "0"),
             Map.entry("header " + SESSION, "AAAA"),

@@ -142,15 +142,26 @@ final class ReadCases {
     }
 
     private static List<ApiCase> changes() {
-        ApiCase changes = ApiCase.of("changes", "GET", "/v1/changes", "/v1/changes?of=likes&after=0&limit=3&cell=main");
+        ApiCase changes = ApiCase.of(
+                "changes",
+                "GET",
+                "/v1/changes",
+                "/v1/changes?of=likes&after=0&limit=3&cell=main&users=00000000-ffffffff&slice=0/1");
         ApiCase followed = changes.named("followed changes").to("/v1/changes").with("Accept", "text/event-stream");
         ApiCase export = ApiCase.of(
                 "an export",
                 "GET",
                 "/v1/export",
-                "/v1/export?of=likes&limit=3&cell=main&unsynced=false&not_before="
+                "/v1/export?of=likes&limit=3&cell=main&users=00000000-ffffffff&slice=0/1&unsynced=false&not_before="
                         + new Cursor("test").encode("changes", ClusterPosition.START.toBytes()) + "&after="
                         + exportCursor(0, 0, ""));
+        ApiCase ranges = ApiCase.of("ranges", "GET", "/v1/changes/ranges", "/v1/changes/ranges?of=likes");
+        String all = "?of=likes&users=00000000-ffffffff&slice=0/1";
+        ApiCase postedChanges = ApiCase.of("changes by POST", "POST", "/v1/changes", "/v1/changes" + all)
+                .sendingJson("{\"after\":\"0\"}");
+        ApiCase postedExport = ApiCase.of("an export by POST", "POST", "/v1/export", "/v1/export" + all)
+                .sendingJson("{\"after\":\"" + exportCursor(0, 0, "") + "\",\"not_before\":\""
+                        + new Cursor("test").encode("changes", ClusterPosition.START.toBytes()) + "\"}");
         return List.of(
                 changes.with("Last-Event-ID", "0").after(NodeFixtures::hidden).after(NodeFixtures::likedByThree),
                 followed.after(NodeFixtures::likedByThree),
@@ -185,7 +196,46 @@ final class ReadCases {
                         .refusedFor("after"),
                 export.named("an export that another node began")
                         .to("/v1/export?after=" + exportCursor(1, 0, ""))
-                        .refused(410, "events-gone"));
+                        .refused(410, "events-gone"),
+                postedChanges.after(NodeFixtures::likedByThree),
+                postedChanges
+                        .named("changes by POST with the cursor in the query")
+                        .to("/v1/changes?after=0")
+                        .refusedFor("after"),
+                postedChanges
+                        .named("trimmed changes by POST")
+                        .after(NodeFixtures::likedByThree)
+                        .after(NodeFixtures::trimmed)
+                        .refused(410, "events-gone"),
+                postedExport.after(NodeFixtures::likedByThree),
+                postedExport
+                        .named("an export by POST that another node began")
+                        .sendingJson("{\"after\":\"" + exportCursor(1, 0, "") + "\"}")
+                        .refused(410, "events-gone"),
+                postedExport
+                        .named("an export by POST at a node that is behind")
+                        .sendingJson("{\"not_before\":\"" + aheadCursor() + "\"}")
+                        .refused(503, "not-readable"),
+                ranges,
+                ranges.named("ranges at one cell").after(NodeFixtures::twoCells).refused(421, "misdirected"),
+                ranges.named("ranges of unknown content")
+                        .to("/v1/changes/ranges?of=x")
+                        .refusedFor("of"),
+                changes.named("changes of other users")
+                        .to("/v1/changes?users=00000000-7fffffff")
+                        .refused(421, "misdirected"),
+                changes.named("changes of no users")
+                        .to("/v1/changes?users=00000001-00000000")
+                        .refusedFor("users"),
+                changes.named("a slice beyond the last")
+                        .to("/v1/changes?slice=4/4")
+                        .refusedFor("slice"),
+                changes.named("a slice of counts")
+                        .to("/v1/changes?of=counts&slice=0/4")
+                        .refusedFor("of"),
+                changes.named("a cursor of another slice")
+                        .to("/v1/changes?slice=0/2&after=" + aheadCursor())
+                        .refusedFor("after"));
     }
 
     /** Returns a cursor into the first shard of an export whose first node had closed logs with this digest. */

@@ -5,6 +5,7 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.ShardSlice;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.replication.feed.ClusterPosition.OriginPosition;
@@ -187,13 +188,18 @@ public final class ClusterReader {
      *     writes that were lost with that replica.
      */
     public ChangeBatch page(ClusterPosition after, int limit) {
+        return page(after, limit, ShardSlice.ALL);
+    }
+
+    /** Like {@link #page(ClusterPosition, int)}, but reads and advances only the logs of some shards. */
+    public ChangeBatch page(ClusterPosition after, int limit, ShardSlice slice) {
         if (verifier.hasLostPosition(after)) {
             throw CursorVerifier.lostData();
         }
         if (after.marks().expired()) {
             throw new GoneException("deltas that were written during the export are not kept any more");
         }
-        List<ShardLog> unseen = unseen(after);
+        List<ShardLog> unseen = unseen(after, slice);
         boolean needsExport = !after.hasClosedLogsOf(end());
         if (needsExport && unseen.stream().noneMatch(log -> retired.contains(log.origin()))) {
             throw new GoneException("a replica was retired, and may have lost changes that were read before");
@@ -302,12 +308,12 @@ public final class ClusterReader {
                                         > view.applied().seq(origin));
     }
 
-    private List<ShardLog> unseen(ClusterPosition after) {
+    private List<ShardLog> unseen(ClusterPosition after, ShardSlice slice) {
         List<ShardLog> unseen = new ArrayList<>();
         for (ShardView view : durable) {
             view.applied().asMap().forEach((origin, end) -> {
                 long seen = after.positionIn(origin, view.shard()).seq();
-                if (seen < end.seq()) {
+                if (seen < end.seq() && slice.contains(view.shard())) {
                     unseen.add(new ShardLog(origin, shards.get(view.shard()), view.shard(), seen, end.seq()));
                 }
             });

@@ -4,6 +4,7 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.ShardSlice;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.feed.ClusterPosition;
@@ -26,8 +27,8 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
- * A consumer of the cluster's change feed (ADR 0035). It requests each page from any node, and maintains either all
- * registers or all counts. After convergence it must match the nodes, whatever has happened to their disks.
+ * A consumer of the cluster's change feed (ADR 0035). It requests each page from any node, and maintains either the
+ * registers of a slice or all counts. After convergence it must match the nodes, whatever has happened to their disks.
  */
 final class FeedMirror {
     private static final int PAUSE_MAX_MICROS = 200_000;
@@ -37,6 +38,7 @@ final class FeedMirror {
 
     private final World world;
     private final boolean ofCounts;
+    private final ShardSlice slice;
     private final Map<RegisterKey, LwwRegister> registers = new TreeMap<>();
     private final Map<Subject, Long> counts = new TreeMap<>();
 
@@ -62,7 +64,8 @@ final class FeedMirror {
     private Optional<Subject> lastSubject = Optional.empty();
     private SimNode node;
 
-    FeedMirror(World world, boolean ofCounts) {
+    FeedMirror(World world, boolean ofCounts, ShardSlice slice) {
+        this.slice = slice;
         this.world = world;
         this.ofCounts = ofCounts;
         this.node = world.node(0);
@@ -168,7 +171,8 @@ final class FeedMirror {
             lastSubject = subjects.stream().reduce((first, second) -> second);
             exportShard = subjects.size() < limit ? world.shards() : 0;
         } else {
-            List<KeyedRegister> rows = reader.registers(exportShard, lastKey, limit);
+            List<KeyedRegister> rows =
+                    slice.contains(exportShard) ? reader.registers(exportShard, lastKey, limit) : List.of();
             rows.forEach(row -> registers.put(row.key(), row.stored().register()));
             lastKey = rows.stream().map(KeyedRegister::key).reduce((first, second) -> second);
             exportShard += rows.isEmpty() ? 1 : 0;
@@ -178,7 +182,7 @@ final class FeedMirror {
     }
 
     private boolean follow(ClusterReader reader, int limit) {
-        ClusterReader.ChangeBatch page = reader.page(at, limit);
+        ClusterReader.ChangeBatch page = world.mutation.changesOfSlice(reader, at, limit, slice);
         boolean more = world.mutation.hasMore(page, reader.end());
         if (ofCounts) {
             readCounts(page.subjects());
@@ -240,7 +244,7 @@ final class FeedMirror {
 
     private void requireResumable(ClusterReader reader, ClusterPosition position) {
         try {
-            checkpoint(reader, reader.page(position, 1).next());
+            checkpoint(reader, reader.page(position, 1, slice).next());
         } catch (GoneException gone) {
             require(false, "a consumer that has caught up needs no export", gone.getMessage());
         }
@@ -283,7 +287,7 @@ final class FeedMirror {
         }
         Map<RegisterKey, LwwRegister> present = new TreeMap<>();
         Map<Subject, Long> counted = new TreeMap<>();
-        for (int shard = 0; shard < world.shards(); shard++) {
+        for (int shard = slice.index(); shard < world.shards(); shard += slice.count()) {
             node.store().shard(shard).forEachRegister((key, stored) -> present.put(key, stored.register()));
             node.store().shard(shard).forEachCounter((subject, entries) -> counted.put(subject, count(subject)));
         }

@@ -2,6 +2,7 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.ShardSlice;
 import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.ChangeBatch;
@@ -122,6 +123,13 @@ enum FeedMutation implements Mutation {
             HighWaterMarks marks =
                     new HighWaterMarks(reader.checkpoint(next).marks().byOrigin(), false);
             return new ClusterPosition(next.open(), next.closed(), next.closedDigest(), marks);
+        }
+    },
+    /** A consumer exports only its slice, but then receives the changes of all shards. */
+    FEED_IGNORES_SLICE(Detector.seeds()) {
+        @Override
+        public ChangeBatch changesOfSlice(ClusterReader reader, ClusterPosition after, int limit, ShardSlice slice) {
+            return reader.page(after, limit);
         }
     },
     /** A consumer of counts keeps a cursor that is ahead of the node from which it read the counts. */

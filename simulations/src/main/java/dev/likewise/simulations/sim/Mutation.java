@@ -6,6 +6,7 @@ import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.ShardSlice;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.replication.cells.CellNode;
@@ -174,6 +175,12 @@ interface Mutation {
     /** Returns the member table that consumers of the change feed see. */
     default MemberTable membersForConsumers(MemberTable correct) {
         return correct;
+    }
+
+    /** Returns a page for a consumer of some shards. */
+    default ClusterReader.ChangeBatch changesOfSlice(
+            ClusterReader reader, ClusterPosition after, int limit, ShardSlice slice) {
+        return reader.page(after, limit, slice);
     }
 
     /**

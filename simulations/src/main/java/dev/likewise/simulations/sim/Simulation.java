@@ -1,6 +1,7 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.ShardSlice;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.simulations.sim.Counters.Counter;
@@ -26,6 +27,7 @@ class Simulation {
     private final SeededRandom joins;
     private final List<FeedPageChecker> pageCheckers;
     final List<FeedMirror> mirrors;
+    final FeedMirror sliceMirror;
 
     Simulation(Plan plan, Mutation mutation, SeededRandom random, boolean traced) {
         world = new World(plan, mutation, random.split(), traced);
@@ -36,7 +38,8 @@ class Simulation {
         pageCheckers = world.nodes.stream()
                 .map(node -> new FeedPageChecker(world, node))
                 .toList();
-        mirrors = List.of(new FeedMirror(world, false), new FeedMirror(world, true));
+        mirrors = List.of(new FeedMirror(world, false, ShardSlice.ALL), new FeedMirror(world, true, ShardSlice.ALL));
+        sliceMirror = new FeedMirror(world, false, new ShardSlice(0, 2));
     }
 
     /**
@@ -51,6 +54,7 @@ class Simulation {
         pageCheckers.forEach(checker -> checker.start(reading.split()));
         purgeCounterEntries(joins.split());
         mirrors.forEach(mirror -> mirror.start(joins.split()));
+        sliceMirror.start(joins.split());
         workload.start();
         faults.start();
         runFor(world.plan.faultPhaseMillis());
@@ -130,6 +134,7 @@ class Simulation {
         convergence.check();
         pageCheckers.forEach(FeedPageChecker::finish);
         mirrors.forEach(mirror -> mirror.finish(this::runFor));
+        sliceMirror.finish(this::runFor);
         countEvents();
     }
 
@@ -309,6 +314,7 @@ class Simulation {
             if (boots.chance(ERASURES_PERCENT)) {
                 new FeatureWorkload(world).start(boots.split());
             }
+            sliceMirror.start(boots.split());
             workload.start();
             faults.start();
             world.disasters.start();
@@ -328,6 +334,7 @@ class Simulation {
             await(invariants::hasConverged, BOUND_FACTOR * world.plan.healMillis(invariants.commits()));
             invariants.checkConverged();
             mirrors.forEach(mirror -> mirror.finish(this::runFor));
+            sliceMirror.finish(this::runFor);
             awaitHomes();
             countEvents();
         }

@@ -4,6 +4,7 @@ import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ShardSlice;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.crdt.UserRange;
@@ -79,9 +80,17 @@ public final class ChangesFeature implements Feature {
 
     @Override
     public List<RouteSpec> routes() {
+        RouteSpec changes =
+                services.afterInitialSync(ChangesRoute.spec(this::changes, log::progress, streams, services));
         return List.of(
-                services.afterInitialSync(ChangesRoute.spec(this::changes, log::progress, streams, services)),
-                exportSpec());
+                changes,
+                FeedQuery.withCursorInBody(changes),
+                FeedQuery.rangesSpec(services, request -> {
+                    requireCell(request, Optional.of(UserRange.ALL));
+                    return List.of(UserRange.ALL);
+                }),
+                exportSpec(),
+                FeedQuery.withCursorInBody(exportSpec()));
     }
 
     @Override
@@ -145,10 +154,11 @@ public final class ChangesFeature implements Feature {
         Optional<ClusterPosition> after = switch (text) {
             case FeedQuery.START -> Optional.of(ClusterPosition.START);
             case FeedQuery.END -> Optional.empty();
-            default -> Optional.of(position(text).orElseThrow(() -> FeedQuery.invalidChangesCursor(AFTER)));
+            default ->
+                Optional.of(position(query.slice(), text).orElseThrow(() -> FeedQuery.invalidChangesCursor(AFTER)));
         };
-        requireCell(request);
-        return read(reader -> changes(reader, query.of(), after.orElseGet(reader::end), query.limit()));
+        requireCell(request, query.users());
+        return read(reader -> changes(reader, query, after.orElseGet(reader::end)));
     }
 
     private <T> T read(Function<ClusterReader, T> reading) {
@@ -171,22 +181,23 @@ public final class ChangesFeature implements Feature {
      */
     private CellCounts cellCounts(ClusterReader reader, Request request) {
         String text = request.query().text(AFTER);
-        ExportCursor after = position(text)
+        ExportCursor after = position(ShardSlice.ALL, text)
                 .map(position -> new ExportCursor(position, shards, Optional.empty()))
-                .or(() -> exportCursor(FeedContent.COUNTS, text))
+                .or(() -> exportCursor(FeedContent.COUNTS, ShardSlice.ALL, text))
                 .orElseThrow(() -> FeedQuery.invalidChangesCursor(AFTER));
         requireNotBehind(reader, after.changes());
         Map<String, String> counts = countsOf(request, cell);
-        return new CellCounts(counts, cursor(reader, FeedContent.COUNTS, after));
+        return new CellCounts(counts, cursor(reader, FeedContent.COUNTS, ShardSlice.ALL, after));
     }
 
-    private ChangesPage changes(ClusterReader reader, FeedContent of, ClusterPosition after, int limit) {
-        ClusterReader.ChangeBatch page = reader.page(after, limit);
+    private ChangesPage changes(ClusterReader reader, FeedQuery query, ClusterPosition after) {
+        FeedContent of = query.of();
+        ClusterReader.ChangeBatch page = reader.page(after, query.limit(), query.slice());
         if (of == FeedContent.COUNTS) {
             // The counts exclude deltas that this node has not received, so the cursor must not move past them.
             return new ChangesPage(
                     counts(page.subjects()),
-                    cursor(reader, page.next().notAfter(reader.end())),
+                    cursor(reader, query.slice(), page.next().notAfter(reader.end())),
                     page.more(),
                     false,
                     List.of());
@@ -202,7 +213,7 @@ public final class ChangesFeature implements Feature {
         }
         return new ChangesPage(
                 Change.encode(changes),
-                cursor(reader, page.next()),
+                cursor(reader, query.slice(), page.next()),
                 page.more(),
                 reader.lacksWritesOf(after),
                 List.of());
@@ -220,11 +231,14 @@ public final class ChangesFeature implements Feature {
      * Requires that the request comes through a gateway or names this cell, unless the cell owns all users. Otherwise a
      * consumer that started before a split would treat the other half's likes as removed.
      */
-    private void requireCell(Request request) {
-
+    private void requireCell(Request request, Optional<UserRange> users) {
+        if (users.isPresent() && !users.get().equals(cell.range())) {
+            throw cell.misdirected("this node has the users " + cell.range() + ", not " + users.get()
+                    + " (expected: a request to a gateway)");
+        }
         String requestedCell = request.query().text(FeedQuery.CELL);
         boolean allowed = requestedCell == null
-                ? request.isForwarded() || cell.range().isAll()
+                ? request.isForwarded() || users.isPresent() || cell.range().isAll()
                 : requestedCell.equals(cell.name());
         if (!allowed) {
             throw cell.misdirected("this node has only the users of cell " + cell.name()
@@ -234,18 +248,19 @@ public final class ChangesFeature implements Feature {
 
     private void export(Request request, Responder responder) {
         FeedQuery query = FeedQuery.of(request);
-        Optional<ExportCursor> after =
-                query.after().map(text -> exportCursor(query.of(), text).orElseThrow(FeedQuery::invalidExportCursor));
+        Optional<ExportCursor> after = query.after()
+                .map(text -> exportCursor(query.of(), query.slice(), text).orElseThrow(FeedQuery::invalidExportCursor));
         Optional<ClusterPosition> notBefore = query.notBefore()
-                .map(text -> position(text).orElseThrow(() -> FeedQuery.invalidChangesCursor(FeedQuery.NOT_BEFORE)));
+                .map(text -> position(query.slice(), text)
+                        .orElseThrow(() -> FeedQuery.invalidChangesCursor(FeedQuery.NOT_BEFORE)));
         services.credentials().requireScope(request, query.of().scope());
-        requireCell(request);
+        requireCell(request, query.users());
         Function<ClusterReader, Response> page = reader -> {
             requireNotRestartedEmpty();
             notBefore.ifPresent(position -> requireNotBehind(reader, position));
-            Response lines = export(reader, query.of(), after, query.limit());
+            Response lines = export(reader, query, after);
             // Check again: if the cell was split during the read, the page is missing the other half.
-            requireCell(request);
+            requireCell(request, query.users());
             return lines;
         };
         services.pool().runBulk(responder, () -> responder.respond(read(page, query.unsynced())));
@@ -258,8 +273,8 @@ public final class ChangesFeature implements Feature {
         });
     }
 
-    private Optional<ExportCursor> exportCursor(FeedContent of, String cursor) {
-        return decodeCursor(exportFeedName(of), cursor, bytes -> ExportCursor.readFrom(bytes, shards))
+    private Optional<ExportCursor> exportCursor(FeedContent of, ShardSlice slice, String cursor) {
+        return decodeCursor(feedName("export of " + of, slice), cursor, bytes -> ExportCursor.readFrom(bytes, shards))
                 .filter(position -> position.isWithin(of));
     }
 
@@ -273,11 +288,12 @@ public final class ChangesFeature implements Feature {
         });
     }
 
-    private Optional<ClusterPosition> position(String cursor) {
-        return decodeCursor(CHANGES, cursor, bytes -> ClusterPosition.readFrom(bytes, shards));
+    private Optional<ClusterPosition> position(ShardSlice slice, String cursor) {
+        return decodeCursor(feedName(CHANGES, slice), cursor, bytes -> ClusterPosition.readFrom(bytes, shards));
     }
 
-    private Response export(ClusterReader reader, FeedContent of, Optional<ExportCursor> after, int limit) {
+    private Response export(ClusterReader reader, FeedQuery query, Optional<ExportCursor> after) {
+        FeedContent of = query.of();
         if (reader.isPending()) {
             throw new ServiceException(ErrorCode.NOT_READABLE, "this node is merging a snapshot; use another node")
                     .retryAfter(RETRY_SECONDS);
@@ -285,24 +301,27 @@ public final class ChangesFeature implements Feature {
         ExportCursor from = after.orElseGet(() -> new ExportCursor(reader.end(), 0, Optional.empty()));
         reader.requireAllUpTo(from.changes());
         Response page =
-                of == FeedContent.COUNTS ? exportCounts(reader, from, limit) : exportRegisters(reader, of, from, limit);
+                of == FeedContent.COUNTS ? exportCounts(reader, query, from) : exportRegisters(reader, query, from);
         long skipped = reader.skipped().stream()
                 .filter(row -> row.subject().map(of::has).orElse(true))
                 .count();
         return skipped == 0 ? page : page.with(FeedQuery.UNREADABLE, Long.toString(skipped));
     }
 
-    private Response exportCounts(ClusterReader reader, ExportCursor from, int limit) {
+    private Response exportCounts(ClusterReader reader, FeedQuery query, ExportCursor from) {
+        int limit = query.limit();
         List<Subject> subjects = reader.subjects(from.after().map(RegisterKey::subject), limit);
         // Likes sort before all other relations.
         boolean more = subjects.size() == limit && subjects.get(limit - 1).relation() == Relation.LIKE;
         ExportCursor next = more
                 ? from.after(new RegisterKey(subjects.get(limit - 1), Relation.FLAG))
                 : new ExportCursor(from.changes(), shards, Optional.empty());
-        return exportPage(reader, counts(subjects), FeedContent.COUNTS, next);
+        return exportPage(reader, counts(subjects), query, next);
     }
 
-    private Response exportRegisters(ClusterReader reader, FeedContent of, ExportCursor from, int limit) {
+    private Response exportRegisters(ClusterReader reader, FeedQuery query, ExportCursor from) {
+        FeedContent of = query.of();
+        int limit = query.limit();
         Map<String, String> authors = new HashMap<>();
         List<Change> changes = new ArrayList<>();
         ExportCursor at = from;
@@ -310,7 +329,9 @@ public final class ChangesFeature implements Feature {
         // is bounded in bytes.
         int rowsWanted = of == FeedContent.LIKES ? limit : 1;
         for (int read = 0; read < rowsWanted && at.shard() < shards; ) {
-            List<KeyedRegister> rows = reader.registers(at.shard(), at.after(), limit - read);
+            List<KeyedRegister> rows = query.slice().contains(at.shard())
+                    ? reader.registers(at.shard(), at.after(), limit - read)
+                    : List.of();
             for (KeyedRegister row : rows) {
                 if (isVisible(of, row.key())) {
                     changes.add(change("", at.shard(), row.key(), row.stored().register(), authors));
@@ -322,11 +343,11 @@ public final class ChangesFeature implements Feature {
                     && (of == FeedContent.EVERYTHING || last.subject().relation() == Relation.LIKE);
             at = hasMore ? at.after(last) : new ExportCursor(at.changes(), at.shard() + 1, Optional.empty());
         }
-        return exportPage(reader, Change.encode(changes), of, at);
+        return exportPage(reader, Change.encode(changes), query, at);
     }
 
-    private Response exportPage(ClusterReader reader, byte[] body, FeedContent of, ExportCursor next) {
-        return FeedQuery.page(body, cursor(reader, of, next), next.shard() < shards)
+    private Response exportPage(ClusterReader reader, byte[] body, FeedQuery query, ExportCursor next) {
+        return FeedQuery.page(body, cursor(reader, query.of(), query.slice(), next), next.shard() < shards)
                 .with(FeedQuery.REPLICAS, replicas());
     }
 
@@ -371,21 +392,22 @@ public final class ChangesFeature implements Feature {
     }
 
     /** Encodes a cursor of the change feed. Must be called after the rest of the response has been read. */
-    private String cursor(ClusterReader reader, ClusterPosition next) {
-        return cursors.encode(CHANGES, reader.checkpoint(next).toBytes());
+    private String cursor(ClusterReader reader, ShardSlice slice, ClusterPosition next) {
+        return cursors.encode(feedName(CHANGES, slice), reader.checkpoint(next).toBytes());
     }
 
     /** Encodes the cursor of an export's next page, or that of the change feed if the export is complete. */
-    private String cursor(ClusterReader reader, FeedContent of, ExportCursor next) {
+    private String cursor(ClusterReader reader, FeedContent of, ShardSlice slice, ExportCursor next) {
         if (next.shard() == shards) {
-            return cursor(reader, next.changes());
+            return cursor(reader, slice, next.changes());
         }
         ExportCursor marked = new ExportCursor(reader.checkpoint(next.changes()), next.shard(), next.after());
-        return cursors.encode(exportFeedName(of), marked.toBytes());
+        return cursors.encode(feedName("export of " + of, slice), marked.toBytes());
     }
 
-    private static String exportFeedName(FeedContent of) {
-        return "export of " + of;
+    /** A cursor is bound to its slice, because its consumer has not read the other shards. */
+    private static String feedName(String feed, ShardSlice slice) {
+        return slice.equals(ShardSlice.ALL) ? feed : feed + " " + slice;
     }
 
     private <T> Optional<T> decodeCursor(String list, String text, Function<ByteBuffer, T> reading) {

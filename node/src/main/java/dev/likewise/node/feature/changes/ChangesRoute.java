@@ -12,7 +12,6 @@ import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -74,7 +73,7 @@ public final class ChangesRoute implements Route {
         String lastEventId = request.onlyHeader(LAST_EVENT_ID, LAST_EVENT_ID);
         services.credentials().requireScope(request, query.of().scope());
         request.chargeTo(Client.TRUSTED);
-        if (!request.prefers(Media.EVENTS, Media.NDJSON)) {
+        if (!request.isSafe() || !request.prefers(Media.EVENTS, Media.NDJSON)) {
             services.respondFromDisk(
                     responder, () -> source.read(request, query).response());
             return;
@@ -82,8 +81,7 @@ public final class ChangesRoute implements Route {
         ServiceException.throwIfPresent(
                 services.budgets().of(Resource.CHANGE_STREAMS).check(request.chargedTo(), 1));
         int limit = Math.min(query.limit(), STREAM_LIMIT_MAX);
-        Function<String, ChangesPage> pages = after ->
-                source.read(request, new FeedQuery(query.of(), limit, Optional.of(after), Optional.empty(), false));
+        Function<String, ChangesPage> pages = after -> source.read(request, query.next(after, limit));
         // The first page is read before the response begins, so that an invalid cursor gets its status code.
         services.respondFromDisk(responder, () -> {
             ChangesPage first = firstPage(pages, query, lastEventId);

@@ -1,18 +1,29 @@
 package dev.likewise.node.feature.changes;
 
+import dev.likewise.crdt.ShardSlice;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.JsonBytes;
+import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Route;
+import dev.likewise.node.http.server.RouteSpec;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -22,16 +33,27 @@ import java.util.stream.Stream;
  * @param after the cursor, not yet validated
  * @param notBefore a change feed cursor whose preceding changes the export must include, not yet validated
  * @param unsynced whether an export may include writes that are not durable yet
+ * @param users restricts the feed to the cells of these users
+ * @param slice restricts the feed to these shards
  */
 public record FeedQuery(
-        FeedContent of, int limit, Optional<String> after, Optional<String> notBefore, boolean unsynced) {
+        FeedContent of,
+        int limit,
+        Optional<String> after,
+        Optional<String> notBefore,
+        boolean unsynced,
+        Optional<UserRange> users,
+        ShardSlice slice) {
     public static final String CHANGES = "/v1/changes";
     public static final String EXPORT = "/v1/export";
+    public static final String RANGES = "/v1/changes/ranges";
 
     public static final String AFTER = "after";
     public static final String NOT_BEFORE = "not_before";
     public static final String CELL = "cell";
     public static final String UNSYNCED = "unsynced";
+    public static final String USERS = "users";
+    public static final String SLICE = "slice";
 
     /** Special cursor values: before the first change, and after the newest one. */
     public static final String START = "0";
@@ -84,22 +106,97 @@ public record FeedQuery(
         // Reject unknown parameters, because a misspelled one would restart the feed or select different lines.
         if (request.template().equals(EXPORT)) {
             query.requireOnly(
-                    Set.of("of", AFTER, NOT_BEFORE, UNSYNCED, "limit", CELL, "user"),
-                    "expected: of, after, not_before, unsynced, limit, cell");
+                    Set.of("of", AFTER, NOT_BEFORE, UNSYNCED, "limit", CELL, USERS, SLICE, "user"),
+                    "expected: of, after, not_before, unsynced, limit, cell, users, slice");
         } else {
-            query.requireOnly(Set.of("of", AFTER, "limit", CELL, "user"), "expected: of, after, limit, cell");
+            query.requireOnly(
+                    Set.of("of", AFTER, "limit", CELL, USERS, SLICE, "user"),
+                    "expected: of, after, limit, cell, users, slice");
         }
         String label = query.text("of");
         FeedContent of = Stream.of(FeedContent.values())
                 .filter(each -> label == null || label.equals(each.label()))
                 .findFirst()
                 .orElseThrow(() -> ServiceException.field("of", "of: unknown (expected: likes, counts or everything)"));
+        if (of == FeedContent.COUNTS && (query.has(USERS) || query.has(SLICE))) {
+            throw ServiceException.field(
+                    "of",
+                    "of: a count covers all users and shards (expected: likes or everything, with users or slice)");
+        }
         return new FeedQuery(
                 of,
                 Cursor.limit(request, LIMIT_MAX, LIMIT_MAX),
-                Optional.ofNullable(query.text(AFTER)),
-                Optional.ofNullable(query.text(NOT_BEFORE)),
-                query.flag(UNSYNCED));
+                cursor(request, AFTER),
+                cursor(request, NOT_BEFORE),
+                query.flag(UNSYNCED),
+                parse(query, USERS, UserRange::parse),
+                parse(query, SLICE, ShardSlice::parse).orElse(ShardSlice.ALL));
+    }
+
+    private static Optional<String> cursor(Request request, String name) {
+        if (request.isSafe()) {
+            return Optional.ofNullable(request.query().text(name));
+        }
+        if (request.query().has(name)) {
+            throw ServiceException.field(name, name + ": in the query of a POST (expected: in its body)");
+        }
+        JsonFields body = JsonFields.read(request.body());
+        body.requireOnly(request.template().equals(EXPORT) ? Set.of(AFTER, NOT_BEFORE) : Set.of(AFTER));
+        return body.has(name) ? Optional.of(body.text(name)) : Optional.empty();
+    }
+
+    /** Returns a route as a POST, for the cursors of many cells or nodes, which do not fit into a request line. */
+    static RouteSpec withCursorInBody(RouteSpec get) {
+        return new RouteSpec(HttpMethod.POST, get.template(), get.media(), RouteSpec.BodyMode.QUERY, new Route() {
+            @Override
+            public void admit(Request request) {
+                get.route().admit(request);
+            }
+
+            @Override
+            public void handle(Request request, Responder responder) {
+                get.route().handle(request, responder);
+            }
+
+            @Override
+            public Optional<String> bulkScope() {
+                return Optional.of(FeedContent.EVERYTHING.scope());
+            }
+        });
+    }
+
+    private static <T> Optional<T> parse(Query query, String name, Function<String, T> parser) {
+        try {
+            return Optional.ofNullable(query.text(name)).map(parser);
+        } catch (IllegalArgumentException e) {
+            throw ServiceException.field(name, e.getMessage());
+        }
+    }
+
+    /** Returns the query for another page of the same changes. */
+    FeedQuery next(String cursor, int lines) {
+        return new FeedQuery(of, lines, Optional.of(cursor), Optional.empty(), false, users, slice);
+    }
+
+    /**
+     * Returns the route that lists the values for {@code users}.
+     *
+     * @param ranges may block
+     */
+    static RouteSpec rangesSpec(Services services, Function<Request, List<UserRange>> ranges) {
+        return RouteSpec.get(RANGES, (request, responder) -> {
+            request.query().requireOnly(Set.of("of", "user"), "expected: of");
+            services.credentials().requireScope(request, of(request).of().scope());
+            services.respondFromDisk(
+                    responder,
+                    () -> Response.uncached(
+                            HttpResponseStatus.OK,
+                            Map.of(
+                                    "ranges",
+                                    ranges.apply(request).stream()
+                                            .map(UserRange::toString)
+                                            .toList())));
+        });
     }
 
     /** Returns the response for a page of lines. */
@@ -131,7 +228,7 @@ public record FeedQuery(
 
     private static ServiceException invalidCursor(String parameter, String expected) {
         return ServiceException.field(
-                parameter, parameter + ": not a cursor of this route and cluster (expected: " + expected + ")");
+                parameter, parameter + ": not a cursor of this route, slice and cluster (expected: " + expected + ")");
     }
 
     /** Returns the 410 error for a cursor from which the change feed or export cannot continue. */

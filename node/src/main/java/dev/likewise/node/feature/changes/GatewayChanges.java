@@ -3,6 +3,8 @@ package dev.likewise.node.feature.changes;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.ShardSlice;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.cells.gateway.CellResponses;
@@ -116,13 +118,23 @@ public final class GatewayChanges implements Feature {
 
     @Override
     public List<RouteSpec> routes() {
+        // The gateway cannot see the cells' progress, so a stream queries them on every poll.
+        RouteSpec changes = ChangesRoute.spec(this::changes, nanos, streams, services);
+        RouteSpec export = RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, (request, responder) -> {
+            FeedQuery query = query(request);
+            services.pool().runBulk(responder, () -> responder.respond(export(map(), query)));
+        });
         return List.of(
-                // The gateway cannot see the cells' progress, so a stream queries them on every poll.
-                ChangesRoute.spec(this::changes, nanos, streams, services),
-                RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, (request, responder) -> {
-                    FeedQuery query = query(request);
-                    services.pool().runBulk(responder, () -> responder.respond(export(map(), query)));
-                }));
+                changes,
+                FeedQuery.withCursorInBody(changes),
+                export,
+                FeedQuery.withCursorInBody(export),
+                // A split that can still be aborted is not listed, so that every listed range remains valid.
+                FeedQuery.rangesSpec(
+                        services,
+                        request -> map().committed().cells().stream()
+                                .map(Cell::range)
+                                .toList()));
     }
 
     private FeedQuery query(Request request) {
@@ -148,23 +160,40 @@ public final class GatewayChanges implements Feature {
         return CellResponses.await(cells.withMap(CompletableFuture::completedFuture));
     }
 
-    /** Reads a page from all cells. An unavailable cell keeps its cursor while the others advance. */
+    /** Returns the cells that a query reads, which have exactly its users. */
+    private static List<Cell> selected(CellMap map, FeedQuery query) {
+        UserRange users = query.users().orElse(UserRange.ALL);
+        List<Cell> selected = map.cells().stream()
+                .filter(cell -> users.encloses(cell.range()))
+                .toList();
+        if (selected.isEmpty()
+                || selected.get(0).range().from() != users.from()
+                || selected.get(selected.size() - 1).range().to() != users.to()) {
+            throw new ServiceException(
+                    ErrorCode.MISDIRECTED,
+                    "this gateway knows no cells with exactly the users " + users + " (expected: a range from GET "
+                            + FeedQuery.RANGES + "; after a split, retry)");
+        }
+        return selected;
+    }
+
+    /** Reads a page from the selected cells. An unavailable cell keeps its cursor while the others advance. */
     private ChangesPage changes(Request request, FeedQuery query) {
         rejectCellParameter(request);
         CellMap map = map();
         String after = query.after().orElse(FeedQuery.START);
-        FeedCursor cursor = changesCursor(map, after);
+        List<Cell> selected = selected(map, query);
+        FeedCursor cursor = changesCursor(selected, query, after);
         Map<Cell, CompletableFuture<Page>> requests = new LinkedHashMap<>();
-        for (Cell cell : map.cells()) {
+        for (Cell cell : selected) {
             requests.put(
                     cell,
                     requestPage(
-                            cell,
-                            target(FeedQuery.CHANGES, query, map.cells().size()) + "&after=" + part(cursor, cell)));
+                            cell, target(FeedQuery.CHANGES, query, selected.size()) + "&after=" + part(cursor, cell)));
         }
         List<Page> pages = new ArrayList<>();
         Map<String, ServiceException> missing = new TreeMap<>();
-        for (Cell cell : map.cells()) {
+        for (Cell cell : selected) {
             try {
                 Page page = CellResponses.await(requests.get(cell));
                 pages.add(page);
@@ -195,30 +224,31 @@ public final class GatewayChanges implements Feature {
                 lines.bytes(), lines.cursor().text(FeedQuery.CHANGES), more, isBehind, List.copyOf(missing.keySet()));
     }
 
-    private FeedCursor changesCursor(CellMap map, String after) {
+    private FeedCursor changesCursor(List<Cell> selected, FeedQuery query, String after) {
         if (after.equals(FeedQuery.START) || after.equals(FeedQuery.END)) {
-            return uniformCursor(map, after);
+            return uniformCursor(selected, after);
         }
         if (FeedCursor.isPart(after)) {
             // The consumer has switched from a node to a gateway. The first cell rejects a cursor that it never issued.
-            CellResponses.await(requestPage(map.cellOf(0), FeedQuery.CHANGES + "?limit=1&after=" + after));
+            CellResponses.await(requestPage(
+                    selected.get(0), FeedQuery.CHANGES + "?limit=1&slice=" + query.slice() + "&after=" + after));
             throw FeedQuery.gone("it was issued by a node, but this is a gateway");
         }
         return requireSameRanges(
-                map,
+                selected,
                 FeedCursor.parse(FeedQuery.CHANGES, after)
                         .orElseThrow(() -> FeedQuery.invalidChangesCursor(FeedQuery.AFTER)));
     }
 
-    private static FeedCursor uniformCursor(CellMap map, String part) {
+    private static FeedCursor uniformCursor(List<Cell> selected, String part) {
         NavigableMap<Long, String> parts = new TreeMap<>();
-        map.cells().forEach(cell -> parts.put(cell.range().from(), part));
+        selected.forEach(cell -> parts.put(cell.range().from(), part));
         return new FeedCursor(parts);
     }
 
     /** Rejects a cursor created for different ranges, because it has no position for users that have changed cells. */
-    private static FeedCursor requireSameRanges(CellMap map, FeedCursor cursor) {
-        if (!cursor.parts().keySet().equals(uniformCursor(map, "").parts().keySet())) {
+    private static FeedCursor requireSameRanges(List<Cell> selected, FeedCursor cursor) {
+        if (!cursor.parts().keySet().equals(uniformCursor(selected, "").parts().keySet())) {
             throw FeedQuery.gone("the cells' user ranges have changed since it was issued");
         }
         return cursor;
@@ -260,6 +290,7 @@ public final class GatewayChanges implements Feature {
         }
         JsonObject authors = InternalRoutes.json(CellResponses.await(cells.request(
                 first, null, InternalRoutes.call(ChangesFeature.AUTHORS, posts).build())));
+        authorsUnavailableSinceNanos.set(OptionalLong.empty());
         return Change.encode(changes.stream()
                 .map(change -> change.key().subject().isLikesOfPost()
                         ? authors.optionalText(change.key().subject().id())
@@ -271,11 +302,12 @@ public final class GatewayChanges implements Feature {
 
     /** Fails if any unfinished cell does not respond, because the consumer deletes whatever an export omits. */
     private Response export(CellMap map, FeedQuery query) {
+        List<Cell> selected = selected(map, query);
         String feed = FeedQuery.EXPORT + " of " + query.of().label();
         Optional<FeedCursor> after = query.after()
                 .map(text -> requireSameRanges(
-                        map, FeedCursor.parse(feed, text).orElseThrow(FeedQuery::invalidExportCursor)));
-        List<Cell> unfinished = map.cells().stream()
+                        selected, FeedCursor.parse(feed, text).orElseThrow(FeedQuery::invalidExportCursor)));
+        List<Cell> unfinished = selected.stream()
                 .filter(cell -> after.isEmpty() || !part(after.get(), cell).startsWith(COMPLETE))
                 .toList();
         List<CompletableFuture<Page>> requests = new ArrayList<>();
@@ -291,7 +323,7 @@ public final class GatewayChanges implements Feature {
                                     .orElse("")));
         }
         List<Page> pages = CellResponses.await(CellResponses.all(requests));
-        FeedCursor next = after.orElseGet(() -> uniformCursor(map, ""));
+        FeedCursor next = after.orElseGet(() -> uniformCursor(selected, ""));
         for (Page page : pages) {
             next = next.with(page.cell().range().from(), (page.more() ? "" : COMPLETE) + page.cursor());
         }
@@ -389,7 +421,8 @@ public final class GatewayChanges implements Feature {
 
     /** Divides the page limit among the cells. */
     private static String target(String path, FeedQuery query, int cellCount) {
-        return path + "?of=" + query.of().label() + "&limit=" + Math.max(1, query.limit() / cellCount);
+        return path + "?of=" + query.of().label() + "&limit=" + Math.max(1, query.limit() / cellCount)
+                + (query.slice().equals(ShardSlice.ALL) ? "" : "&slice=" + query.slice());
     }
 
     private CompletableFuture<Page> requestPage(Cell cell, String target) {

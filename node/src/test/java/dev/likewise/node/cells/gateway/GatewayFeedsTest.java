@@ -171,6 +171,38 @@ class GatewayFeedsTest {
     }
 
     @Test
+    void rangesAndSlicesPartitionTheFeed() throws Exception {
+        cells.cell("a", "us");
+        cells.cell("b", "us");
+        startGateway();
+        List<String> ranges = JsonObject.read(
+                        Ids.utf8(anybody.ok("GET", "/v1/changes/ranges", "").body()))
+                .texts("ranges");
+        assertThat(ranges).containsExactly("00000000-7fffffff", "80000000-ffffffff");
+        IntStream.range(0, 40).forEach(post -> like("old" + post, post % 2 == 0 ? "a" : "b", post));
+        Map<String, Read> exports = new TreeMap<>();
+        for (String range : ranges) {
+            for (String slice : List.of("0/2", "1/2")) {
+                String query = "?limit=3&users=" + range + "&slice=" + slice;
+                exports.put(query, read("/v1/export" + query, ""));
+            }
+        }
+        IntStream.range(0, 40).forEach(post -> like("new" + post, post % 2 == 0 ? "a" : "b", post));
+
+        List<String> posts = new ArrayList<>();
+        exports.forEach((query, export) -> {
+            Read changes = read("/v1/changes" + query, export.cursor());
+            assertThat(changes.lines()).isNotEmpty();
+            posts.addAll(export.each("post"));
+            posts.addAll(changes.each("post"));
+        });
+        assertThat(posts).hasSize(80).doesNotHaveDuplicates();
+        assertThat(anybody.status("/v1/export?users=00000000-bfffffff")).isEqualTo(421);
+        stop("b", "us");
+        assertThat(anybody.status("/v1/export?users=" + ranges.get(0))).isEqualTo(200);
+    }
+
+    @Test
     void changesWaitForAuthorsUntilATimeout() throws Exception {
         cells.cell("a", "us");
         cells.cell("b", "us");

@@ -1,6 +1,5 @@
 package dev.likewise.client;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
@@ -36,7 +35,7 @@ final class Call<T> {
 
     private final Transport transport;
     private final Request request;
-    private final Function<ObjectNode, T> parser;
+    private final Function<HttpResponse<byte[]>, T> parser;
     private final long createdNanos = System.nanoTime();
 
     /** The endpoints that have failed this call, and from when each may be tried again, by {@link System#nanoTime}. */
@@ -58,7 +57,7 @@ final class Call<T> {
     private Throwable failure;
     private String lastAttempt = "it was waiting for earlier calls, for its token or for a response";
 
-    Call(Transport transport, Request request, Function<ObjectNode, T> parser) {
+    Call(Transport transport, Request request, Function<HttpResponse<byte[]>, T> parser) {
         this.transport = transport;
         this.request = request;
         this.parser = parser;
@@ -148,9 +147,14 @@ final class Call<T> {
             unreachable(endpoint, new IOException("the response is not from Likewise; check the seed and any proxy"));
             return;
         }
+        if (response.headers().firstValue(ChangeFeed.UNREADABLE_ROWS).isPresent() && canTryAnother(endpoint)) {
+            failed(endpoint.url() + " has unreadable rows", null, null, false);
+            retry(Duration.ZERO);
+            return;
+        }
         T value;
         try {
-            value = parser.apply(Json.parse(response.body()));
+            value = parser.apply(response);
         } catch (RuntimeException | LinkageError e) {
             unreachable(endpoint, new IOException("the response cannot be read: " + e, e));
             return;
@@ -199,6 +203,8 @@ final class Call<T> {
         } else if (rejection.isTemporary() || (rejection.status() == 401 && wait.isPresent())) {
             // Failing over would evade a rate limit. After such a 401, the node is waiting for the token's key.
             retry(wait.orElse(Duration.ZERO));
+        } else if (rejection.type().equals(ChangeFeed.GONE) && canTryAnother(endpoint)) {
+            retry(Duration.ZERO);
         } else if (rejection.status() == 401 && !hasRetriedToken) {
             hasRetriedToken = true;
             retry(Duration.ZERO);
@@ -208,6 +214,13 @@ final class Call<T> {
         } else {
             fail(new RefusedException(request.route(), rejection));
         }
+    }
+
+    /** Records a response that another node may improve on, and returns whether one is left to ask. */
+    private boolean canTryAnother(Endpoint endpoint) {
+        tried.put(endpoint, System.nanoTime());
+        Endpoint next = transport.router.choose(request.user(), tried).endpoint();
+        return !tried.containsKey(next) && transport.router.works(next);
     }
 
     private synchronized void failed(String description, Problem rejection, Throwable cause, boolean isAmbiguous) {

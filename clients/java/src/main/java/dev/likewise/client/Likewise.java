@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -110,6 +111,11 @@ public final class Likewise implements AutoCloseable {
         Map<String, Object> settings = Map.of("author", author, "hide_count", hideCount);
         return transport.send(
                 Request.write("PUT", "/v1/posts/{}/settings", post).json(settings));
+    }
+
+    /** Returns a reader of the cluster's changes. It is cheap, and sends no request yet. */
+    public ChangeFeed feed(ChangeFeed.Content content) {
+        return new ChangeFeed(transport, Map.of("of", content.name().toLowerCase(Locale.ROOT)));
     }
 
     /** Watches one post; see {@link #watch(Collection, Consumer)}. */

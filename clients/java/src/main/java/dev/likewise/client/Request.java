@@ -115,6 +115,12 @@ final class Request {
         return this;
     }
 
+    /** Allows as much time as for a batch of this size. */
+    Request expectingLines(int count) {
+        lines = count;
+        return this;
+    }
+
     static Optional<Duration> ageAfter(Optional<Duration> initial, Optional<Duration> delay) {
         return delay.map(initial.orElse(Duration.ZERO)::plus).or(() -> initial);
     }

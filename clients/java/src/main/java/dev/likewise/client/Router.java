@@ -94,6 +94,10 @@ final class Router {
                 .findFirst();
     }
 
+    synchronized boolean works(Endpoint endpoint) {
+        return !endpoint.isFailing;
+    }
+
     /** Whether calls go to other endpoints than this one. */
     synchronized boolean avoids(Endpoint endpoint) {
         return !preferred.isEmpty() && !preferred.contains(endpoint);

@@ -2,6 +2,7 @@ package dev.likewise.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.System.Logger.Level;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -67,6 +68,11 @@ final class Transport {
 
     /** @param parser throws a {@link RuntimeException} if the body is not the expected one */
     <T> CompletableFuture<T> send(Request request, Function<ObjectNode, T> parser) {
+        return sendForResponse(request, response -> parser.apply(Json.parse(response.body())));
+    }
+
+    /** Like {@link #send(Request, Function)}, for a response that is more than one JSON object. */
+    <T> CompletableFuture<T> sendForResponse(Request request, Function<HttpResponse<byte[]>, T> parser) {
         Call<T> call = new Call<>(this, request, parser);
         CompletableFuture<Long> previous = null;
         CompletableFuture<Long> overridden = null;

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +66,42 @@ class ApiTest {
                 .attemptTimeout(Waits.TIMEOUT)
                 .timeout(Waits.TIMEOUT)
                 .build();
+    }
+
+    @Test
+    void feedContinuesWhereItsExportBegan() {
+        try (Likewise reader = withToken("search", "events:everything events:read")) {
+            ChangeFeed all = reader.feed(ChangeFeed.Content.EVERYTHING);
+            ChangeFeed feed = all.users(all.ranges().get(0)).slice(0, 1);
+            likes.as("reader").like("exported");
+            ChangeFeed.FeedPage page = feed.export(Optional.empty());
+            List<Change> exported = new ArrayList<>(page.changes());
+            while (page.more()) {
+                page = feed.continueExport(page.cursor());
+                exported.addAll(page.changes());
+            }
+            likes.setAuthor("exported", "writer", false);
+            likes.as("reader").unlike("exported");
+            likes.as("reader").relation("follows").add("writer");
+
+            assertThat(exported)
+                    .anyMatch(change ->
+                            change instanceof Change.Like like && like.post().equals("exported") && like.liked());
+            assertThat(feed.changes(page.cursor()).changes())
+                    .anyMatch(change -> change instanceof Change.Like like
+                            && !like.liked()
+                            && like.postAuthor().equals(Optional.of("writer")))
+                    .anyMatch(change -> change instanceof Change.Relation follow
+                            && follow.target().equals("writer")
+                            && follow.active())
+                    .anyMatch(change -> change instanceof Change.Other other
+                            && other.recordType().equals("author"));
+            assertThat(reader.feed(ChangeFeed.Content.COUNTS)
+                            .changes(page.cursor())
+                            .changes())
+                    .containsExactly(new Change.Count("exported", 0));
+        }
+        assertThatThrownBy(likes.feed(ChangeFeed.Content.LIKES)::ranges).satisfies(refusal("insufficient-scope"));
     }
 
     private static Consumer<Throwable> refusal(String type) {

@@ -23,6 +23,7 @@
     <module>replication</module>
     <module>node</module>
     <module>clients/java</module>
+    <module>notifications</module>
     <module>cli</module>
     <module>simulations</module>
   </modules>
@@ -174,6 +175,11 @@
       </dependency>
       <dependency>
         <groupId>dev.likewise</groupId>
+        <artifactId>likewise-notifications</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.likewise</groupId>
         <artifactId>likewise-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -305,11 +311,6 @@
         <groupId>org.apache.datasketches</groupId>
         <artifactId>datasketches-memory</artifactId>
         <version>${datasketches-memory.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.kafka</groupId>
-        <artifactId>kafka-clients</artifactId>
-        <version>${kafka.version}</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
@@ -632,6 +633,18 @@
         <skipTests>true</skipTests>
         <enforcer.skip>true</enforcer.skip>
       </properties>
+    </profile>
+    <!-- The launcher does not need Kafka's libraries, which are a large download. -->
+    <profile>
+      <id>kafka</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <modules>
+        <module>clients/kafka</module>
+      </modules>
     </profile>
     <!-- A test that is selected with -Dtest=NAME runs even if it is slow. -->
     <profile>

@@ -197,27 +197,22 @@ services:
     networks: [kafka]
     restart: unless-stopped
 
-  # Reads the likes of all regions from the nodes of us.
-  sink:
+  # A Connect worker and a Streams instance, from `packaging/build kafka`. They read all regions' likes from us.
+  streams:
     profiles: [kafka]
-    image: ${LIKEWISE_IMAGE:-likewise}
+    image: ${JAVA_IMAGE:-eclipse-temurin:21-jre}
+    user: nobody
+    entrypoint: [/opt/likewise-kafka/likewise-kafka]
     command:
-      - sink
-      - kafka
-      - --bootstrap=kafka:19092
-      - --url=http://us-1:8080
-      - --url=http://us-2:8080
-      - --token-file=/run/secrets/sink
-      - --data=/data
-      - --metrics=0.0.0.0:9464
+      - dev
+      - /run/secrets/kafka
+      - bootstrap.servers=kafka:19092
+      - likewise.urls=http://us-1:8080,http://us-2:8080
     depends_on: [kafka, us-1, us-2]
-    # The image's health check works only for a node.
-    healthcheck: {disable: true}
-    volumes: ["sink:/data"]
+    # The state stays in the container, because Kafka can restore it.
+    volumes: ["../clients/kafka/target/likewise-kafka:/opt/likewise-kafka:ro"]
     networks: [us, kafka]
-    secrets: [sink]
-    read_only: true
-    tmpfs: ["/tmp:size=64m"]
+    secrets: [kafka]
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     restart: unless-stopped
@@ -233,7 +228,6 @@ volumes:
   backups:
   prometheus:
   kafka:
-  sink:
 
 networks:
   # The subnets are fixed, because the nodes trust their balancer by its address.
@@ -253,7 +247,7 @@ networks:
 secrets:
   jwt: {file: secrets/jwt.secret}
   admin: {file: secrets/admin.token}
-  sink: {file: secrets/sink.token}
+  kafka: {file: secrets/kafka.properties}
   authority: {file: secrets/authority.pem}
   us-certificate: {file: secrets/us.pem}
   us-key: {file: secrets/us.key}

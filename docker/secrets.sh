@@ -1,6 +1,6 @@
 #!/bin/sh
 # Creates the secrets for a cluster: a certificate authority, a certificate for each region, the secret for users'
-# tokens, and the tokens of the admin ports and of the Kafka sink. Writes them to a directory outside the image, or to
+# tokens, and the tokens of the admin ports and of the Kafka connector. Writes them to a directory outside the image, or to
 # SECRETS if that is set.
 # All nodes of a region use the same certificate.
 # For evaluation only. In production, your own authority issues and renews the certificates.
@@ -28,12 +28,13 @@ for region; do
 done
 [ -f jwt.secret ] || openssl rand -hex 32 >jwt.secret
 [ -f admin.token ] || openssl rand -hex 32 >admin.token
-# An HS256 token with which the Kafka sink reads the changes. It is valid for 90 days, as the certificates are.
+# An HS256 token with which the Kafka connector reads the changes. It is valid for 90 days, as the certificates are.
 base64url() { openssl base64 -A | tr '+/' '-_' | tr -d =; }
-claims=$(printf '{"sub":"sink","scope":"events:read","exp":%d}' $(($(date +%s) + 90 * 86400)) | base64url)
+claims=$(printf '{"sub":"kafka","scope":"events:everything","exp":%d}' $(($(date +%s) + 90 * 86400)) | base64url)
 signed=$(printf '{"alg":"HS256"}' | base64url).$claims
-echo "$signed.$(printf %s "$signed" | openssl dgst -sha256 -binary -hmac "$(cat jwt.secret)" | base64url)" >sink.token
+echo "likewise.token=$signed.$(printf %s "$signed" | openssl dgst -sha256 -binary -hmac "$(cat jwt.secret)" | base64url)" \
+    >kafka.properties
 # The node in a container runs as another user and must read the files. Other users cannot enter the directory.
 chmod 644 -- *
 chmod 600 authority.key
-echo "in $directory: authority.pem, jwt.secret, admin.token, sink.token, and a certificate and key for: $*"
+echo "in $directory: authority.pem, jwt.secret, admin.token, kafka.properties, and a certificate and key for: $*"

@@ -8,7 +8,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} cannot deliver notifications by {{ $labels.channel }}"
+          summary: "{{ $labels.instance }} cannot deliver notifications"
           description: "The messages are queued on its disk and retried. Its log shows why they fail. Repair the receiver."
           runbook_url: docs/how-to/operate/runbooks/consumers.md#likewisenotificationsstuck
       - alert: LikewiseOutboxNearFull
@@ -17,8 +17,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "the outbox of {{ $labels.instance }} for {{ $labels.channel }} is nearly full"
-          description: "Once it is full, no more likes are read and no destination receives new messages. Repair the receiver, or raise --outbox-max."
+          summary: "the outbox of {{ $labels.instance }} is nearly full"
+          description: "Once it is full, no more likes are read. Repair the receiver, or raise --outbox-max."
           runbook_url: docs/how-to/operate/runbooks/consumers.md#likewiseoutboxnearfull
       - alert: LikewiseOffFileUnusable
         expr: likewise_notify_off_file_unusable == 1

@@ -22,7 +22,7 @@ tests:
   - name: no node responds to a consumer
     interval: 1m
     input_series:
-      - series: 'likewise_consumer_lag_seconds{instance="c-1",consumer="kafka"}'
+      - series: 'likewise_consumer_lag_seconds{instance="c-1",consumer="notify"}'
         values: '0+60x20'
     alert_rule_test:
       - eval_time: 8m
@@ -30,15 +30,15 @@ tests:
       - eval_time: 15m
         alertname: LikewiseConsumerBehind
         exp_alerts:
-          - exp_labels: {consumer: kafka, instance: c-1, severity: warning}
+          - exp_labels: {consumer: notify, instance: c-1, severity: warning}
             exp_annotations:
-              summary: "kafka on c-1 is more than five minutes behind"
+              summary: "notify on c-1 is more than five minutes behind"
               description: "It cannot reach any node, is reading an export, or has a slow destination. Check its log."
               runbook_url: docs/how-to/operate/runbooks/consumers.md#likewiseconsumerbehind
   - name: one export, and later many
     interval: 1m
     input_series:
-      - series: 'likewise_consumer_exports_total{instance="c-1",consumer="kafka"}'
+      - series: 'likewise_consumer_exports_total{instance="c-1",consumer="notify"}'
         values: '0 1x30 1+1x20'
     alert_rule_test:
       - eval_time: 30m
@@ -46,8 +46,8 @@ tests:
       - eval_time: 45m
         alertname: LikewiseConsumerFrequentExports
         exp_alerts:
-          - exp_labels: {consumer: kafka, instance: c-1, severity: warning}
+          - exp_labels: {consumer: notify, instance: c-1, severity: warning}
             exp_annotations:
-              summary: "kafka on c-1 keeps starting new exports"
+              summary: "notify on c-1 keeps starting new exports"
               description: "The nodes delete changes before it can read them. Raise events-retention-bytes."
               runbook_url: docs/how-to/operate/runbooks/consumers.md#likewiseconsumerfrequentexports

@@ -77,7 +77,7 @@ tests:
   - name: a consumer that exits is not a node
     interval: 15s
     input_series:
-      - series: 'up{job="likewise-consumers",instance="sink"}'
+      - series: 'up{job="likewise-consumers",instance="notify"}'
         values: '1x8 0x20'
     alert_rule_test:
       - eval_time: 4m30s

@@ -3,12 +3,12 @@ rule_files:
   - ../rules/notify.yml
 evaluation_interval: 1m
 tests:
-  - name: the webhook is dead for twenty minutes, while Kafka is only slow
+  - name: the webhook is dead for twenty minutes, while another is only slow
     interval: 1m
     input_series:
-      - series: 'likewise_notify_outbox_age_seconds{instance="n-1",channel="webhook"}'
+      - series: 'likewise_notify_outbox_age_seconds{instance="n-1"}'
         values: '0+60x20 0x10'
-      - series: 'likewise_notify_outbox_age_seconds{instance="n-1",channel="kafka"}'
+      - series: 'likewise_notify_outbox_age_seconds{instance="n-2"}'
         values: '30x30'
     alert_rule_test:
       - eval_time: 5m
@@ -18,10 +18,9 @@ tests:
         exp_alerts:
           - exp_labels:
               instance: 'n-1'
-              channel: 'webhook'
               severity: 'warning'
             exp_annotations:
-              summary: 'n-1 cannot deliver notifications by webhook'
+              summary: 'n-1 cannot deliver notifications'
               description: "The messages are queued on its disk and retried. Its log shows why they fail. Repair the receiver."
               runbook_url: docs/how-to/operate/runbooks/consumers.md#likewisenotificationsstuck
       - eval_time: 25m
@@ -29,13 +28,13 @@ tests:
   - name: the outbox of the webhook fills, and is emptied
     interval: 1m
     input_series:
-      - series: 'likewise_notify_outbox_messages{instance="n-1",channel="webhook"}'
+      - series: 'likewise_notify_outbox_messages{instance="n-1"}'
         values: '0+100x10 1000x10 0x10'
-      - series: 'likewise_notify_outbox_limit{instance="n-1",channel="webhook"}'
+      - series: 'likewise_notify_outbox_limit{instance="n-1"}'
         values: '1000x32'
-      - series: 'likewise_notify_outbox_messages{instance="n-1",channel="kafka"}'
+      - series: 'likewise_notify_outbox_messages{instance="n-2"}'
         values: '5x32'
-      - series: 'likewise_notify_outbox_limit{instance="n-1",channel="kafka"}'
+      - series: 'likewise_notify_outbox_limit{instance="n-2"}'
         values: '1000x32'
     alert_rule_test:
       - eval_time: 8m
@@ -45,11 +44,10 @@ tests:
         exp_alerts:
           - exp_labels:
               instance: 'n-1'
-              channel: 'webhook'
               severity: 'critical'
             exp_annotations:
-              summary: 'the outbox of n-1 for webhook is nearly full'
-              description: "Once it is full, no more likes are read and no destination receives new messages. Repair the receiver, or raise --outbox-max."
+              summary: 'the outbox of n-1 is nearly full'
+              description: "Once it is full, no more likes are read. Repair the receiver, or raise --outbox-max."
               runbook_url: docs/how-to/operate/runbooks/consumers.md#likewiseoutboxnearfull
       - eval_time: 25m
         alertname: LikewiseOutboxNearFull

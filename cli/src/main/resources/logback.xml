@@ -9,8 +9,6 @@
     </encoder>
   </appender>
   <logger name="dev.likewise" level="${likewise.log:-INFO}"/>
-  <!-- While a broker is down, Kafka's client warns many times a second. The commands log it once per attempt. -->
-  <logger name="org.apache.kafka" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

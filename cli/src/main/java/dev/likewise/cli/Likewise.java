@@ -33,7 +33,6 @@ import dev.likewise.cli.command.VectorCommand;
 import dev.likewise.cli.command.ViewCommand;
 import dev.likewise.cli.command.WaitCommand;
 import dev.likewise.cli.consumer.archive.ArchiveCommand;
-import dev.likewise.cli.consumer.kafka.SinkCommand;
 import dev.likewise.cli.consumer.notify.NotifyCommand;
 import dev.likewise.cli.local.DemoCommand;
 import dev.likewise.cli.local.DevCommand;
@@ -154,8 +153,7 @@ public final class Likewise extends CommandGroup {
                 "Stream",
                 List.of(
                         command(new ChangesCommand(shell), "Print the change feed"),
-                        command(new NotifyCommand(shell), "Notify authors of new likes, by webhook or Kafka"),
-                        command(SinkCommand.commandLine(shell), "Stream every like to Kafka, exactly once"),
+                        command(new NotifyCommand(shell), "Notify authors of new likes, by webhook"),
                         command(new ArchiveCommand(shell), "Archive exports and changes to a directory or S3")));
         sections.put(
                 "Data",

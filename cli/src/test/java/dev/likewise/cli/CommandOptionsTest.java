@@ -34,7 +34,7 @@ class CommandOptionsTest {
     private static final String ID = "019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11";
     private static final List<String> ALL = List.of((ADMIN + " " + USER).split(" "));
 
-    /** @param arguments with which the command calls a node; {@code null} if it calls none, or only after Kafka */
+    /** @param arguments with which the command calls a node; {@code null} if it calls none */
     record Use(String command, String options, String arguments) {
         Set<String> accepted() {
             return ALL.stream().filter(List.of(options.split(" "))::contains).collect(Collectors.toSet());
@@ -67,7 +67,6 @@ class CommandOptionsTest {
             new Use("changes", TOKEN, ""),
             new Use("notify", TOKEN, "--data DIR/notify --webhook NODE --secret-file DIR/secret"),
             new Use("archive", TOKEN, "--to DIR/archive"),
-            new Use("sink kafka", TOKEN, null),
             new Use("replay", URL, "DIR/taps.csv"),
             new Use("trending", ADMIN + " " + TOKEN, ""),
             new Use("export", ADMIN + " " + TOKEN, "--scratch DIR"),
@@ -94,7 +93,6 @@ class CommandOptionsTest {
             new Use("gateway", "", null),
             new Use("dev", "", null),
             new Use("demo", "", null),
-            new Use("sink", "", null),
             new Use("restore", "", null),
             new Use("salvage", "", null),
             new Use("cluster", "", null),

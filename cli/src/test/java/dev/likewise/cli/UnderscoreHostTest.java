@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.client.Trust;
-import dev.likewise.cli.consumer.kafka.JavaProcess;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.node.net.ConnectionFailure;
 import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.JavaProcess;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.Socket;
@@ -47,7 +47,6 @@ class UnderscoreHostTest {
         assertThat(run.err()).contains(source + ": ", "underscore", "alias").doesNotContain("hunter2");
     }
 
-    /** Kafka brokers advertise their own names, which therefore cannot be checked in advance. */
     @Slow
     @Test
     void failedTlsHandshakeNamesTheUnderscore() throws Exception {

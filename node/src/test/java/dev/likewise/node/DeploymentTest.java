@@ -32,7 +32,7 @@ class DeploymentTest {
     private static final Set<String> MADE_BY_SECRETS = Set.of(
             "jwt.secret",
             "admin.token",
-            "sink.token",
+            "kafka.properties",
             "authority.pem",
             "us.pem",
             "us.key",
@@ -94,6 +94,9 @@ class DeploymentTest {
                 String from = volume.split(":", 2)[0];
                 if (from.startsWith("./")) {
                     assertThat(DOCKER.resolve(from)).exists();
+                } else if (from.contains("/target/")) {
+                    assertThat(DOCKER.resolve(from.replaceFirst("target/.*", "pom.xml")))
+                            .exists();
                 } else {
                     assertThat(compose.path("volumes").has(from)).as(volume).isTrue();
                 }

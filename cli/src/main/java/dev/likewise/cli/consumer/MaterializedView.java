@@ -94,9 +94,8 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
      *
      * @param delta 1 or −1; any number for a base count; 0 if only the version or the reaction has changed
      * @param count the post's count after this delta
-     * @param isNew whether the view had no row for this user and post
      */
-    public record LikeDelta(Change change, int delta, long count, DeltaCause cause, boolean isNew) {}
+    public record LikeDelta(Change change, int delta, long count, DeltaCause cause) {}
 
     /** Why a row has changed. */
     public enum DeltaCause {
@@ -281,17 +280,6 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
         }
     }
 
-    /** Removes all rows at once, including the cursor and the listener's rows. The listener is not notified. */
-    public void clear() {
-        try {
-            db.deleteRange(synced, NOTHING, new byte[] {(byte) 0xFF});
-        } catch (RocksDBException e) {
-            throw failed(e);
-        }
-        exportNumber = 0;
-        expiredUpTo = new byte[] {UNLIKES};
-    }
-
     /** Opens a batch that is not reported to the listener. The caller must close it before opening another. */
     public Batch batch() {
         return new Batch();
@@ -327,7 +315,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
             return cursor == null ? "" : new String(cursor, StandardCharsets.UTF_8);
         }
 
-        public void setCursor(String cursor) {
+        private void setCursor(String cursor) {
             write(CURSOR, Ids.utf8(cursor));
         }
 
@@ -336,24 +324,9 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
             return number(read(join(COUNTS, Ids.utf8(post))));
         }
 
-        /** Returns the last change of a like, without ID and author, or empty if the view has no row. */
-        public Optional<Change> like(RegisterKey key) {
-            return row(key).map(Row::change);
-        }
-
         /** Returns whether a setting, such as a block, is present. */
         public boolean isSet(RegisterKey setting) {
             return row(setting).filter(row -> row.change().present()).isPresent();
-        }
-
-        /** Sets a like regardless of the version in the view, and adjusts the count. */
-        public void restore(Change change) {
-            replace(row(change.key()), change, DeltaCause.EXPORT);
-        }
-
-        /** Removes a like and adjusts the count. */
-        public void restoreDropped(RegisterKey key) {
-            row(key).ifPresent(this::drop);
         }
 
         /** A row of the listener; {@code null} if there is none. */
@@ -419,7 +392,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
             }
             int delta =
                     change.weight() - existing.map(row -> row.change().weight()).orElse(0);
-            return new LikeDelta(change, delta, addToCount(change, delta), cause, existing.isEmpty());
+            return new LikeDelta(change, delta, addToCount(change, delta), cause);
         }
 
         private LikeDelta drop(Row row) {
@@ -428,7 +401,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
             unlist(was, key);
             erase(key);
             Change gone = new Change("", was.shard(), was.key(), 0, 0, Body.NONE, was.since(), was.version(), "");
-            return new LikeDelta(gone, -was.weight(), addToCount(was, -was.weight()), DeltaCause.DROPPED, false);
+            return new LikeDelta(gone, -was.weight(), addToCount(was, -was.weight()), DeltaCause.DROPPED);
         }
 
         private void unlist(Change was, byte[] key) {

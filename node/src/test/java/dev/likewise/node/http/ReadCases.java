@@ -201,6 +201,7 @@ final class ReadCases {
                 postedChanges
                         .named("changes by POST with the cursor in the query")
                         .to("/v1/changes?after=0")
+                        .undocumented()
                         .refusedFor("after"),
                 postedChanges
                         .named("trimmed changes by POST")

@@ -11,10 +11,9 @@ interface Channel extends AutoCloseable {
     /**
      * One notification in flight.
      *
-     * @param source identifies the data directory
-     * @param number increases with each delivery from a source
+     * @param number increases with each delivery
      */
-    record Delivery(String source, long number, String id, String recipient, String json) {}
+    record Delivery(long number, String id, String recipient, String json) {}
 
     /** Receives the outcome of deliveries. May be called from any thread. */
     interface DeliveryReport {
@@ -28,9 +27,6 @@ interface Channel extends AutoCloseable {
          */
         void failed(String reason);
     }
-
-    /** Returns the channel's name in metrics and in the keys of its outbox. */
-    String name();
 
     /**
      * Retries a delivery until it succeeds or the channel is closed. Does not block. Deliveries are submitted in the

@@ -3,16 +3,19 @@ package dev.likewise.cli.consumer.notify;
 import dev.likewise.cli.consumer.FeedConsumer;
 import dev.likewise.cli.consumer.MaterializedView;
 import dev.likewise.cli.consumer.MaterializedView.LikeDelta;
-import dev.likewise.cli.consumer.notify.Rules.Outcome;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.feature.changes.Change;
+import dev.likewise.notifications.Notification;
+import dev.likewise.notifications.NotificationRules;
+import dev.likewise.notifications.NotificationRules.Outcome;
+import dev.likewise.notifications.NotificationStore;
+import dev.likewise.notifications.OptOuts;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the feed to a view, and runs the {@link Rules} and the outboxes in each of the view's batches. Not
+ * Applies the feed to a view, and runs the {@link NotificationRules} and the outbox in each of the view's batches. Not
  * thread-safe. After an exception it must be closed, because its in-memory state may be ahead of the disk.
  */
 final class Notifier implements FeedConsumer, AutoCloseable {
@@ -41,9 +44,9 @@ final class Notifier implements FeedConsumer, AutoCloseable {
         boolean pause();
     }
 
-    private final Rules.Policy policy;
+    private final NotificationRules.Policy policy;
     private final Supplier<OptOuts> off;
-    private final List<Outbox> outboxes;
+    private final Outbox outbox;
     private final FeedStatus feed;
     private final Clock clock;
     private final Map<Outcome, Counter> likes = new EnumMap<>(Outcome.class);
@@ -55,15 +58,15 @@ final class Notifier implements FeedConsumer, AutoCloseable {
 
     Notifier(
             Path directory,
-            Rules.Policy policy,
+            NotificationRules.Policy policy,
             Supplier<OptOuts> off,
-            List<Outbox> outboxes,
+            Outbox outbox,
             FeedStatus feed,
             Clock clock,
             MeterRegistry meters) {
         this.policy = policy;
         this.off = off;
-        this.outboxes = List.copyOf(outboxes);
+        this.outbox = outbox;
         this.feed = feed;
         this.clock = clock;
         for (Outcome outcome : Outcome.values()) {
@@ -97,11 +100,11 @@ final class Notifier implements FeedConsumer, AutoCloseable {
         return view.cursor();
     }
 
-    /** Blocks while an outbox is full. The nodes retain the likes in the meantime. */
+    /** Blocks while the outbox is full. The nodes retain the likes in the meantime. */
     @Override
     public void changes(List<Change> changes, String cursor) {
         if (!hasRoom()) {
-            LOG.warn("An outbox is full; no likes are read until its receiver accepts messages");
+            LOG.warn("The outbox is full; no likes are read until its receiver accepts messages");
         }
         while (!hasRoom()) {
             if (!feed.pause()) {
@@ -142,41 +145,48 @@ final class Notifier implements FeedConsumer, AutoCloseable {
     private static List<Change> relevant(List<Change> changes) {
         return changes.stream()
                 .filter(change -> change.key().subject().isLikesOfPost()
-                        || Rules.SETTINGS.contains(change.key().subject().relation()))
+                        || NotificationRules.SETTINGS.contains(
+                                change.key().subject().relation()))
                 .toList();
     }
 
     private void onDeltas(List<LikeDelta> deltas, MaterializedView.Batch batch) {
         long now = clock.millis();
-        Rows rows = new Rows(batch, timersFromMillis);
-        Row.NotifierState own = rows.notifierState();
-        if (own.source.isEmpty()) {
-            own.source = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
-        }
-        outboxes.forEach(outbox -> outbox.pump(batch, own.source));
-        boolean isExport = batch.cursor().isEmpty();
-        own.isInitialized |= !isExport;
-        Rules rules = new Rules(
+        NotificationRules rules = new NotificationRules(
                 policy,
                 off.get(),
-                batch,
-                rows,
+                new ViewStore(batch),
+                timersFromMillis,
                 now,
                 notification -> {
-                    long number = own.nextNumber(now);
-                    outboxes.forEach(outbox -> outbox.add(batch, number, notification));
+                    outbox.add(batch, notification);
                     messages.get(notification.type()).increment();
                 },
                 this::count);
-        deltas.forEach(rules::onDelta);
+        outbox.pump(batch);
+        boolean isExport = batch.cursor().isEmpty();
+        if (!isExport) {
+            rules.start(0);
+        }
+        deltas.stream().filter(delta -> delta.delta() != 0).forEach(delta -> apply(delta, rules));
         if (isExport || feed.isCaughtUp()) {
             caughtUpAtMillis = now;
         }
         // After downtime, the unlike of a held like may be anywhere in the backlog.
         if (!isExport && (feed.isCaughtUp() || now - caughtUpAtMillis >= CATCH_UP_MAX.toMillis())) {
-            rows.processDue(now, TIMERS_PER_BATCH, this::hasRoom, rules::due);
+            rules.processDue(TIMERS_PER_BATCH, this::hasRoom);
         }
-        timersFromMillis = rows.store();
+        timersFromMillis = rules.finish();
+    }
+
+    private static void apply(LikeDelta delta, NotificationRules rules) {
+        Change change = delta.change();
+        String post = change.key().subject().id();
+        long sinceMillis = change.key().isBase() ? 0 : change.since().millis();
+        rules.countChanged(post, change.author(), delta.count() - delta.delta(), delta.count(), sinceMillis);
+        if (!change.key().isBase()) {
+            rules.likeChanged(post, change.key().element(), change.author(), delta.delta() > 0, sinceMillis);
+        }
     }
 
     private void count(Outcome outcome) {
@@ -188,6 +198,40 @@ final class Notifier implements FeedConsumer, AutoCloseable {
     }
 
     private boolean hasRoom() {
-        return outboxes.stream().noneMatch(Outbox::isFull);
+        return !outbox.isFull();
+    }
+
+    private record ViewStore(MaterializedView.Batch batch) implements NotificationStore {
+        @Override
+        public byte[] get(byte[] key) {
+            return batch.get(key);
+        }
+
+        @Override
+        public void put(byte[] key, byte[] value) {
+            batch.put(key, value);
+        }
+
+        @Override
+        public void delete(byte[] key) {
+            batch.delete(key);
+        }
+
+        @Override
+        public List<byte[]> keys(byte[] from, int limit) {
+            return batch.scan(new byte[] {from[0]}, from, limit).stream()
+                    .map(MaterializedView.ViewEntry::key)
+                    .toList();
+        }
+
+        @Override
+        public long count(String post) {
+            return batch.count(post);
+        }
+
+        @Override
+        public boolean isSet(RegisterKey setting) {
+            return batch.isSet(setting);
+        }
     }
 }

@@ -2,18 +2,19 @@ package dev.likewise.cli.consumer.notify;
 
 import dev.likewise.cli.consumer.ConsumerCommand;
 import dev.likewise.cli.consumer.Follower;
-import dev.likewise.cli.consumer.kafka.KafkaOptions;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.node.config.Units;
+import dev.likewise.notifications.NotificationRules;
+import dev.likewise.notifications.OptOuts;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Option;
 /** {@code likewise notify}. */
 @Command(
         name = "notify",
-        description = "Notifies authors of new likes, by webhook or Kafka. Each post gets one notification, which is"
+        description = "Notifies authors of new likes, by webhook. Each post gets one notification, which is"
                 + " updated as more likes arrive. Needs the scope events:everything.",
         footer = {
             "",
@@ -31,8 +32,7 @@ import picocli.CommandLine.Option;
                     + " message is lost. A webhook may get one twice, with the same webhook-id.",
             "",
             "Examples:",
-            "  likewise notify --data notify --webhook https://app.example/hook --secret-file hook.secret",
-            "  likewise notify --data notify --bootstrap kafka:9092 --off-file off.tsv --hold 30s"
+            "  likewise notify --data notify --webhook https://app.example/hook --secret-file hook.secret"
         })
 public final class NotifyCommand extends ConsumerCommand {
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -47,16 +47,6 @@ public final class NotifyCommand extends ConsumerCommand {
 
     @Mixin
     WebhookOptions webhook;
-
-    @Mixin
-    KafkaOptions kafka = new KafkaOptions();
-
-    @Option(
-            names = "--topic",
-            paramLabel = "TOPIC",
-            defaultValue = "likes.notifications",
-            description = "The Kafka topic for the messages, which must exist (default: likes.notifications).")
-    String topic;
 
     @Option(
             names = "--off-file",
@@ -119,34 +109,32 @@ public final class NotifyCommand extends ConsumerCommand {
 
     @Override
     protected void consume(Follower follower, MeterRegistry meters) {
-        Rules.Policy policy = policy();
+        NotificationRules.Policy policy = policy();
         Supplier<OptOuts> off = switchedOff(meters);
         Clock clock = Clock.systemUTC();
-        List<Channel> channels = new ArrayList<>();
-        try {
-            open(channels, clock);
-            List<Outbox> outboxes = channels.stream()
-                    .map(channel -> new Outbox(channel, outboxMax, clock, meters))
-                    .toList();
-            try (Notifier notifier = new Notifier(data, policy, off, outboxes, feedStatus(follower), clock, meters)) {
+        if (!webhook.isGiven()) {
+            throw Failure.usage("--webhook: missing (expected: the URL that receives the notifications)");
+        }
+        try (Channel channel = webhook.open(trust(), shell.environment(), clock, Channel.INITIAL_BACKOFF)) {
+            Outbox outbox = new Outbox(channel, outboxMax, clock, meters);
+            try (Notifier notifier = new Notifier(data, policy, off, outbox, feedStatus(follower), clock, meters)) {
                 follower.run(notifier);
                 // Commit the latest successes, so that the next start does not redeliver them.
                 notifier.idle();
             }
-        } finally {
-            channels.forEach(Channel::close);
         }
     }
 
-    private Rules.Policy policy() {
+    private NotificationRules.Policy policy() {
         checkRange("--hold", hold, Duration.ZERO, Duration.ofHours(1), "at most 1h");
-        checkRange("--update-after", updateAfter, Duration.ofMillis(1), Rules.UPDATE_PAUSE_MAX, "1ms to 1h");
+        checkRange(
+                "--update-after", updateAfter, Duration.ofMillis(1), NotificationRules.UPDATE_PAUSE_MAX, "1ms to 1h");
         checkRange("--age-max", ageMax, Duration.ofMinutes(1), Duration.ofDays(7), "1m to 168h");
         checkRange("--limit", limit, 2, LIMIT_MAX, "2 to " + LIMIT_MAX);
         checkRange("--sums-above", sumsAbove, 1, Integer.MAX_VALUE, "at least 1");
         checkRange("--first-milestone", firstMilestone, 2, Integer.MAX_VALUE, "at least 2");
         checkRange("--outbox-max", outboxMax, 1, Integer.MAX_VALUE, "at least 1");
-        return new Rules.Policy(hold, updateAfter, ageMax, limit, sumsAbove, firstMilestone);
+        return new NotificationRules.Policy(hold, updateAfter, ageMax, limit, sumsAbove, firstMilestone);
     }
 
     private static <T extends Comparable<T>> void checkRange(String option, T value, T least, T most, String expected) {
@@ -157,7 +145,7 @@ public final class NotifyCommand extends ConsumerCommand {
     }
 
     private Supplier<OptOuts> switchedOff(MeterRegistry meters) {
-        Optional<OptOuts.File> file = Optional.ofNullable(offFile).map(OptOuts.File::new);
+        Optional<OptOuts.File> file = Optional.ofNullable(offFile).map(NotifyCommand::openOffFile);
         Gauge.builder(
                         "likewise.notify.off.file.unusable",
                         () -> file.filter(OptOuts.File::isUnusable).isPresent() ? 1 : 0)
@@ -166,22 +154,13 @@ public final class NotifyCommand extends ConsumerCommand {
         return () -> file.map(OptOuts.File::current).orElse(OptOuts.NOTHING);
     }
 
-    private void open(List<Channel> channels, Clock clock) {
-        rejectUnless(
-                webhook.isGiven(),
-                "without --webhook",
-                "--webhook-header",
-                "--webhook-headers-file",
-                "--webhook-basic-auth-file");
-        rejectUnless(kafka.isGiven(), "without --bootstrap", "--topic");
-        if (webhook.isGiven()) {
-            channels.add(webhook.open(trust(), shell.environment(), clock, Channel.INITIAL_BACKOFF));
-        }
-        if (kafka.isGiven()) {
-            channels.add(new KafkaTopic(kafka.settings(trust()), topic));
-        }
-        if (channels.isEmpty()) {
-            throw Failure.usage("no delivery channel is configured: specify --webhook, --bootstrap, or both");
+    static OptOuts.File openOffFile(Path path) {
+        Function<IOException, String> message =
+                e -> "--off-file: cannot use " + path + " (" + Failure.fileReason(e) + ")";
+        try {
+            return new OptOuts.File(path, message);
+        } catch (IOException e) {
+            throw Failure.usage(message.apply(e), e);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.likewise.cli.consumer.MaterializedView;
 import dev.likewise.cli.consumer.notify.Channel.Delivery;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.json.JsonText;
+import dev.likewise.notifications.Notification;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -20,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The notifications that one channel has not delivered yet, stored as rows of the view. The channel receives a row only
+ * The notifications that the channel has not delivered yet, stored as rows of the view. The channel receives a row only
  * after it is committed, so a receiver never sees a revision that a restart could recreate with different content.
  *
  * <p>Confined to the view's thread, except for the methods of {@link Channel.DeliveryReport}.
@@ -31,12 +32,13 @@ final class Outbox implements Channel.DeliveryReport {
 
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
     private static final long WARN_EVERY_MILLIS = 60_000;
+    private static final byte[] PREFIX = {'q'};
+    private static final byte[] SIZE_KEY = {'n'};
+    private static final byte[] LAST_NUMBER_KEY = {'p'};
 
     private final Channel channel;
     private final int sizeMax;
     private final InstantSource clock;
-    private final byte[] prefix;
-    private final byte[] sizeKey;
     private final Counter deliveries;
     private final Counter failures;
     private final Queue<Long> deliveredNumbers = new ConcurrentLinkedQueue<>();
@@ -53,34 +55,26 @@ final class Outbox implements Channel.DeliveryReport {
         this.channel = channel;
         this.sizeMax = sizeMax;
         this.clock = clock;
-        prefix = ("q" + channel.name() + '\0').getBytes(UTF_8);
-        sizeKey = ("n" + channel.name()).getBytes(UTF_8);
         deliveries = Counter.builder("likewise.notify.deliveries")
                 .description("Notifications that a receiver has accepted")
-                .tag("channel", channel.name())
                 .register(meters);
         failures = Counter.builder("likewise.notify.failures")
                 .description("Attempts to deliver that have failed")
-                .tag("channel", channel.name())
                 .register(meters);
         Gauge.builder("likewise.notify.outbox.messages", () -> size)
                 .description("Notifications that are not delivered yet")
-                .tag("channel", channel.name())
                 .register(meters);
         Gauge.builder("likewise.notify.outbox.limit", () -> sizeMax)
                 .description("The setting outbox-max")
-                .tag("channel", channel.name())
                 .register(meters);
         Gauge.builder("likewise.notify.outbox.age.seconds", this::ageSeconds)
                 .description("Age of the oldest notification that is not delivered; 0 if there is none")
-                .tag("channel", channel.name())
                 .register(meters);
     }
 
     /** Deletes the delivered rows and submits more to the channel. Must precede every {@link #add} in this batch. */
-    void pump(MaterializedView.Batch batch, String source) {
-        byte[] stored = batch.get(sizeKey);
-        size = stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
+    void pump(MaterializedView.Batch batch) {
+        size = read(batch, SIZE_KEY);
         for (Long number = deliveredNumbers.poll(); number != null; number = deliveredNumbers.poll()) {
             inFlight.remove(number);
             batch.delete(key(number));
@@ -88,24 +82,21 @@ final class Outbox implements Channel.DeliveryReport {
         }
         if (size > inFlight.size()) {
             for (MaterializedView.ViewEntry row :
-                    batch.scan(prefix, key(lastSubmitted + 1), IN_FLIGHT_MAX - inFlight.size())) {
-                lastSubmitted = ByteBuffer.wrap(row.key()).getLong(prefix.length);
+                    batch.scan(PREFIX, key(lastSubmitted + 1), IN_FLIGHT_MAX - inFlight.size())) {
+                lastSubmitted = ByteBuffer.wrap(row.key()).getLong(PREFIX.length);
                 JsonObject json = JsonObject.read(row.value());
                 inFlight.put(lastSubmitted, Instant.parse(json.text("timestamp")));
                 String text = new String(row.value(), UTF_8);
-                channel.send(
-                        new Delivery(source, lastSubmitted, json.text("delivery_id"), json.text("recipient"), text),
-                        this);
+                channel.send(new Delivery(lastSubmitted, json.text("delivery_id"), json.text("recipient"), text), this);
             }
         }
         oldest = inFlight.isEmpty() ? null : inFlight.firstEntry().getValue();
     }
 
-    /**
-     * @param number must be larger than all previous ones
-     */
-    void add(MaterializedView.Batch batch, long number, Notification notification) {
-        batch.put(key(number), JsonText.of(notification).getBytes(UTF_8));
+    void add(MaterializedView.Batch batch, Notification notification) {
+        long number = read(batch, LAST_NUMBER_KEY) + 1;
+        write(batch, LAST_NUMBER_KEY, number);
+        batch.put(key(number), JsonText.of(notification.fields()).getBytes(UTF_8));
         resize(batch, 1);
     }
 
@@ -125,14 +116,23 @@ final class Outbox implements Channel.DeliveryReport {
         long now = clock.millis();
         long last = warnedAtMillis.get();
         if (now - last >= WARN_EVERY_MILLIS && warnedAtMillis.compareAndSet(last, now)) {
-            LOG.warn("Delivery via {} failed and will be retried: {}", channel.name(), reason);
+            LOG.warn("A delivery failed and will be retried: {}", reason);
         }
     }
 
     private void resize(MaterializedView.Batch batch, int by) {
         long next = size + by;
         size = next;
-        batch.put(sizeKey, ByteBuffer.allocate(Long.BYTES).putLong(next).array());
+        write(batch, SIZE_KEY, next);
+    }
+
+    private static long read(MaterializedView.Batch batch, byte[] key) {
+        byte[] stored = batch.get(key);
+        return stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
+    }
+
+    private static void write(MaterializedView.Batch batch, byte[] key, long number) {
+        batch.put(key, ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }
 
     private double ageSeconds() {
@@ -141,8 +141,8 @@ final class Outbox implements Channel.DeliveryReport {
     }
 
     private byte[] key(long number) {
-        return ByteBuffer.allocate(prefix.length + Long.BYTES)
-                .put(prefix)
+        return ByteBuffer.allocate(PREFIX.length + Long.BYTES)
+                .put(PREFIX)
                 .putLong(number)
                 .array();
     }

@@ -142,11 +142,6 @@ final class Webhook implements Channel {
     }
 
     @Override
-    public String name() {
-        return "webhook";
-    }
-
-    @Override
     public void send(Delivery delivery, DeliveryReport report) {
         threads.execute(() -> attempt(delivery, report, 1));
     }

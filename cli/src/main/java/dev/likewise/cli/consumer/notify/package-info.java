@@ -3,7 +3,7 @@
  * (docs/how-to/integrate/webhooks.md).
  *
  * <pre>
- * MaterializedView -> Notifier -> Rules -> Outbox -> Webhook, KafkaTopic
+ * MaterializedView -> Notifier -> NotificationRules -> Outbox -> Webhook
  * </pre>
  *
  * <p>All state is written to the view's batch, so it is committed atomically with the feed cursor.

@@ -9,6 +9,8 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.feature.changes.Change;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.notifications.NotificationRules;
+import dev.likewise.notifications.OptOuts;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -25,8 +27,8 @@ import java.util.function.BooleanSupplier;
 /** A notifier with a real view, on virtual time. The test acts as the cluster and the receiver. */
 final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStatus {
     static final Duration HOLD = Duration.ofSeconds(10);
-    static final Rules.Policy USUAL =
-            new Rules.Policy(HOLD, Duration.ofMinutes(1), Duration.ofHours(24), 20, 1000, 1000);
+    static final NotificationRules.Policy USUAL =
+            new NotificationRules.Policy(HOLD, Duration.ofMinutes(1), Duration.ofHours(24), 20, 1000, 1000);
 
     private static final ReplicaId REPLICA = ReplicaId.of("us", "us-1", "1");
     private static final int PAGE = 1000;
@@ -47,7 +49,7 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
     Notifier notifier;
 
     private final Path directory;
-    private final Rules.Policy policy;
+    private final NotificationRules.Policy policy;
     private final List<Change> feed = new ArrayList<>();
     private final List<Runnable> refused = new ArrayList<>();
     private Instant now = Instant.parse("2030-01-01T00:00:00Z");
@@ -57,7 +59,7 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
     private boolean receiverIsDown;
 
     /** Starts a notifier that has not made its first export yet. */
-    NotifierFixture(Path directory, Rules.Policy policy) {
+    NotifierFixture(Path directory, NotificationRules.Policy policy) {
         this.directory = directory;
         this.policy = policy;
         start();
@@ -66,8 +68,8 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
     void start() {
         meters = new SimpleMeterRegistry();
         refused.clear();
-        List<Outbox> outboxes = List.of(new Outbox(this, outboxMax, clock, meters));
-        notifier = new Notifier(directory, policy, () -> off, outboxes, this, clock, meters);
+        Outbox outbox = new Outbox(this, outboxMax, clock, meters);
+        notifier = new Notifier(directory, policy, () -> off, outbox, this, clock, meters);
     }
 
     /** As {@code kill -9} and a new start. */
@@ -179,11 +181,6 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
                 .tag("outcome", outcome)
                 .counter()
                 .count();
-    }
-
-    @Override
-    public String name() {
-        return "test";
     }
 
     @Override

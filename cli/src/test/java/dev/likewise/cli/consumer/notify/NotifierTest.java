@@ -12,6 +12,8 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.feature.changes.Change;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.notifications.NotificationRules;
+import dev.likewise.notifications.OptOuts;
 import dev.likewise.testkit.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -144,7 +146,7 @@ class NotifierTest {
     void afterADayANewMessageBegins() {
         like("bob");
         stage.pass(HOLD);
-        stage.pass(Rules.MESSAGE_LIFETIME);
+        stage.pass(NotificationRules.MESSAGE_LIFETIME);
         like("alice");
         stage.pass(HOLD);
 
@@ -177,7 +179,7 @@ class NotifierTest {
         }
         stage.pass(ofMinutes(5));
         stage.like("p2", "bob", "ann");
-        stage.pass(Rules.SUMS_DURATION);
+        stage.pass(NotificationRules.SUMS_DURATION);
         stage.like("p2", "alice", "ann");
         stage.pass(HOLD);
 
@@ -526,7 +528,7 @@ class NotifierTest {
         unlike("alice");
         unlike("bob");
         baseCount(0);
-        stage.pass(Rules.MESSAGE_LIFETIME.plusHours(2));
+        stage.pass(NotificationRules.MESSAGE_LIFETIME.plusHours(2));
         stage.close();
 
         List<Character> tables = new ArrayList<>();
@@ -537,7 +539,7 @@ class NotifierTest {
         stage.start();
 
         assertThat(tables)
-                .as("the size of the outbox, and the notifier's own row")
-                .containsExactly('n', 'o');
+                .as("the size of the outbox, the notifier's own row, and the last delivery's number")
+                .containsExactly('n', 'o', 'p');
     }
 }

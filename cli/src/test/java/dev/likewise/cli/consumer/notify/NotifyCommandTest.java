@@ -11,10 +11,10 @@ import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.client.HttpCall;
 import dev.likewise.cli.client.HttpPool;
 import dev.likewise.cli.client.RawResponse;
-import dev.likewise.cli.consumer.kafka.JavaProcess;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.JavaProcess;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
@@ -147,7 +147,7 @@ class NotifyCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--hold 1s|no delivery channel is configured: specify --webhook, --bootstrap, or both",
+                "--hold 1s|--webhook: missing (expected: the URL that receives the notifications)",
                 "--webhook http://127.0.0.1:9|--webhook and --secret-file must be used together",
                 "--webhook ftp://127.0.0.1 --secret-file none|--webhook: invalid",
                 "--webhook http://127.0.0.1:9 --secret-file none|--secret-file: cannot read none (no such file)",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.notifications.OptOuts;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ class OptOutsTest {
 
     @Test
     void newFileAppliesImmediatelyAndAnUnusableOneIsIgnored() throws IOException {
-        OptOuts.File file = new OptOuts.File(replace("ann\n"));
+        OptOuts.File file = NotifyCommand.openOffFile(replace("ann\n"));
         assertThat(file.current().likes("ann", "p1")).isTrue();
 
         replace("bob\r\n");
@@ -50,7 +51,7 @@ class OptOutsTest {
     void aWrongLineIsNamedByItsNumber(String line) throws IOException {
         Path path = replace("ann\n" + line + "\n");
 
-        assertThatThrownBy(() -> new OptOuts.File(path))
+        assertThatThrownBy(() -> NotifyCommand.openOffFile(path))
                 .isInstanceOf(Failure.class)
                 .hasMessageContaining("line 2 is invalid")
                 .hasMessageNotContaining("zoe");
@@ -59,11 +60,11 @@ class OptOutsTest {
     @Test
     void aFileThatIsTooLargeIsRefused() throws IOException {
         Path path = replace("\n".repeat(OptOuts.LINES_MAX + 1));
-        assertThatThrownBy(() -> new OptOuts.File(path)).hasMessageContaining("at most 1000000");
+        assertThatThrownBy(() -> NotifyCommand.openOffFile(path)).hasMessageContaining("at most 1000000");
 
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             file.setLength(OptOuts.FILE_BYTES_MAX + 1);
         }
-        assertThatThrownBy(() -> new OptOuts.File(path)).hasMessageContaining("at most 33554432");
+        assertThatThrownBy(() -> NotifyCommand.openOffFile(path)).hasMessageContaining("at most 33554432");
     }
 }

@@ -15,7 +15,7 @@ final class Reports implements Channel.DeliveryReport {
     final List<String> failures = new CopyOnWriteArrayList<>();
 
     static Delivery delivery(long number) {
-        return new Delivery("source", number, "id-" + number, "ann", "{\"name\":\"zoë\",\"number\":" + number + "}");
+        return new Delivery(number, "id-" + number, "ann", "{\"name\":\"zoë\",\"number\":" + number + "}");
     }
 
     void awaitDelivered(long number) {

@@ -3,6 +3,7 @@ package dev.likewise.cli.consumer.notify;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.notifications.NotificationRules;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,8 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Slow
 class RestartsTest {
     private static final int LIMIT = 8;
-    private static final Rules.Policy POLICY =
-            new Rules.Policy(NotifierFixture.HOLD, Duration.ofSeconds(20), Duration.ofHours(24), LIMIT, 12, 5);
+    private static final NotificationRules.Policy POLICY = new NotificationRules.Policy(
+            NotifierFixture.HOLD, Duration.ofSeconds(20), Duration.ofHours(24), LIMIT, 12, 5);
     private static final int ROUNDS = 400;
 
     private record Like(String post, String user) {

@@ -1,0 +1,2 @@
+/** The {@code likewise-kafka} command. */
+package dev.likewise.kafka.command;

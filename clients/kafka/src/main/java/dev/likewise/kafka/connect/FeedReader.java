@@ -1,0 +1,291 @@
+package dev.likewise.kafka.connect;
+
+import dev.likewise.client.Change;
+import dev.likewise.client.ChangeFeed;
+import dev.likewise.client.ChangeFeed.FeedPage;
+import dev.likewise.client.Likewise;
+import dev.likewise.client.RefusedException;
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
+import dev.likewise.kafka.FeedPartition;
+import dev.likewise.kafka.FeedRecord;
+import dev.likewise.kafka.FeedRecord.Type;
+import dev.likewise.kafka.Json;
+import dev.likewise.kafka.Register;
+import dev.likewise.kafka.Topic;
+import dev.likewise.kafka.connect.FeedOffset.Phase;
+import dev.likewise.notifications.NotificationRules;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns one partition of the change feed into records: an export, then the changes, and another export whenever the
+ * cursor expires. It never blocks, and is confined to the task's thread except for {@link #lagSeconds}.
+ */
+final class FeedReader {
+    private static final Logger LOG = LoggerFactory.getLogger(FeedReader.class);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration INCOMPLETE_EXPORT_INTERVAL = Duration.ofHours(1);
+
+    private final ChangeFeed feed;
+    private final ConnectorSettings settings;
+    private final FeedPartition partition;
+    private final Map<String, String> offsetKey;
+    private final Set<String> included;
+    private final String topic;
+    private final int topicPartitions;
+
+    private FeedOffset offset;
+
+    /** The request in flight, or {@code null} until {@link #requestAtNanos}. */
+    private CompletableFuture<FeedPage> request;
+
+    private long requestAtNanos = System.nanoTime();
+    private long heartbeatAtNanos = System.nanoTime();
+    private long exportedNanos = System.nanoTime();
+    private int heartbeatPartition;
+    private volatile long caughtUpNanos = System.nanoTime();
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Addressed(int topicPartition, byte[] key, FeedRecord value) {}
+
+    FeedReader(Likewise client, ConnectorSettings settings, FeedPartition partition, FeedOffset offset) {
+        this.settings = settings;
+        this.partition = partition;
+        this.offset = offset;
+        feed = client.feed(ChangeFeed.Content.EVERYTHING)
+                .users(partition.users().toString())
+                .slice(partition.slice().index(), partition.slice().count());
+        offsetKey = FeedOffset.key(settings, partition);
+        included = settings.included();
+        topic = settings.topic(Topic.CHANGES);
+        topicPartitions = settings.partitions();
+    }
+
+    /**
+     * Returns the records of the next page if it has arrived.
+     *
+     * @throws ConnectException if the cluster refuses the request, and repeating it cannot help
+     */
+    List<SourceRecord> poll() {
+        List<SourceRecord> records = List.of();
+        if (request != null && request.isDone()) {
+            try {
+                records = accept(request.join());
+            } catch (CompletionException e) {
+                failed(e.getCause());
+            }
+            request = null;
+        }
+        if (request == null && System.nanoTime() - requestAtNanos >= 0) {
+            if (offset.isIncomplete()
+                    && offset.phase() == Phase.FOLLOWING
+                    && System.nanoTime() - exportedNanos > INCOMPLETE_EXPORT_INTERVAL.toNanos()) {
+                offset = FeedOffset.needingExport(offset.cursor());
+            }
+            request = switch (offset.phase()) {
+                case NEEDS_EXPORT ->
+                    feed.exportAsync(Optional.of(offset.cursor()).filter(cursor -> !cursor.isEmpty()));
+                case EXPORTING -> feed.continueExportAsync(offset.exportCursor());
+                case FOLLOWING -> feed.changesAsync(offset.cursor());
+            };
+        }
+        return records;
+    }
+
+    private void failed(Throwable failure) {
+        requestAtNanos = System.nanoTime() + RETRY_INTERVAL.toNanos();
+        boolean isInvalid =
+                failure instanceof RefusedException refused && refused.problem().status() == 400;
+        // An export cannot continue at a gateway if it began at a node.
+        if (ChangeFeed.hasExpired(failure)
+                || (isInvalid && !offset.exportCursor().isEmpty())) {
+            LOG.info("{} needs a new export: {}", partition, failure.getMessage());
+            offset = FeedOffset.needingExport(offset.cursor());
+        } else if (isDenied(failure)) {
+            throw new ConnectException(
+                    "Renew " + ConnectorSettings.TOKEN + " and restart the task: " + failure.getMessage(), failure);
+        } else if (isInvalid) {
+            throw new ConnectException(
+                    "The stored cursor probably belongs to another cluster. Check " + ConnectorSettings.URLS
+                            + ", or delete the connector's offsets: " + failure.getMessage(),
+                    failure);
+        } else {
+            LOG.warn("Cannot read {}; retrying: {}", partition, failure.getMessage());
+        }
+    }
+
+    static boolean isDenied(Throwable failure) {
+        return failure instanceof RefusedException refused
+                && Set.of(401, 403).contains(refused.problem().status());
+    }
+
+    private List<SourceRecord> accept(FeedPage page) {
+        long now = System.nanoTime();
+        boolean isExport = offset.phase() != Phase.FOLLOWING;
+        FeedOffset next = offset.after(page);
+        List<Addressed> records = new ArrayList<>();
+        for (Change change : page.changes()) {
+            Register register = register(change);
+            if (isIncluded(register.key().subject().relation())) {
+                byte[] key = Ids.utf8(register.id());
+                records.add(new Addressed(
+                        Utils.toPositive(Utils.murmur2(key)) % topicPartitions,
+                        key,
+                        new FeedRecord(
+                                isExport ? Type.EXPORTED : Type.CHANGED,
+                                next.export(),
+                                topicPartitions,
+                                register,
+                                null)));
+            }
+        }
+        if (isExport && !page.more()) {
+            records.addAll(exportEnd(next.export(), next.isIncomplete()));
+            exportedNanos = now;
+        } else if (!page.more()) {
+            requestAtNanos = now + POLL_INTERVAL.toNanos();
+            if (page.missingCells().isEmpty() && !next.isIncomplete()) {
+                caughtUpNanos = now;
+            }
+        }
+        if (now - heartbeatAtNanos >= 0) {
+            // Visiting all partitions also keeps the Streams application's offsets within the topic's retention.
+            heartbeatPartition = (heartbeatPartition + 1) % topicPartitions;
+            heartbeatAtNanos = now + HEARTBEAT_INTERVAL.toNanos();
+            records.add(new Addressed(
+                    heartbeatPartition,
+                    null,
+                    new FeedRecord(Type.HEARTBEAT, next.export(), topicPartitions, null, null)));
+        }
+        return advance(records, next);
+    }
+
+    private List<Addressed> exportEnd(String export, boolean isIncomplete) {
+        if (isIncomplete) {
+            LOG.error(
+                    "The export of {} lacks unreadable rows, and will be repeated; run 'likewise cluster audit'",
+                    partition);
+            return List.of();
+        }
+        LOG.info("The export of {} is complete", partition);
+        FeedRecord end = new FeedRecord(Type.EXPORT_END, export, topicPartitions, null, partition);
+        return IntStream.range(0, topicPartitions)
+                .mapToObj(number -> new Addressed(number, null, end))
+                .toList();
+    }
+
+    /** Only a page's last record has the new offset, because Connect may commit after any record. */
+    private List<SourceRecord> advance(List<Addressed> records, FeedOffset next) {
+        Map<String, String> before = offset.value(settings);
+        List<SourceRecord> result = new ArrayList<>(records.size());
+        for (Addressed record : records) {
+            result.add(new SourceRecord(
+                    offsetKey,
+                    result.size() == records.size() - 1 ? next.value(settings) : before,
+                    topic,
+                    record.topicPartition(),
+                    Schema.OPTIONAL_BYTES_SCHEMA,
+                    record.key(),
+                    Schema.BYTES_SCHEMA,
+                    Json.write(record.value())));
+        }
+        offset = next;
+        return result;
+    }
+
+    private boolean isIncluded(Relation relation) {
+        if (relation.holdsComments() || relation == Relation.COMMENT_LIKE) {
+            return included.contains(ConnectorSettings.COMMENTS);
+        }
+        if (relation.isNamed() || relation.isReaction()) {
+            return included.contains(ConnectorSettings.RELATIONS);
+        }
+        return relation == Relation.LIKE
+                || relation == Relation.AUTHOR
+                || NotificationRules.SETTINGS.contains(relation);
+    }
+
+    private static Register register(Change change) {
+        if (change instanceof Change.Like like) {
+            return register(
+                    RegisterKey.like(like.post(), like.user()),
+                    like.liked() ? 1 : 0,
+                    like.reactionKind(),
+                    like.postAuthor().orElse(null),
+                    like.metadata());
+        }
+        if (change instanceof Change.BaseCount base) {
+            return register(RegisterKey.base(base.post()), base.count(), 0, null, base.metadata());
+        }
+        if (change instanceof Change.Relation entry) {
+            Relation relation = Relation.named(
+                    entry.relation(), Relation.IdType.valueOf(entry.targetType().toUpperCase(Locale.ROOT)));
+            return register(
+                    new RegisterKey(new Subject(relation, entry.target()), entry.user()),
+                    entry.active() ? 1 : 0,
+                    0,
+                    null,
+                    entry.metadata());
+        }
+        Change.Other other = (Change.Other) change;
+        Change.Metadata metadata = other.metadata();
+        return new Register(
+                other.relationId(),
+                other.subject(),
+                other.element(),
+                other.present() ? 1 : 0,
+                other.kind(),
+                other.rank(),
+                other.present() && Relation.of(other.relationId()).holdsComments() ? other.body() : null,
+                null,
+                metadata.since().toEpochMilli(),
+                metadata.version(),
+                metadata.shard());
+    }
+
+    private static Register register(RegisterKey key, int weight, int kind, String author, Change.Metadata metadata) {
+        return new Register(
+                key.subject().relation().id(),
+                key.subject().qualifiedId(),
+                key.element(),
+                weight,
+                kind,
+                Body.UNRANKED,
+                null,
+                author,
+                metadata.since().toEpochMilli(),
+                metadata.version(),
+                metadata.shard());
+    }
+
+    /** Returns the time since the reader last had all changes. Thread-safe. */
+    double lagSeconds() {
+        return (System.nanoTime() - caughtUpNanos) / 1e9;
+    }
+
+    void cancel() {
+        if (request != null) {
+            request.cancel(false);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package dev.likewise.kafka.streams;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.likewise.kafka.Register;
+import dev.likewise.kafka.Topic;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What a processor forwards. {@link LikesTopology} routes it by its type. */
+sealed interface Emitted {
+    /**
+     * A record for the application's readers.
+     *
+     * @param value is written as JSON; {@code null} for a tombstone
+     */
+    record Output(Topic topic, Object value) implements Emitted {}
+
+    /**
+     * A change to the totals of the post in the record's key.
+     *
+     * @param hours the change of the likes by the hour of their date, which is counted from the Unix epoch
+     * @param authors the new version of each author's register, or an empty string if it was removed
+     * @param newestMillis the latest date of an added like, or 0
+     */
+    record PostDelta(long count, Map<Long, Long> hours, Map<String, String> authors, long newestMillis)
+            implements Emitted {
+        PostDelta followedBy(PostDelta next) {
+            Map<Long, Long> allHours = new TreeMap<>(hours);
+            next.hours.forEach((hour, delta) -> allHours.merge(hour, delta, Long::sum));
+            Map<String, String> allAuthors = new TreeMap<>(authors);
+            allAuthors.putAll(next.authors);
+            return new PostDelta(count + next.count, allHours, allAuthors, Math.max(newestMillis, next.newestMillis));
+        }
+    }
+
+    /** Input for the stage that is keyed by author. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+    @JsonSubTypes({
+        @JsonSubTypes.Type(value = CountChanged.class, name = "count"),
+        @JsonSubTypes.Type(value = RegisterChanged.class, name = "register")
+    })
+    sealed interface ForAuthor extends Emitted {}
+
+    /** The count of one of the author's posts has changed. Someone else's post has the count 0. */
+    record CountChanged(String post, long before, long after, long newestMillis) implements ForAuthor {}
+
+    /** A like of one of the author's posts, or one of the author's settings, was added or removed. */
+    record RegisterChanged(Register register) implements ForAuthor {}
+}

@@ -1,0 +1,389 @@
+package dev.likewise.kafka.streams;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ShardSlice;
+import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.UserRange;
+import dev.likewise.kafka.FeedPartition;
+import dev.likewise.kafka.FeedRecord;
+import dev.likewise.kafka.FeedRecord.Type;
+import dev.likewise.kafka.Json;
+import dev.likewise.kafka.Readers;
+import dev.likewise.kafka.Register;
+import dev.likewise.kafka.Topic;
+import dev.likewise.testkit.Slow;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.streams.KeyValue;
+import org.apache.kafka.streams.TestInputTopic;
+import org.apache.kafka.streams.TopologyTestDriver;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the topology on virtual time, without a broker. */
+class LikesTopologyTest {
+    private static final Instant START = Instant.parse("2030-01-01T10:30:00Z");
+    private static final FeedPartition ALL = new FeedPartition(UserRange.ALL, ShardSlice.ALL);
+
+    private final StreamsSettings settings = new StreamsSettings(
+            Map.of("likewise.notifications.enabled", "true", "likewise.notifications.first.milestone", "4"));
+    private final Map<Topic, List<KeyValue<String, String>>> written = new EnumMap<>(Topic.class);
+    private final Readers readers = new Readers(this::read);
+    private TopologyTestDriver driver;
+    private TestInputTopic<String, byte[]> input;
+    private String export = "first";
+
+    @BeforeEach
+    void start(@TempDir Path dir) {
+        Properties kafka = new Properties();
+        kafka.putAll(settings.kafka());
+        kafka.put("state.dir", dir.toString());
+        driver = new TopologyTestDriver(LikesTopology.build(settings), kafka, START.minusSeconds(1));
+        input = driver.createInputTopic(
+                settings.topic(Topic.CHANGES), new StringSerializer(), new ByteArraySerializer());
+        driver.advanceWallClockTime(Duration.ofSeconds(1));
+    }
+
+    @AfterEach
+    void stop() {
+        driver.close();
+    }
+
+    private List<KeyValue<String, String>> read(Topic topic) {
+        List<KeyValue<String, String>> all = written.computeIfAbsent(topic, none -> new ArrayList<>());
+        all.addAll(driver.createOutputTopic(settings.topic(topic), new StringDeserializer(), new StringDeserializer())
+                .readKeyValuesToList());
+        return all;
+    }
+
+    /** Returns a register that was written some minutes after the start. The post's author is {@code writer}. */
+    private static Register register(Relation relation, String subject, String element, int weight, int minute) {
+        long millis = START.plus(Duration.ofMinutes(minute)).toEpochMilli();
+        return new Register(
+                relation.id(),
+                new Subject(relation, subject).qualifiedId(),
+                element,
+                weight,
+                0,
+                0,
+                null,
+                relation == Relation.LIKE ? "writer" : null,
+                millis,
+                HybridTimestamp.ofMicros(millis * 1_000) + "@us/us-1/1",
+                subject.hashCode() & 3);
+    }
+
+    private static Register like(String post, String user, int minute) {
+        return register(Relation.LIKE, post, user, 1, minute);
+    }
+
+    private static Register comment(Comment comment, long rank, int minute) {
+        Register at = register(Relation.COMMENT, "p", "c1", 1, minute);
+        Body body = comment.body(rank);
+        return new Register(
+                at.relation(),
+                "p",
+                "c1",
+                1,
+                comment.status().kind(),
+                body.rank(),
+                Base64.getEncoder().encodeToString(body.bytes()),
+                null,
+                START.toEpochMilli(),
+                at.version(),
+                0);
+    }
+
+    private void send(Type type, Register... registers) {
+        Stream.of(registers)
+                .forEach(register -> input.pipeInput(
+                        register.id(),
+                        Json.write(new FeedRecord(type, export, settings.partitions(), register, null))));
+    }
+
+    private void export(String id, FeedPartition covered, Register... registers) {
+        export = id;
+        send(Type.EXPORTED, registers);
+        input.pipeInput(Json.write(new FeedRecord(Type.EXPORT_END, export, settings.partitions(), null, covered)));
+    }
+
+    private void settle() {
+        for (int i = 0; i < 5; i++) {
+            driver.advanceWallClockTime(CombineStage.INTERVAL);
+        }
+    }
+
+    @Test
+    void onlyRealTransitionsAreEvents() {
+        send(
+                Type.CHANGED,
+                like("p", "ann", 1),
+                like("p", "ann", 1),
+                like("p", "ann", 2),
+                like("p", "ann", 4).removed(),
+                like("p", "ann", 3),
+                like("p", "bob", 6).removed(),
+                like("p", "bob", 5),
+                like("p", "cy", 7));
+        export("second", ALL, like("p", "cy", 7));
+        settle();
+
+        assertThat(readers.fields(Topic.EVENTS, "type", "user"))
+                .containsExactly("like_created ann", "like_removed ann", "like_created cy");
+        assertThat(readers.fields(Topic.EVENTS, "post_author", "at", "region", "cause"))
+                .startsWith("writer 2030-01-01T10:31:00Z us write");
+        readers.assertLikes(Set.of("p cy"));
+    }
+
+    @Test
+    void exportRetractsLostWritesOfItsOwnPartition() {
+        send(
+                Type.CHANGED,
+                like("p", "lost", 1),
+                like("p", "revived", 3).removed(),
+                like("p", "late", 5),
+                like("q", "other", 1));
+
+        export("second", new FeedPartition(UserRange.ALL, new ShardSlice(0, 2)), like("p", "revived", 2));
+        // An older like from another region arrives before the sweep has removed the lost one.
+        send(Type.CHANGED, like("p", "late", 4));
+        settle();
+
+        readers.assertLikes(Set.of("p revived", "p late", "q other"));
+        assertThat(readers.fields(Topic.EVENTS, "user", "cause")).endsWith("revived export", "lost missing");
+    }
+
+    @Test
+    void totalsFollowTheHourAndTheAuthorAndDisappearWithAnErasure() {
+        List<Register> all = List.of(
+                like("p", "ann", 1),
+                like("p", "bob", 2),
+                like("p", "bob", 40),
+                register(Relation.LIKE, "p", Relation.UNKNOWN_LIKERS, 10, 1),
+                register(Relation.AUTHOR, "p", "first", 1, 3),
+                register(Relation.AUTHOR, "p", "second", 1, 4));
+        all.forEach(register -> {
+            send(Type.CHANGED, register);
+            settle();
+        });
+        assertThat(readers.counts(Topic.HOURLY, "hour"))
+                .isEqualTo(Map.of("2030-01-01T10:00:00Z", 1L, "2030-01-01T11:00:00Z", 1L));
+        assertThat(readers.counts(Topic.AUTHORS, "author")).isEqualTo(Map.of("second", 12L));
+        assertThat(readers.table(Topic.STATE)).containsKeys("{\"post\":\"p\"}", "{\"post\":\"p\",\"user\":\"ann\"}");
+
+        all.forEach(old -> send(Type.CHANGED, register(Relation.of(old.relation()), "p", old.element(), 0, 50)));
+        driver.advanceWallClockTime(MergeStage.TOMBSTONE_RETENTION.minusHours(25));
+        assertThat(Stage.take(driver.getKeyValueStore("registers").all(), 10)).hasSize(5);
+        driver.advanceWallClockTime(Duration.ofHours(26));
+        settle();
+
+        assertThat(Topic.values())
+                .filteredOn(Topic::isCompacted)
+                .allMatch(topic -> readers.table(topic).isEmpty());
+        assertThat(List.of("registers", "pending-deltas", "posts", "hours", "author-totals"))
+                .allMatch(store ->
+                        Stage.take(driver.getKeyValueStore(store).all(), 1).isEmpty());
+    }
+
+    @Test
+    void oldLikeDoesNotKeepTheIdOfThePostsAuthor() {
+        send(Type.CHANGED, like("p", "ann", 0));
+
+        driver.advanceWallClockTime(MergeStage.TOMBSTONE_RETENTION.plusHours(1));
+
+        assertThat(Stage.take(driver.getKeyValueStore("registers").all(), 1).toString())
+                .contains("ann")
+                .doesNotContain("writer");
+    }
+
+    @Test
+    void commentsMergeByRankAndRelationsHaveTheirOwnTopics() {
+        send(
+                Type.CHANGED,
+                comment(new Comment(Comment.CommentStatus.VISIBLE, "ann", "Hi"), 1, 1),
+                comment(new Comment(Comment.CommentStatus.FILTERED, "ann", "Hi"), 9, 2),
+                comment(new Comment(Comment.CommentStatus.VISIBLE, "ann", "A concurrent edit"), 2, 3),
+                comment(Comment.DELETED, 0, 2),
+                register(Relation.named("follows", Relation.IdType.USER), "bob", "ann", 1, 1),
+                register(Relation.COMMENT_LIKE, "c1", "bob", 1, 1),
+                register(Relation.reaction(3), "p", "cy", 1, 1));
+
+        assertThat(readers.fields(Topic.COMMENT_EVENTS, "type", "delta", "status", "text"))
+                .containsExactly("comment_created 1 visible Hi", "comment_updated 0 filtered Hi", "comment_removed -1");
+        assertThat(readers.table(Topic.COMMENT_STATE)).isEmpty();
+        assertThat(readers.fields(Topic.RELATION_EVENTS, "user", "relation", "target_type", "target"))
+                .containsExactly("ann follows user bob", "bob comment_like comment c1", "cy reaction_3 post p");
+        readers.assertLikes(Set.of());
+    }
+
+    @Test
+    void notificationsOmitOldCancelledAndBlockedLikes() {
+        send(
+                Type.CHANGED,
+                register(Relation.AUTHOR, "p", "writer", 1, 0),
+                register(Relation.BLOCKS, "writer", "troll", 1, 0),
+                like("p", "old", -5),
+                like("p", "troll", 0),
+                like("p", "ann", 0),
+                like("p", "bob", 0),
+                like("p", "cy", 0),
+                like("p", "cy", 1).withPostAuthor(null),
+                like("p", "cy", 2).removed());
+        settle();
+        assertThat(readers.values(Topic.NOTIFICATIONS)).isEmpty();
+        settle();
+        settle();
+
+        assertThat(readers.fields(Topic.NOTIFICATIONS, "recipient", "text"))
+                .containsExactlyInAnyOrder(
+                        "writer bob and ann liked your post", "writer Your post has reached 4 likes");
+    }
+
+    @Test
+    void malformedRecordsBecomeDeadLetters() {
+        String valid = new String(
+                Json.write(new FeedRecord(Type.CHANGED, export, settings.partitions(), like("p", "bad", 1), null)),
+                UTF_8);
+        List<String> malformed = List.of(
+                "",
+                "null",
+                "{}",
+                "\0".repeat(1_000_000),
+                valid + "x",
+                valid.replace("\"partitions\":12", "\"partitions\":6"),
+                valid.replace("CHANGED", "EXPORT_END"),
+                valid.replace("@us", ""),
+                valid.replace("\"weight\":1,", ""),
+                valid.replace("\"weight\":1", "\"weight\":2"),
+                valid.replace("\"relation\":1", "\"relation\":8"),
+                valid.replace("bad", "b".repeat(200)));
+        malformed.forEach(value -> input.pipeInput(value.getBytes(UTF_8)));
+        input.pipeInput("key", (byte[]) null);
+        input.pipeInput(valid.replace("bad", "good")
+                .replace("\"kind\"", "\"future\":1,\"kind\"")
+                .getBytes(UTF_8));
+
+        assertThat(read(Topic.DEAD_LETTERS))
+                .hasSize(malformed.size() + 1)
+                .allMatch(letter -> letter.value.length() < 900_000);
+        readers.assertLikes(Set.of("p good"));
+    }
+
+    @Slow
+    @Test
+    void hotPostIsCombinedAndSweptInSteps() {
+        int likes = MergeStage.SWEEP_ROWS + 10;
+        IntStream.range(0, likes).forEach(user -> send(Type.CHANGED, like("hot", "u" + user, -5)));
+        settle();
+        assertThat(readers.fields(Topic.COUNTS, "count")).containsExactly("1", "" + likes);
+
+        // The second export ends while the scan for the first is under way.
+        export("second", new FeedPartition(UserRange.ALL.halfWith(0), ShardSlice.ALL));
+        driver.advanceWallClockTime(MergeStage.SWEEP_STEP);
+        export("third", new FeedPartition(UserRange.ALL.halfWith(UserRange.POSITIONS - 1), ShardSlice.ALL));
+        settle();
+
+        readers.assertLikes(Set.of());
+    }
+
+    /** The model is a cluster that receives writes in any order and loses some, read by a connector that crashes. */
+    @Slow
+    @Test
+    void topicsConvergeDespiteLostWritesRepeatedPagesAndAbandonedExports() {
+        long seed = Long.getLong("seed", 1);
+        System.out.println("LikesTopologyTest: -Dseed=" + seed);
+        Random random = new Random(seed);
+        List<Integer> minutes = IntStream.range(0, 1_500).boxed().collect(Collectors.toCollection(ArrayList::new));
+        Collections.shuffle(minutes, random);
+        List<FeedPartition> partitions = Stream.of(
+                        "00000000-7fffffff:0/2", "00000000-7fffffff:1/2", "80000000-ffffffff:0/1")
+                .map(FeedPartition::parse)
+                .toList();
+        Map<FeedPartition, String> exports = new HashMap<>();
+        List<Register> log = new ArrayList<>();
+        for (int minute : minutes) {
+            Register write = register(
+                    Relation.LIKE, "p" + random.nextInt(2), "u" + random.nextInt(6), random.nextInt(2), minute);
+            FeedPartition partition = partitions.stream()
+                    .filter(each -> each.contains(write))
+                    .findAny()
+                    .orElseThrow();
+            export = exports.getOrDefault(partition, partition.toString());
+            log.add(write);
+            send(Type.CHANGED, write);
+            switch (random.nextInt(10)) {
+                case 0, 1 -> {
+                    log.removeIf(each -> partition.contains(each) && random.nextBoolean());
+                    export(
+                            "export" + minute,
+                            partition,
+                            winners(log).filter(partition::contains).toArray(Register[]::new));
+                    exports.put(partition, export);
+                }
+                case 2 -> {
+                    // An export from a lagging node is never committed, and the task resumes from an old offset.
+                    String resumed = export;
+                    export(
+                            "abandoned" + minute,
+                            partition,
+                            winners(log.subList(0, log.size() / 2))
+                                    .filter(partition::contains)
+                                    .toArray(Register[]::new));
+                    export = resumed;
+                    send(
+                            Type.CHANGED,
+                            log.subList(log.size() / 2, log.size()).stream()
+                                    .filter(partition::contains)
+                                    .toArray(Register[]::new));
+                }
+                case 3 -> {
+                    settle();
+                    readers.assertLikes(winners(log)
+                            .filter(like -> like.weight() > 0)
+                            .map(like -> like.subject() + " " + like.element())
+                            .collect(Collectors.toSet()));
+                }
+                default -> {}
+            }
+        }
+    }
+
+    private static Stream<Register> winners(List<Register> log) {
+        return log.stream()
+                .collect(Collectors.toMap(
+                        Register::id,
+                        each -> each,
+                        BinaryOperator.maxBy(Comparator.comparing(Register::version)),
+                        TreeMap::new))
+                .values()
+                .stream();
+    }
+}

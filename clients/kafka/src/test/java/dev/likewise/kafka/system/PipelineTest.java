@@ -1,0 +1,239 @@
+package dev.likewise.kafka.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.likewise.client.Likewise;
+import dev.likewise.kafka.Readers;
+import dev.likewise.kafka.Topic;
+import dev.likewise.kafka.system.Deployment.Program;
+import dev.likewise.testkit.Postgres;
+import dev.likewise.testkit.Slow;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows {@code docs/how-to/integrate/kafka.md} with the packaged programs. */
+@Slow
+@Tag("exclusive")
+class PipelineTest {
+    private static final String CONNECTOR = "/connectors/likewise";
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path dir;
+
+    private static Likewise.Builder client(Program node) {
+        return Likewise.builder().seed(node.url()).discovery(false).timeout(Deployment.TIMEOUT);
+    }
+
+    @Test
+    void devStreamsEverythingAndFollowsALostDiskAndAnErasure() throws Exception {
+        try (Deployment deployment = new Deployment(dir)) {
+            Readers readers = deployment.readers;
+            Program us = deployment
+                    .node("main", "us", "--bootstrap", "--relation=follows")
+                    .awaitReady();
+            Program eu = deployment
+                    .node("main", "eu", "--peer=" + us.gossip, "--relation=follows")
+                    .awaitReady();
+            try (Likewise likes = client(us).build()) {
+                likes.setAuthor("p", "writer", false);
+                likes.as("ann").like("p");
+                deployment.application(
+                        "dev",
+                        "dev",
+                        "likewise.urls=" + us.url() + "," + eu.url(),
+                        "likewise.notifications.enabled=true",
+                        "likewise.notifications.hold.ms=0");
+                deployment.eventually(() ->
+                        assertThat(readers.counts(Topic.AUTHORS, "author")).containsEntry("writer", 1L));
+
+                try (var producer = new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", deployment.broker.bootstrap()),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+                    for (int partition = 0; partition < Deployment.PARTITIONS; partition++) {
+                        producer.send(new ProducerRecord<>("likes.changes", partition, "key", "not JSON"))
+                                .get();
+                    }
+                }
+                likes.as("zoë").like("p");
+                likes.as("zoë").relation("follows").add("writer");
+                likes.as("zoë").comments("p").add("Lovely");
+                deployment.eventually(() -> {
+                    assertThat(readers.fields(Topic.NOTIFICATIONS, "text")).containsExactly("zoë liked your post");
+                    assertThat(readers.fields(Topic.RELATION_EVENTS, "user", "relation", "target"))
+                            .containsExactly("zoë follows writer");
+                    assertThat(readers.fields(Topic.COMMENT_EVENTS, "post", "author", "text"))
+                            .containsExactly("p zoë Lovely");
+                    assertThat(readers.fields(Topic.DEAD_LETTERS, "value"))
+                            .hasSize(Deployment.PARTITIONS)
+                            .containsOnly("not JSON");
+                });
+                deployment.cli("erase", "--user=zoë", "--yes", "--admin=" + us.admin);
+                deployment.eventually(() -> {
+                    readers.assertLikes(Set.of("p ann"));
+                    assertThat(readers.table(Topic.RELATION_STATE)).isEmpty();
+                    assertThat(readers.table(Topic.COMMENT_STATE)).isEmpty();
+                });
+
+                eu.kill();
+                likes.as("lost").like("p");
+                likes.as("ann").unlike("p");
+                deployment.eventually(() -> readers.assertLikes(Set.of("p lost")));
+            }
+            us.kill();
+            eu.start().awaitReady();
+            String replica = readers.fields(Topic.EVENTS, "version").get(0).split("@")[1];
+            deployment.cli("cluster", "retire", replica, "--yes", "--admin=" + eu.admin);
+
+            deployment.eventually(() -> readers.assertLikes(Set.of("p ann")));
+            assertThat(readers.fields(Topic.EVENTS, "user", "cause")).contains("lost missing");
+        }
+    }
+
+    @Test
+    void workerValidatesTheConnectorAndCountsReachPostgresqlEvenAfterAGap() throws Exception {
+        try (Postgres postgres = new Postgres(dir);
+                Deployment deployment = new Deployment(dir)) {
+            Path secret = Files.writeString(dir.resolve("secret"), "0123456789abcdef".repeat(4));
+            Program node = deployment.node("main", "us", "--bootstrap", "--auth=jwt", "--jwt-secret-file=" + secret);
+            Program streams = deployment.application("streams", "streams");
+            Program worker = deployment.worker("worker", true, Deployment.TARGET.resolve("jdbc-sink"));
+            String token = deployment
+                    .cli(
+                            "token",
+                            "--user=kafka",
+                            "--scope=events:everything",
+                            "--scope=users:act",
+                            "--secret-file=" + secret)
+                    .strip();
+            ObjectNode valid = Deployment.connector(node.awaitReady().url()).put("likewise.token", token);
+            deployment.rest(worker, "PUT", CONNECTOR + "/config", valid);
+            for (String[] mistake : new String[][] {
+                {"likewise.urls", "likes.example", "expected a URL"},
+                {"likewise.urls", "http://127.0.0.1:1", "Check likewise.urls"},
+                {"likewise.token", "wrong", "Check likewise.token"},
+                {"likewise.slices", "0", "at least 1"},
+                {"likewise.slice", "2", "likewise.slice: unknown setting"},
+                {"likewise.include", "views", "relations, comments"},
+                {"value.converter", "org.apache.kafka.connect.json.JsonConverter", "Set value.converter"}
+            }) {
+                var response = Deployment.call(
+                        "PUT",
+                        worker.http + CONNECTOR + "/config",
+                        valid.deepCopy().put(mistake[0], mistake[1]));
+                assertThat(response.body())
+                        .contains("Connector configuration is invalid", mistake[2])
+                        .doesNotContain(token);
+            }
+
+            postgres.execute("CREATE TABLE like_counts (post text PRIMARY KEY, count bigint NOT NULL)");
+            deployment.rest(
+                    worker,
+                    "PUT",
+                    "/connectors/counts/config",
+                    Deployment.example("postgresql-sink")
+                            .put("connection.url", postgres.url())
+                            .put("connection.username", "postgres"));
+            try (Likewise likes = client(node).token(() -> token).build();
+                    Admin admin = deployment.broker.admin()) {
+                likes.as("ann").like("p");
+                likes.as("ann").like("q");
+                deployment.eventually(
+                        () -> assertThat(postgres.numbers("TABLE like_counts")).isEqualTo(Map.of("p", 1L, "q", 1L)));
+
+                streams.signal("TERM");
+                streams.expectExit(143);
+                likes.as("ann").unlike("q");
+                likes.as("bob").like("p");
+                deployment.eventually(() -> assertThat(
+                                deployment.readers.values(Topic.CHANGES).toString())
+                        .contains("bob", "\"weight\":0"));
+                deployment.rest(worker, "PUT", CONNECTOR + "/stop", null);
+                Map<TopicPartition, OffsetAndMetadata> earliest = deleteAllChanges(admin);
+                assertThat(streams.start().expectExit(1)).contains("deleted before they were processed");
+
+                deployment.eventually(() -> admin.alterConsumerGroupOffsets("likes.streams", earliest)
+                        .all()
+                        .get());
+                deployment.rest(worker, "DELETE", CONNECTOR + "/offsets", null);
+                deployment.rest(worker, "PUT", CONNECTOR + "/resume", null);
+                streams.start();
+            }
+            deployment.eventually(
+                    () -> assertThat(postgres.numbers("TABLE like_counts")).isEqualTo(Map.of("p", 2L)));
+            deployment.eventually(() -> deployment.readers.assertLikes(Set.of("p ann", "p bob")));
+            assertThat(deployment
+                            .application("other", "streams", "application.id=other")
+                            .expectExit(2))
+                    .contains("has no offsets");
+        }
+    }
+
+    /** Does what the retention would, and returns the earliest offsets. */
+    private static Map<TopicPartition, OffsetAndMetadata> deleteAllChanges(Admin admin) throws Exception {
+        Map<TopicPartition, OffsetAndMetadata> earliest = new HashMap<>();
+        for (int number = 0; number < Deployment.PARTITIONS; number++) {
+            TopicPartition partition = new TopicPartition("likes.changes", number);
+            earliest.put(
+                    partition,
+                    new OffsetAndMetadata(admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(-1)))
+                            .lowWatermarks()
+                            .get(partition)
+                            .get()
+                            .lowWatermark()));
+        }
+        return earliest;
+    }
+
+    @Test
+    void singleBrokerWithDefaultSettingsIsExplained() throws Exception {
+        try (Deployment deployment = new Deployment(
+                dir,
+                "transaction.state.log.replication.factor=3",
+                "transaction.state.log.min.isr=2",
+                "offsets.topic.replication.factor=3")) {
+            assertThat(deployment.application("dev", "dev").expectExit(2))
+                    .contains("transaction.state.log.replication.factor=1");
+        }
+    }
+
+    @Test
+    void unsafeSettingsAndTopicsAreRefused() throws Exception {
+        try (Deployment deployment = new Deployment(dir);
+                Admin admin = deployment.broker.admin()) {
+            admin.createTopics(List.of(new NewTopic("a.state", 1, (short) 1), new NewTopic("b.changes", 1, (short) 1)))
+                    .all()
+                    .get();
+            for (String[] mistake : new String[][] {
+                {"likewise.topic.prefix=a", "a.state would lose records"},
+                {"likewise.topic.prefix=b", "b.changes has 1 partition"},
+                {"likewise.topic=c", "likewise.topic: unknown setting"},
+                {"processing.guarantee=at_least_once", "depend on exactly_once_v2"},
+                {"consumer.auto.offset.reset=latest", "Remove auto.offset.reset"},
+                {"missing.properties", "Cannot read missing.properties"}
+            }) {
+                assertThat(deployment
+                                .application("streams", "streams", mistake[0])
+                                .expectExit(2))
+                        .contains(mistake[1]);
+            }
+        }
+    }
+}

@@ -2,8 +2,6 @@ package dev.likewise.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -14,7 +12,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import javax.net.ssl.SSLHandshakeException;
 
 /**
  * Repeats one request until a node accepts or refuses it, or time runs out. It follows the rules for clients in
@@ -169,10 +166,7 @@ final class Call<T> {
     }
 
     private void unreachable(Endpoint endpoint, Throwable cause) {
-        boolean wasSent = !(cause instanceof ConnectException
-                || cause instanceof HttpConnectTimeoutException
-                || cause instanceof SSLHandshakeException);
-        failed(endpoint.url() + " failed with " + cause, null, cause, wasSent);
+        failed(endpoint.url() + " failed with " + cause, null, cause, Http.mayHaveSent(cause));
         tried.put(endpoint, System.nanoTime());
         // At the deadline, the endpoint has had less than the usual time.
         if (!remaining().isZero()) {

@@ -1,6 +1,8 @@
 package dev.likewise.client;
 
+import java.net.ConnectException;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
@@ -15,6 +17,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLHandshakeException;
 
 /** The JDK's HTTP client, with the timers and threads that it lacks. Thread-safe. */
 final class Http {
@@ -90,6 +93,13 @@ final class Http {
 
     static Duration max(Duration a, Duration b) {
         return a.compareTo(b) >= 0 ? a : b;
+    }
+
+    /** Whether a request that has failed in this way may have reached its node. */
+    static boolean mayHaveSent(Throwable cause) {
+        return !(cause instanceof ConnectException
+                || cause instanceof HttpConnectTimeoutException
+                || cause instanceof SSLHandshakeException);
     }
 
     static Throwable cause(Throwable failure) {

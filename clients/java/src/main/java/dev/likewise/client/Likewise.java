@@ -254,7 +254,7 @@ public final class Likewise implements AutoCloseable {
             return new Likewise(this);
         }
 
-        private static Duration checkTimeout(String name, Duration duration) {
+        static Duration checkTimeout(String name, Duration duration) {
             if (duration.toMillis() < 1 || duration.compareTo(Tap.AGE_MAX) > 0) {
                 throw new IllegalArgumentException(name + ": " + duration + " (expected: 1 ms to 1 day)");
             }

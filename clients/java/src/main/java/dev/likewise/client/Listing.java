@@ -3,11 +3,13 @@ package dev.likewise.client;
 import static dev.likewise.client.Transport.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -20,12 +22,19 @@ import java.util.stream.Stream;
 public final class Listing<T> {
     private static final int STREAM_PAGE_SIZE = 50;
 
-    private final Transport transport;
+    private final BiFunction<Request, Function<ObjectNode, Page<T>>, CompletableFuture<Page<T>>> sender;
     private final Supplier<Request> request;
     private final Function<JsonNode, List<T>> items;
 
     Listing(Transport transport, Supplier<Request> request, Function<JsonNode, List<T>> items) {
-        this.transport = transport;
+        this(transport::send, request, items);
+    }
+
+    Listing(
+            BiFunction<Request, Function<ObjectNode, Page<T>>, CompletableFuture<Page<T>>> sender,
+            Supplier<Request> request,
+            Function<JsonNode, List<T>> items) {
+        this.sender = sender;
         this.request = request;
         this.items = items;
     }
@@ -54,7 +63,7 @@ public final class Listing<T> {
     public CompletableFuture<Page<T>> pageAsync(Optional<String> cursor, int size) {
         Request page = request.get().query("limit", Integer.toString(size));
         cursor.ifPresent(position -> page.query("cursor", position));
-        return transport.send(
+        return sender.apply(
                 page,
                 json -> new Page<>(
                         items.apply(json),

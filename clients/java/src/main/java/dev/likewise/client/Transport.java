@@ -136,6 +136,10 @@ final class Transport {
      * @throws IllegalStateException if the token is malformed
      */
     Optional<String> authorization() {
+        return authorization(token);
+    }
+
+    static Optional<String> authorization(Optional<Supplier<String>> token) {
         return token.map(source -> {
             String value = source.get();
             // The JDK's own error message would contain the token.

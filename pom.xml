@@ -23,6 +23,7 @@
     <module>replication</module>
     <module>node</module>
     <module>clients/java</module>
+    <module>clients/testcontainers</module>
     <module>cli</module>
     <module>simulations</module>
   </modules>

@@ -89,8 +89,9 @@
     </dependency>
     <!-- Runs regions in containers. They are found and removed even if a test is killed. -->
     <dependency>
-      <groupId>org.testcontainers</groupId>
-      <artifactId>testcontainers</artifactId>
+      <groupId>dev.likewise</groupId>
+      <artifactId>likewise-testcontainers</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

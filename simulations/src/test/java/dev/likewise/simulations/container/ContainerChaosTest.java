@@ -60,11 +60,11 @@ class ContainerChaosTest {
                 .allMatch(verdict -> verdict.observations() > 0);
     }
 
-    /** Not while a region is disconnected, because its new container would join the network. */
+    /** Not during a link fault, which needs the container of its region. */
     private static Injected replace(ContainerCluster cluster, ReentrantLock linkFaultLock) {
         linkFaultLock.lock();
         try {
-            cluster.sites().forEach(region -> region.replace(IMAGE));
+            cluster.sites().forEach(ContainerRegion::replace);
         } finally {
             linkFaultLock.unlock();
         }

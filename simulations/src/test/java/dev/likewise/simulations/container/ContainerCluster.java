@@ -2,19 +2,26 @@ package dev.likewise.simulations.container;
 
 import dev.likewise.simulations.chaos.Cluster;
 import dev.likewise.simulations.chaos.Cluster.Site;
+import dev.likewise.testcontainers.LikewiseCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import org.testcontainers.containers.Network;
+import java.util.stream.Stream;
 
-/** Three regions of an image with mutual TLS, each on its own network and all on a shared wide area network. */
+/** Three regions of an image with mutual TLS, as the target of faults. */
 final class ContainerCluster implements Cluster {
-    private final Network wan = Network.newNetwork();
-    private final List<ContainerRegion> regions = new ArrayList<>();
+    private static final String[] NAMES = {"us", "eu", "ap"};
 
-    private ContainerCluster() {}
+    private final LikewiseCluster containers;
+    private final List<ContainerRegion> regions;
+
+    private ContainerCluster(String image, Path secrets) {
+        containers = new LikewiseCluster(image, NAMES).withSetting("cluster", "prod");
+        regions = Stream.of(NAMES)
+                .map(name -> new ContainerRegion(name, containers.region(name), secrets))
+                .toList();
+    }
 
     /**
      * Starts the regions and waits until all accept writes.
@@ -22,15 +29,12 @@ final class ContainerCluster implements Cluster {
      * @param secrets an empty directory for certificates and keys
      */
     static ContainerCluster start(String image, Path secrets) throws IOException, InterruptedException {
-        ContainerCluster cluster = new ContainerCluster();
+        makeSecrets(secrets);
+        ContainerCluster cluster = new ContainerCluster(image, secrets);
         boolean started = false;
         try {
-            makeSecrets(secrets);
-            for (String name : List.of("us", "eu", "ap")) {
-                cluster.regions.add(new ContainerRegion(name, secrets, cluster.wan));
-            }
-            cluster.regions.forEach(region -> region.create(image, true));
-            cluster.regions.forEach(ContainerRegion::awaitReady);
+            cluster.containers.start();
+            cluster.regions.forEach(ContainerRegion::lookUpPorts);
             started = true;
             return cluster;
         } finally {
@@ -54,22 +58,22 @@ final class ContainerCluster implements Cluster {
 
     @Override
     public List<ContainerRegion> sites() {
-        return List.copyOf(regions);
+        return regions;
     }
 
     @Override
     public void isolate(Site site) {
-        ((ContainerRegion) site).leaveWan();
+        containers.partition(site.region());
     }
 
     @Override
     public void heal() {
-        regions.stream().filter(region -> !region.isOnWan()).forEach(ContainerRegion::joinWan);
+        containers.heal();
     }
 
     @Override
     public void close() {
-        regions.forEach(ContainerRegion::close);
-        wan.close();
+        containers.stop();
+        regions.forEach(ContainerRegion::removeVolume);
     }
 }

@@ -5,56 +5,46 @@ import static org.awaitility.Awaitility.await;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.Bind;
-import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Ports;
 import com.github.dockerjava.api.model.Volume;
 import dev.likewise.simulations.chaos.Cluster.Site;
 import dev.likewise.simulations.process.LikeClient;
+import dev.likewise.testcontainers.LikewiseContainer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.core.ConditionTimeoutException;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Container.ExecResult;
-import org.testcontainers.containers.GenericContainer;
-import org.testcontainers.containers.Network;
-import org.testcontainers.containers.startupcheck.IsRunningStartupCheckStrategy;
-import org.testcontainers.utility.DockerImageName;
 
 /** One node in a container, with a volume that outlives it. */
-final class ContainerRegion implements Site, AutoCloseable {
-    private static final int HTTP = 8080;
-    private static final int ADMIN = 7080;
+final class ContainerRegion implements Site {
     private static final long MEMORY_BYTES = 640L << 20;
 
     private final DockerClient engine = DockerClientFactory.instance().client();
     private final LikeClient client = new LikeClient();
     private final String name;
     private final Path secrets;
-    private final Network own = Network.newNetwork();
-    private final Network wan;
-    private final String volume;
-    private volatile GenericContainer<?> container;
-    private volatile Map<Integer, Integer> ports = Map.of();
+    private final LikewiseContainer container;
+    private final String volume = engine.createVolumeCmd().exec().getName();
+    private volatile Ports ports;
 
-    /**
-     * Creates the region without starting it.
-     *
-     * @param name the region's name
-     * @param secrets the output of {@code docker/secrets.sh}
-     * @param wan the network of the links
-     */
-    ContainerRegion(String name, Path secrets, Network wan) {
+    /** @param secrets the output of {@code docker/secrets.sh} */
+    ContainerRegion(String name, LikewiseContainer container, Path secrets) {
         this.name = name;
         this.secrets = secrets;
-        this.wan = wan;
-        this.volume = "likewise-" + wan.getId().substring(0, 12) + "-" + name;
+        this.container = container
+                .withSetting("gossip-tls-cert-file", "/run/secrets/" + name + ".pem")
+                .withSetting("gossip-tls-key-file", "/run/secrets/" + name + ".key")
+                .withSetting("gossip-tls-ca-file", "/run/secrets/authority.pem")
+                .withImagePullPolicy(missing -> false)
+                .withTmpFs(Map.of("/tmp", "exec"))
+                .withCreateContainerCmdModifier(this::harden);
     }
 
     @Override
@@ -64,75 +54,28 @@ final class ContainerRegion implements Site, AutoCloseable {
 
     @Override
     public String url() {
-        return "http://127.0.0.1:" + port(HTTP);
+        return "http://127.0.0.1:" + port(LikewiseContainer.HTTP_PORT);
     }
 
     @Override
     public String adminUrl() {
-        return "http://127.0.0.1:" + port(ADMIN);
+        return "http://127.0.0.1:" + port(LikewiseContainer.ADMIN_PORT);
     }
 
     /** The addresses of the ports since the last start. They do not respond while the container is down. */
-    private int port(int inside) {
-        return ports.get(inside);
+    private String port(int inside) {
+        return ports.getBindings().get(ExposedPort.tcp(inside))[0].getHostPortSpec();
     }
 
-    /** The mapped ports change with each start, and whenever the container joins or leaves a network. */
-    private void lookUpPorts() {
-        Map<ExposedPort, Ports.Binding[]> bindings = engine.inspectContainerCmd(container.getContainerId())
-                .exec()
-                .getNetworkSettings()
-                .getPorts()
-                .getBindings();
-        Map<Integer, Integer> bootstrap = new HashMap<>();
-        for (int inside : List.of(HTTP, ADMIN)) {
-            Ports.Binding[] bound = bindings.get(ExposedPort.tcp(inside));
-            if (bound == null) {
-                // The container is down.
-                return;
-            }
-            bootstrap.put(inside, Integer.parseInt(bound[0].getHostPortSpec()));
-        }
-        ports = bootstrap;
+    /** The mapped ports change with each restart, which Testcontainers does not notice. */
+    void lookUpPorts() {
+        ports = container.getCurrentContainerInfo().getNetworkSettings().getPorts();
     }
 
-    /**
-     * Creates and starts the container, without waiting until it accepts writes.
-     *
-     * @param image the image to run
-     * @param bootstrap whether it bootstraps the cluster with the others instead of joining an existing one
-     */
-    void create(String image, boolean bootstrap) {
-        List<String> command = new ArrayList<>(List.of(
-                "node",
-                "--cluster=prod",
-                "--region=" + name,
-                "--name=" + name + "-1",
-                // Likes are sent with a plain user id here, although the links use certificates.
-                "--insecure=true",
-                "--gossip-tls-cert-file=/run/secrets/" + name + ".pem",
-                "--gossip-tls-key-file=/run/secrets/" + name + ".key",
-                "--gossip-tls-ca-file=/run/secrets/authority.pem",
-                "--advertise-gossip=" + name + ".wan:9080",
-                "--peer=us.wan:9080",
-                "--peer=eu.wan:9080",
-                "--peer=ap.wan:9080"));
-        if (bootstrap) {
-            command.add("--bootstrap");
-        }
-        container = new GenericContainer<>(DockerImageName.parse(image))
-                .withImagePullPolicy(missing -> false)
-                // The optimizing compilers of several new JVMs would starve them on a small machine.
-                .withEnv("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")
-                .withNetwork(own)
-                .withExposedPorts(HTTP, ADMIN)
-                .withTmpFs(Map.of("/tmp", "exec"))
-                .withCreateContainerCmdModifier(this::harden)
-                .withCommand(command.toArray(new String[0]))
-                .withStartupCheckStrategy(new IsRunningStartupCheckStrategy())
-                .waitingFor(new NoWait());
-        container.start();
-        joinWan();
+    /** Starts a new container, which joins the existing cluster, and waits until it accepts writes. */
+    void create() {
+        container.withSetting("bootstrap", "false").start();
+        lookUpPorts();
     }
 
     private void harden(CreateContainerCmd command) {
@@ -146,43 +89,14 @@ final class ContainerRegion implements Site, AutoCloseable {
         host.withBinds(binds);
     }
 
-    void awaitReady() {
+    private void awaitReady() {
         try {
             await().pollInterval(Duration.ofMillis(200))
                     .until(() ->
                             client.ask(adminUrl() + "/readyz?for=writes", "").isAcknowledgement());
         } catch (ConditionTimeoutException e) {
-            throw new AssertionError(name + " did not become ready. Its log:\n" + log(), e);
+            throw new AssertionError(name + " did not become ready. Its log:\n" + container.getLogs(), e);
         }
-    }
-
-    /** Disconnects the container from the network between the regions. */
-    void leaveWan() {
-        engine.disconnectFromNetworkCmd()
-                .withContainerId(container.getContainerId())
-                .withNetworkId(wan.getId())
-                .exec();
-        lookUpPorts();
-    }
-
-    boolean isOnWan() {
-        return engine
-                .inspectContainerCmd(container.getContainerId())
-                .exec()
-                .getNetworkSettings()
-                .getNetworks()
-                .values()
-                .stream()
-                .anyMatch(network -> wan.getId().equals(network.getNetworkID()));
-    }
-
-    void joinWan() {
-        engine.connectToNetworkCmd()
-                .withContainerId(container.getContainerId())
-                .withNetworkId(wan.getId())
-                .withContainerNetwork(new ContainerNetwork().withAliases(name + ".wan"))
-                .exec();
-        lookUpPorts();
     }
 
     @Override
@@ -220,20 +134,20 @@ final class ContainerRegion implements Site, AutoCloseable {
         awaitReady();
     }
 
-    /** Stops and removes the container, and continues with its volume in a container of another image. */
-    void replace(String image) {
+    /** Stops and removes the container, and continues with its volume in a new one. */
+    void replace() {
         stop();
-        engine.removeContainerCmd(container.getContainerId()).exec();
-        create(image, true);
-        awaitReady();
+        container.stop();
+        create();
     }
 
     /** Removes the container and its volume. */
     void destroy() {
-        engine.removeContainerCmd(container.getContainerId())
-                .withForce(true)
-                .withRemoveVolumes(true)
-                .exec();
+        container.stop();
+        removeVolume();
+    }
+
+    void removeVolume() {
         engine.removeVolumeCmd(volume).exec();
     }
 
@@ -244,19 +158,5 @@ final class ContainerRegion implements Site, AutoCloseable {
             throw new AssertionError(String.join(" ", command) + ": " + result);
         }
         return result.getStdout();
-    }
-
-    /** Returns the node's log. */
-    String log() {
-        return container.getLogs();
-    }
-
-    @Override
-    public void close() {
-        if (container != null) {
-            container.stop();
-            engine.removeVolumeCmd(volume).exec();
-        }
-        own.close();
     }
 }

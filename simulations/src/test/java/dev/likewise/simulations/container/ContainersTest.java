@@ -88,7 +88,7 @@ class ContainersTest {
     void partitionedRegionStaysAvailableAndConverges() throws InterruptedException {
         like(us(), "partition", 0, 10);
         awaitCount("partition", 10);
-        ap().leaveWan();
+        cluster.isolate(ap());
         try {
             // The same users on both sides of the partition, and some different ones.
             like(us(), "partition", 10, 30);
@@ -96,7 +96,7 @@ class ContainersTest {
             assertThat(count(us(), "partition")).isLessThanOrEqualTo(30);
             assertThat(count(ap(), "partition")).isEqualTo(40);
         } finally {
-            ap().joinWan();
+            cluster.heal();
         }
         awaitCount("partition", 50);
     }
@@ -142,8 +142,7 @@ class ContainersTest {
         eu().destroy();
         like(us(), "lost", 10, 30);
 
-        eu().create(IMAGE, false);
-        eu().awaitReady();
+        eu().create();
         like(eu(), "lost", 25, 40);
         awaitCount("lost", 40);
         assertThat(replicaOfEu()).isNotEqualTo(before);

@@ -1,0 +1,27 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.likewise</groupId>
+    <artifactId>likewise</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>likewise-testcontainers</artifactId>
+  <name>Likewise Testcontainers module</name>
+  <description>Runs a node, or several regions with network partitions, in an application's tests.</description>
+
+  <!-- Its tests are in simulations, with the others that need the image. -->
+  <dependencies>
+    <dependency>
+      <groupId>dev.likewise</groupId>
+      <artifactId>likewise-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+    </dependency>
+  </dependencies>
+</project>

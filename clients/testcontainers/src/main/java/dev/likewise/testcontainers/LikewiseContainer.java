@@ -1,0 +1,62 @@
+package dev.likewise.testcontainers;
+
+import dev.likewise.client.Likewise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.containers.wait.strategy.Wait;
+import org.testcontainers.utility.DockerImageName;
+
+/** One node without authentication. {@link #start} returns once it accepts writes. */
+public class LikewiseContainer extends GenericContainer<LikewiseContainer> {
+    /** The public port inside the container. */
+    public static final int HTTP_PORT = 8080;
+
+    /** The admin port inside the container. */
+    public static final int ADMIN_PORT = 7080;
+
+    private final Map<String, List<String>> settings = new LinkedHashMap<>();
+
+    /** @param image such as {@code likewise}, which {@code packaging/build image} creates */
+    @SuppressWarnings("this-escape") // Testcontainers modules set their defaults through overridable methods.
+    public LikewiseContainer(String image) {
+        super(DockerImageName.parse(image));
+        Map.of("cluster", "test", "region", "us", "name", "us-1", "bootstrap", "true", "insecure", "true")
+                .forEach(this::withSetting);
+        withExposedPorts(HTTP_PORT, ADMIN_PORT);
+        // The optimizing compilers of several new JVMs would starve them on a small machine.
+        withEnv("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
+        waitingFor(Wait.forHttp("/readyz?for=writes").forPort(ADMIN_PORT).withStartupTimeout(Duration.ofMinutes(2)));
+    }
+
+    /** Replaces a setting of {@code docs/reference/configuration.md}, as in {@code withSetting("relation", "follows")}. */
+    public LikewiseContainer withSetting(String name, String... values) {
+        settings.put(name, List.of(values));
+        return this;
+    }
+
+    @Override
+    protected void configure() {
+        List<String> command = new ArrayList<>(List.of("node"));
+        settings.forEach((name, values) -> values.forEach(value -> command.add("--" + name + "=" + value)));
+        setCommand(command.toArray(String[]::new));
+    }
+
+    /** Returns the base URL of the running node's public port. */
+    public String getUrl() {
+        return "http://" + getHost() + ":" + getMappedPort(HTTP_PORT);
+    }
+
+    /** Returns the base URL of the running node's admin port. */
+    public String getAdminUrl() {
+        return "http://" + getHost() + ":" + getMappedPort(ADMIN_PORT);
+    }
+
+    /** Returns a builder for a client of this node. Discovery is off, because nodes do not know their mapped ports. */
+    public Likewise.Builder clientBuilder() {
+        return Likewise.builder().seed(getUrl()).discovery(false);
+    }
+}

@@ -64,7 +64,6 @@
     <dependency>
       <groupId>dev.likewise</groupId>
       <artifactId>likewise-client</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>

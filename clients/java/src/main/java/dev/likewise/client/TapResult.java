@@ -20,6 +20,7 @@ import java.util.OptionalLong;
  * @param hidden whether the author or the user hides the count
  * @param reactions the number of users for each reaction; empty if the post has only plain likes
  * @param ownReactions the user's reaction, if the post has any others than plain likes
+ * @param version that of this tap, or of the one that superseded it; empty if the latter has not reached the node
  */
 public record TapResult(
         boolean liked,
@@ -30,6 +31,7 @@ public record TapResult(
         boolean hidden,
         Map<String, Long> reactions,
         @JsonProperty("mine") List<String> ownReactions,
+        Optional<String> version,
         Durability durability) {
     /** Copies the collections. */
     public TapResult {

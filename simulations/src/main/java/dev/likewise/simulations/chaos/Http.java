@@ -26,7 +26,7 @@ public final class Http {
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
 
-    private final HttpClient client = HttpClient.newBuilder()
+    final HttpClient client = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(TIMEOUT)
             .build();

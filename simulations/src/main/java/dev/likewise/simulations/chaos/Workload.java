@@ -18,7 +18,8 @@ public enum Workload {
     FEED("consumers of the change feed, by pages and by streams, which move between nodes while posts are tapped"),
     REACTIONS("as toggles, but each like names one of three reactions"),
     COMMENTS(
-            "users add, reply to, edit, moderate and delete recent comments in all regions, with retries that fail over");
+            "users add, reply to, edit, moderate and delete recent comments in all regions, with retries that fail over"),
+    CLIENT("users tap and read through the Java client, and reverse a tap on another device while it is retried");
 
     /** The number of tapping threads in each workload. */
     private static final int TAPPERS = 4;
@@ -52,6 +53,7 @@ public enum Workload {
             case FEED -> List.of("feed");
             case REACTIONS -> List.of("reacted");
             case COMMENTS -> List.of();
+            case CLIENT -> List.of("client");
         };
     }
 
@@ -72,6 +74,7 @@ public enum Workload {
                     case HOT, LIVE, FEED -> likeOnePost(context, name, pauseMillis, own);
                     case TOGGLES, REACTIONS -> toggle(context, name, pauseMillis, own);
                     case COMMENTS -> commenters.run(pauseMillis, own);
+                    case CLIENT -> JavaClientUser.run(context, name, posts().get(0), pauseMillis, own);
                     case SESSIONS -> tapAndRead(context, name, usesSession, pauseMillis, own);
                 }
                 return null;

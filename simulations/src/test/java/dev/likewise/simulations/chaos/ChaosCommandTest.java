@@ -192,7 +192,7 @@ class ChaosCommandTest {
                 "--cells --nodes 2 | --nodes cannot be combined with --cells",
                 "--cells --faults kill,lost-disk | --faults: lost-disk cannot be combined with --cells",
                 "--rate 10001 | --rate: 10001 (expected: 1 to 10000)",
-                "--workload hot,cold | --workload: cold (expected: all, or one of hot,toggles,sessions,live,feed,reactions,comments)",
+                "--workload hot,cold | --workload: cold (expected: all, or one of hot,toggles,sessions,live,feed,reactions,comments,client)",
                 "--faults quake | --faults: quake (expected: all, or one of partition,",
                 "--workload , | --workload: empty list (expected: all, or some of hot,",
                 "--faults all,none | --faults: all (expected: all, or one of partition,",

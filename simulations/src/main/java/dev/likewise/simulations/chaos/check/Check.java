@@ -291,19 +291,31 @@ public enum Check {
                             .computeIfAbsent(new Pair(read.post(), read.user()), pair -> new ArrayList<>())
                             .add(read));
             operations.forEach((pair, list) -> {
-                list.sort(Comparator.comparingLong(this::begin));
+                list.sort(Comparator.comparingLong(operation -> begin(operation)));
                 checkSession(history, verdict, pair, list);
             });
         }
 
-        private long begin(HistoryEvent operation) {
+        private static long begin(HistoryEvent operation) {
             return operation instanceof HistoryEvent.Tap tap ? tap.begin() : ((HistoryEvent.Read) operation).begin();
         }
 
         private static void checkSession(
                 IndexedHistory history, Verdict.Builder verdict, Pair pair, List<HistoryEvent> operations) {
+            boolean correctClocks = history.clocks() == Clocks.ACCURATE;
+            // The Java client's failed attempts are recorded without a session, and may have been applied.
+            long firstRetry = history.taps().getOrDefault(pair, List.of()).stream()
+                    .filter(tap -> !tap.session() && tap.outcome() == OperationResult.UNKNOWN)
+                    .mapToLong(HistoryEvent.Tap::begin)
+                    .min()
+                    .orElse(Long.MAX_VALUE);
             boolean liked = false;
             for (HistoryEvent operation : operations) {
+                boolean retried = begin(operation) >= firstRetry;
+                if (retried && !correctClocks) {
+                    // Only clocks order an attempt that the session does not know.
+                    return;
+                }
                 if (operation instanceof HistoryEvent.Read read) {
                     verdict.require(
                             read.liked() == liked,
@@ -317,7 +329,7 @@ public enum Check {
                     boolean changes = tap.like() != liked;
                     // The second node that executes a tap may find the first copy, in which case it changes nothing.
                     verdict.require(
-                            tap.changed() == changes || (changes && history.mayBeExecutedTwice(tap)),
+                            tap.changed() == changes || retried || (changes && history.mayBeExecutedTwice(tap)),
                             "%s in %s at %.3f s: a tap that changes %s returned changed=%b",
                             pair,
                             tap.node(),
@@ -328,6 +340,9 @@ public enum Check {
                 } else if (operation instanceof HistoryEvent.Tap tap && tap.outcome() == OperationResult.UNKNOWN) {
                     // The tap may take effect at any time, so later responses cannot be checked.
                     return;
+                } else if (operation instanceof HistoryEvent.Tap tap && tap.status() == 200 && correctClocks) {
+                    // The tap was superseded, which only a later tap may do.
+                    liked = tap.like();
                 }
             }
         }

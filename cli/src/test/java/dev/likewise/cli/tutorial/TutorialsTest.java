@@ -85,7 +85,10 @@ class TutorialsTest {
         browser.expectError("/favicon.ico");
         try (Terminal terminal = new Terminal(home)) {
             if (markdown.contains(EXAMPLES)) {
-                copyExamples(terminal);
+                // The examples are built together with the client.
+                for (String source : List.of(EXAMPLES, "pom.xml", "testkit", "clients/java")) {
+                    copy(source, terminal);
+                }
             }
             for (Step step : steps) {
                 if (step instanceof Command command) {
@@ -101,8 +104,8 @@ class TutorialsTest {
         }
     }
 
-    private static void copyExamples(Terminal terminal) throws IOException {
-        try (Stream<Path> files = Files.walk(ROOT.resolve(EXAMPLES))) {
+    private static void copy(String source, Terminal terminal) throws IOException {
+        try (Stream<Path> files = Files.walk(ROOT.resolve(source))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String path = ROOT.relativize(file).toString();
                 if (!path.contains("/target/")) {

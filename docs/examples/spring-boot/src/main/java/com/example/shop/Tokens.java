@@ -15,7 +15,7 @@ import java.util.Date;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
 
-/** Signs the tokens that identify the shop's users to Likewise. */
+/** Signs the tokens that identify the shop and its users to Likewise. */
 @Component
 class Tokens {
     private final Clock clock = Clock.systemUTC();
@@ -25,9 +25,10 @@ class Tokens {
         signer = new MACSigner(Files.readString(Path.of(file)).stripTrailing());
     }
 
-    String sign(String user) {
+    String sign(String user, String scope) {
         JWTClaimsSet claims = new JWTClaimsSet.Builder()
                 .subject(user)
+                .claim("scope", scope)
                 .expirationTime(Date.from(clock.instant().plus(Duration.ofMinutes(15))))
                 .build();
         SignedJWT token = new SignedJWT(new JWSHeader(JWSAlgorithm.HS256), claims);

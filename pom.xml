@@ -59,6 +59,7 @@
     <jsonschema.version>1.5.9</jsonschema.version>
     <junit.version>6.1.3</junit.version>
     <kafka.version>4.4.0</kafka.version>
+    <lettuce.version>7.8.0.RELEASE</lettuce.version>
     <logback.version>1.6.6</logback.version>
     <marked.version>18.1.3</marked.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -72,6 +73,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <selenium.version>4.52.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <spring-data-redis.version>4.2.0</spring-data-redis.version>
     <swagger-ui.version>5.35.1</swagger-ui.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <uplot.version>1.6.30</uplot.version>

@@ -170,6 +170,19 @@
       <artifactId>jedis</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The documentation promises that Spring's template works, on its default driver. -->
+    <dependency>
+      <groupId>org.springframework.data</groupId>
+      <artifactId>spring-data-redis</artifactId>
+      <version>${spring-data-redis.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lettuce</groupId>
+      <artifactId>lettuce-core</artifactId>
+      <version>${lettuce.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Drives a browser. Our own test page would need a protocol, with its own bugs. -->
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>

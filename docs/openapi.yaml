@@ -859,8 +859,9 @@ paths:
         node cannot accept at the moment, is rejected without affecting the others. If every line has a `key`, the batch
         can be retried safely. An overloaded node responds with 503 before it reads the body.
 
-        Lines that state an age are ordered by that age instead, and equal ages have no defined order. In a batch that
-        you may retry, therefore send only the last tap for each user and post.
+        Lines that state an age are applied from the oldest to the newest, and in line order if their ages are equal.
+        Keys are known only within a region, so if a retry may go to another one, send only the last tap for each user
+        and post.
 
         Requires the scope `likes:batch`.
       requestBody:
@@ -5621,10 +5622,19 @@ components:
           type: boolean
     RejectedTap:
       type: object
-      required: [line, detail]
+      required: [line, type, status, detail]
       properties:
         line:
           description: The line number, from 1.
+          type: integer
+        type:
+          description: The `type` of a `Problem`.
+          type: string
+          examples: [/problems/overloaded]
+        status:
+          description: >-
+            The HTTP status of that type. After 503 or 409, the tap may have been applied, and the batch can be retried.
+            If a line with an age gets 503, so do the later lines for the same user and post.
           type: integer
         detail:
           type: string

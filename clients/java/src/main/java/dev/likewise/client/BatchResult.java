@@ -25,14 +25,14 @@ public record BatchResult(int accepted, int changed, List<Rejection> rejected, D
                         json.required("rejected"),
                         line -> new Rejection(
                                 taps.get(line.required("line").intValue() - 1),
-                                line.required("detail").asText())),
+                                Problem.of(line.required("status").intValue(), line, "type"))),
                 Json.read(json.required("durability"), Durability.class));
     }
 
     /**
      * A tap that the node did not confirm.
      *
-     * @param detail the reason, for people
+     * @param problem the reason, which tells whether it is {@linkplain Problem#isTemporary temporary}
      */
-    public record Rejection(Tap.ByUser tap, String detail) {}
+    public record Rejection(Tap.ByUser tap, Problem problem) {}
 }

@@ -85,7 +85,7 @@ public final class Likewise implements AutoCloseable {
 
     /** The asynchronous form of {@link #batch}. */
     public CompletableFuture<BatchResult> batchAsync(List<Tap.ByUser> taps) {
-        // A node orders delayed taps by their ages, so a retry would not keep the order of a like and its unlike.
+        // If a region applied only a like before it failed, the backdated retry of its unlike would lose elsewhere.
         Map<List<String>, Tap> latest = new LinkedHashMap<>();
         taps.forEach(each -> latest.merge(List.of(each.user(), each.tap().post()), each.tap(), Tap::followedBy));
         List<Tap.ByUser> lines = new ArrayList<>();

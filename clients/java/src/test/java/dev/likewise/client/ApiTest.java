@@ -224,6 +224,8 @@ class ApiTest {
         assertThat(result.rejected()).singleElement().satisfies(rejection -> {
             assertThat(rejection.tap().user()).isEqualTo("cy");
             assertThat(rejection.tap().tap().key()).isPresent();
+            assertThat(rejection.problem().type()).isEqualTo("bad-request");
+            assertThat(rejection.problem().isTemporary()).isFalse();
         });
         assertThat(likes.as("bob").lookup("batch", Detail.REACTIONS).ownReactions())
                 .containsExactly("😂");

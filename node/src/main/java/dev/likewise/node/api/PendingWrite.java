@@ -137,6 +137,11 @@ public final class PendingWrite extends Input.LocalWrite {
     }
 
     @Override
+    public HybridTimestamp predecessor() {
+        return request.age().predecessor();
+    }
+
+    @Override
     public Fence fence() {
         return request.fence();
     }

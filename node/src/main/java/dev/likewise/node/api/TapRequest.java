@@ -3,6 +3,7 @@ package dev.likewise.node.api;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
@@ -56,8 +57,18 @@ public record TapRequest(
      * @param micros the age of the tap when it left the client, or 0 for a new tap
      * @param arrivedAfter the earliest time at which the tap can have arrived; it may have waited unread since then
      * @param readAt the time at which the node read the tap from its connection
+     * @param predecessor see {@link PendingWrite#predecessor}
      */
-    public record Age(long micros, long arrivedAfter, long readAt) {
+    public record Age(long micros, long arrivedAfter, long readAt, HybridTimestamp predecessor) {
+        public Age(long micros, long arrivedAfter, long readAt) {
+            this(micros, arrivedAfter, readAt, HybridTimestamp.ZERO);
+        }
+
+        /** Returns when the user tapped, by {@link System#nanoTime}. */
+        public long tappedAt() {
+            return readAt - TimeUnit.MICROSECONDS.toNanos(micros);
+        }
+
         /** Returns the age of a new tap that has not waited. */
         public static Age now() {
             long now = System.nanoTime();
@@ -73,6 +84,20 @@ public record TapRequest(
     /** Returns a tap without a session or an idempotency key. */
     public static TapRequest plain(RegisterKey key, boolean like, Age age) {
         return new TapRequest(key, like, false, null, age, Optional.empty());
+    }
+
+    /**
+     * Returns a copy that overrides an earlier tap of the same register, but not a newer one that has superseded it.
+     *
+     * @param outcome that of the earlier tap
+     */
+    public TapRequest after(TapRequest earlier, TapOutcome outcome) {
+        HybridTimestamp written = outcome.kind() == TapOutcome.TapEffect.SUPERSEDED
+                ? HybridTimestamp.ZERO
+                : outcome.version().time();
+        Age ordered = new Age(
+                age.micros, age.arrivedAfter, age.readAt, HybridTimestamp.max(earlier.age.predecessor, written));
+        return new TapRequest(key, like, strict, lastTap, ordered, idempotencyKey, fence, reaction);
     }
 
     /** Returns a copy with a different fence. */

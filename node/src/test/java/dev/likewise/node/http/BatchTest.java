@@ -122,7 +122,7 @@ class BatchTest {
         assertThat(result).containsEntry("accepted", 2L);
         assertThat(rejectedLines(result)).containsExactly(2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L, 11L);
         assertThat(result.get("rejected").toString())
-                .contains("age_ms: invalid age", "action: missing", "much: not known");
+                .contains("age_ms: invalid age", "action: missing", "much: not known", "/problems/bad-request");
         assertThat(count("p")).isEqualTo(2);
     }
 
@@ -165,6 +165,9 @@ class BatchTest {
                 batch(keyed("u", "p", "unlike", "k"), keyed("v", "p", "like", "n"), keyed("v", "p", "unlike", "n")));
 
         assertThat(rejectedLines(result)).containsExactly(1L, 3L);
+        assertThat((List<?>) result.get("rejected"))
+                .extracting("type")
+                .containsOnly("/problems/idempotency-key-reused");
         assertThat(count("p")).isEqualTo(2);
     }
 
@@ -177,7 +180,9 @@ class BatchTest {
                 CompletableFuture.supplyAsync(() -> batch(keyed("u", "p", "like", "k")));
         await().until(() -> held.size() == 1);
 
-        assertThat(rejectedLines(result(batch(keyed("u", "p", "like", "k"))))).containsExactly(1L);
+        assertThat((List<?>) result(batch(keyed("u", "p", "like", "k"))).get("rejected"))
+                .extracting("type")
+                .containsExactly("/problems/tap-in-flight");
         running.node.deliverBy((pending, completion) -> pending.executor().execute(completion));
         held.get(0).run();
         assertThat(result(first.join())).containsEntry("accepted", 1L);
@@ -215,8 +220,17 @@ class BatchTest {
         running.node.clockWrong = false;
         running.node.failing = true;
         Map<String, Object> unknown = result(batch(line("u", "p", "like")));
-        assertThat(unknown.get("rejected").toString()).contains("outcome of the write is unknown");
+        assertThat(unknown.get("rejected").toString()).contains("/problems/outcome-unknown", "status=503");
         assertThat(unknown).containsEntry("version", null);
+    }
+
+    @Test
+    void successorsOfAFailedDelayedLineAreRejectedToo() {
+        running.node.failing = true;
+        String delayed = line("u", "p", "like").replace("}", ",\"age_ms\":1000}");
+
+        assertThat(rejectedLines(result(batch(delayed, delayed, line("u", "p", "unlike")))))
+                .containsExactly(1L, 2L, 3L);
     }
 
     @Test

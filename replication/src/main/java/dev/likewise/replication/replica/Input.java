@@ -182,6 +182,14 @@ public sealed interface Input {
             waitedMicros = micros;
         }
 
+        /**
+         * The time of a tap that the user made before this one, or zero. Ages alone cannot order taps that are
+         * close together, because each is subtracted from another reading of the clock.
+         */
+        public HybridTimestamp predecessor() {
+            return HybridTimestamp.ZERO;
+        }
+
         /** The bounds for the stamp. */
         public Fence fence() {
             return Fence.NONE;

@@ -182,21 +182,24 @@ final class WriteApplier {
         HybridTimestamp session = HybridTimestamp.min(tap.session(), limit);
         if (old.stamp().time().compareTo(limit) > 0
                 && tap.session().compareTo(old.stamp().time()) <= 0) {
-            return isAfterFutureTap(tap, time) ? new Stamp(earliestTime(tap, old, floor, limit), self) : Stamp.NEVER;
+            boolean isLater = tap.predecessor().equals(old.stamp().time()) || isAfterFutureTap(tap, time);
+            return isLater ? new Stamp(earliestTime(tap, old, floor, limit), self) : Stamp.NEVER;
         }
         // A hybrid clock that is ahead of the wall clock does not track elapsed time, so it is capped at the drift
         // limit before the age is subtracted.
         HybridTimestamp tapped = HybridTimestamp.min(now, limit).minusMicros(tap.ageMicros());
+        // The time directly after a tap is reserved for settling it (ADR 0026).
+        tapped = HybridTimestamp.max(
+                tapped, HybridTimestamp.min(tap.predecessor(), limit).next().next());
         // The session may contain a newer tap that has not arrived here yet; see ADR 0011.
         boolean afterSession = session.equals(HybridTimestamp.ZERO) || tapped.compareTo(session) > 0;
         return afterSession ? new Stamp(HybridTimestamp.max(tapped, floor), self) : Stamp.NEVER;
     }
 
-    /** Returns the smallest time above the horizon, register, session and fence. The last two are capped at a limit. */
+    /** Returns the smallest time above the horizon, the register and {@link #lastKnownTime}, which is capped at a limit. */
     private HybridTimestamp earliestTime(
             Input.LocalWrite tap, LwwRegister old, HybridTimestamp floor, HybridTimestamp limit) {
-        HybridTimestamp observed = HybridTimestamp.min(
-                HybridTimestamp.max(tap.session(), tap.fence().after()), limit);
+        HybridTimestamp observed = HybridTimestamp.min(lastKnownTime(tap), limit);
         return HybridTimestamp.max(
                 floor, HybridTimestamp.max(rules.lastTime(old), observed).next());
     }
@@ -212,8 +215,14 @@ final class WriteApplier {
                 && !old.stamp().replica().equals(self)
                 && last.compareTo(arrived) > 0
                 && last.compareTo(limit) <= 0
-                && tap.session().compareTo(last) < 0
-                && tap.fence().after().compareTo(last) < 0;
+                && lastKnownTime(tap).compareTo(last) < 0;
+    }
+
+    /** Returns the latest time that a tap is known to follow. */
+    private static HybridTimestamp lastKnownTime(Input.LocalWrite tap) {
+        return HybridTimestamp.max(
+                HybridTimestamp.max(tap.session(), tap.predecessor()),
+                tap.fence().after());
     }
 
     /**

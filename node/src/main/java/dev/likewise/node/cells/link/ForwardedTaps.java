@@ -28,6 +28,7 @@ public final class ForwardedTaps {
                 .setLike(tap.like())
                 .setStrict(tap.strict())
                 .setAgeMicros(tap.age().micros())
+                .setPredecessor(tap.age().predecessor().packed())
                 .setWaitedMicros(TimeUnit.NANOSECONDS.toMicros(
                         System.nanoTime() - tap.age().readAt()));
         if (tap.lastTap() != null) {
@@ -66,7 +67,8 @@ public final class ForwardedTaps {
                 received.getLike(),
                 received.getStrict(),
                 last,
-                new TapRequest.Age(received.getAgeMicros(), now, readAt),
+                new TapRequest.Age(
+                        received.getAgeMicros(), now, readAt, new HybridTimestamp(received.getPredecessor())),
                 key,
                 fence,
                 received.hasReaction() ? received.getReaction() : TapRequest.NO_REACTION);

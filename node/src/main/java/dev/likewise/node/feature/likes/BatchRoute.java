@@ -27,12 +27,16 @@ import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -99,7 +103,7 @@ final class BatchRoute implements Route {
 
     /**
      * The state of one batch. A read thread parses the lines and looks up their idempotency records. The taps are then
-     * submitted in line order on the responder's executor, at most {@link #WINDOW} at a time, so that the mailboxes
+     * submitted in order on the responder's executor, at most {@link #WINDOW} at a time, so that the mailboxes
      * keep room for single taps.
      */
     private final class Batch {
@@ -126,9 +130,17 @@ final class BatchRoute implements Route {
         /** Maps each line that repeats an earlier line with the same key to the number of that earlier line. */
         private final Map<Line, Integer> repeats = new LinkedHashMap<>();
 
+        /**
+         * For each register with a delayed tap, its later lines. They are submitted one at a time, because each needs the
+         * timestamp of its predecessor. The writer itself keeps the order of taps without an age.
+         */
+        private final Map<RegisterKey, Queue<Line>> successors = new HashMap<>();
+
+        private final TapAges ages = likes.ages().frozen();
+        private final Set<Map.Entry<String, IdempotencyKey>> usedKeys = new HashSet<>();
         private final List<Runnable> claims = new ArrayList<>();
 
-        private final Map<Integer, String> rejected = new TreeMap<>();
+        private final Map<Integer, ServiceException> rejected = new TreeMap<>();
         private int accepted;
         private int changed;
         private Stamp highestVersion = Stamp.NEVER;
@@ -166,7 +178,7 @@ final class BatchRoute implements Route {
                 release();
                 throw e;
             }
-            lines.forEach(line -> window.add(line, pending(line)));
+            submitInOrder(arrival.readAt());
             responder.executor().execute(this::submitMore);
         }
 
@@ -175,11 +187,13 @@ final class BatchRoute implements Route {
             try {
                 line = new Line(number, tap(JsonFields.read(text), arrival), null);
             } catch (ServiceException problem) {
-                rejected.put(number, problem.getMessage());
+                rejected.put(number, problem);
                 return;
             }
-            if (line.tap().idempotencyKey().isEmpty() || claimKey(line)) {
+            if (line.tap().idempotencyKey().isEmpty()) {
                 lines.add(line);
+            } else {
+                claimKey(line);
             }
         }
 
@@ -189,43 +203,81 @@ final class BatchRoute implements Route {
             String post = Query.checkedId("post", json.text("post"));
             json.require("action");
             boolean like = json.oneOf("action", "", "like", "unlike").equals("like");
-            TapRequest.Age age = likes.ages().age(json, arrival);
+            TapRequest.Age age = ages.age(json, arrival);
             Optional<IdempotencyKey> key =
                     json.has("key") ? Optional.of(IdempotencyKeys.parse("key", json.text("key"))) : Optional.empty();
             return new TapRequest(RegisterKey.like(post, user), like, false, null, age, key)
                     .withReaction(likes.reactions().parseKind(json, like));
         }
 
-        /**
-         * Claims the line's idempotency key. Returns false if the line needs no write, because it repeats an earlier
-         * tap or is rejected.
-         */
-        private boolean claimKey(Line line) {
+        /** Claims the line's idempotency key, and adds the line unless it repeats another or is rejected. */
+        private void claimKey(Line line) {
             TapRequest tap = line.tap();
             IdempotencyKey key = tap.idempotencyKey().orElseThrow();
             Integer first = firstLines.putIfAbsent(new ClaimedKey(tap.user(), key, tap.fingerprint()), line.number());
             if (first != null) {
                 repeats.put(line, first);
-                return false;
+                return;
+            }
+            if (!usedKeys.add(Map.entry(tap.user(), key))) {
+                reject(line, IdempotencyKeys.keyReused("key"));
+                return;
             }
             Optional<Runnable> claim = likes.keys().tryClaim(tap);
             if (claim.isEmpty()) {
-                reject(line, TapStatus.REFUSED, "key: in use by a tap in flight or by another line");
-                return false;
+                reject(line, IdempotencyKeys.keyInFlight("key"));
+                return;
             }
             claims.add(claim.get());
-            Optional<IdempotencyRecord> idempotencyRecord = likes.keys().find(tap);
-            if (idempotencyRecord.isEmpty()) {
-                return true;
-            }
-            if (idempotencyRecord.get().fingerprint() != tap.fingerprint()) {
-                reject(line, TapStatus.REFUSED, "key: already used for another tap");
-            } else if (likes.executor().confirmsReplays()) {
-                lines.add(new Line(line.number(), tap, idempotencyRecord.get().outcome()));
+            Optional<IdempotencyRecord> original = likes.keys().find(tap);
+            if (original.isEmpty()) {
+                lines.add(line);
+            } else if (original.get().fingerprint() == tap.fingerprint()) {
+                lines.add(new Line(line.number(), tap, original.get().outcome()));
             } else {
-                accept(line, TapStatus.REPLAYED, idempotencyRecord.get().outcome(), Durability.NODE);
+                reject(line, IdempotencyKeys.keyReused("key"));
             }
-            return false;
+        }
+
+        /** Submits the lines from the oldest tap to the newest, except those that must wait for a predecessor. */
+        private void submitInOrder(long arrivalNanos) {
+            lines.sort(Comparator.comparingLong(line -> line.tap().age().tappedAt() - arrivalNanos));
+            List<Line> ready = new ArrayList<>();
+            for (Line line : lines) {
+                Queue<Line> waiting = successors.get(line.tap().key());
+                if (waiting != null) {
+                    waiting.add(line);
+                } else {
+                    ready.add(line);
+                    if (line.tap().age().micros() > 0) {
+                        successors.put(line.tap().key(), new ArrayDeque<>(1));
+                    }
+                }
+            }
+            ready.forEach(this::submit);
+        }
+
+        /** @param first may be {@code null} */
+        private void submit(Line first) {
+            Line line = first;
+            while (line != null
+                    && line.originalOutcome() != null
+                    && !likes.executor().confirmsReplays()) {
+                accept(line, TapStatus.REPLAYED, line.originalOutcome(), Durability.NODE);
+                line = successor(line, line.originalOutcome());
+            }
+            if (line != null) {
+                window.add(line, pending(line));
+            }
+        }
+
+        /** Returns the line that has been waiting for this one, or {@code null}. */
+        private Line successor(Line line, TapOutcome outcome) {
+            Queue<Line> waiting = successors.get(line.tap().key());
+            Line next = waiting == null ? null : waiting.poll();
+            return next == null
+                    ? null
+                    : new Line(next.number(), next.tap().after(line.tap(), outcome), next.originalOutcome());
         }
 
         private void submitMore() {
@@ -257,11 +309,13 @@ final class BatchRoute implements Route {
         private void onDurable(Line line, WriteResult result, Durability durability) {
             if (line.originalOutcome() != null) {
                 accept(line, TapStatus.REPLAYED, line.originalOutcome(), durability);
+                submit(successor(line, line.originalOutcome()));
             } else if (result.kind() == WriteResult.WriteResultKind.CLOCK_REFUSED) {
-                reject(line, TapStatus.REFUSED, WriteErrors.clockRefused().getMessage());
+                refuse(line, WriteErrors.clockRefused());
             } else {
                 TapOutcome outcome = line.tap().outcome(result, result.counterEntries());
                 accept(line, TapStatus.of(outcome.kind()), outcome, durability);
+                submit(successor(line, outcome));
             }
         }
 
@@ -282,28 +336,30 @@ final class BatchRoute implements Route {
             highestVersion = outcome.version().isAfter(highestVersion) ? outcome.version() : highestVersion;
         }
 
+        /** Also rejects the line's successors, because a retry of this line alone could override them. */
         private void refuse(Line line, ServiceException problem) {
             services.counters().sheds().count(problem.shed());
-            reject(
-                    line,
-                    TapCounters.TapStatus.of(problem),
-                    Problems.title(problem.code()) + ": " + problem.getMessage());
+            reject(line, problem);
+            Queue<Line> waiting = successors.remove(line.tap().key());
+            if (waiting != null) {
+                waiting.forEach(next -> reject(next, problem));
+            }
         }
 
-        private void reject(Line line, TapStatus status, String detail) {
-            count(line, status);
-            rejected.put(line.number(), detail);
+        private void reject(Line line, ServiceException problem) {
+            count(line, TapStatus.of(problem));
+            rejected.put(line.number(), problem);
         }
 
         private void respond() {
             responder.guard(() -> {
                 repeats.forEach((line, first) -> {
-                    String detail = rejected.get(first);
-                    if (detail == null) {
+                    ServiceException problem = rejected.get(first);
+                    if (problem == null) {
                         count(line, TapStatus.REPLAYED);
                         accepted++;
                     } else {
-                        reject(line, TapStatus.REFUSED, detail);
+                        reject(line, problem);
                     }
                 });
                 release();
@@ -323,7 +379,7 @@ final class BatchRoute implements Route {
                     accepted,
                     changed,
                     rejected.entrySet().stream()
-                            .map(line -> new RejectedLine(line.getKey(), line.getValue()))
+                            .map(line -> RejectedLine.of(line.getKey(), line.getValue()))
                             .toList(),
                     highestVersion.equals(Stamp.NEVER) ? Optional.empty() : Optional.of(highestVersion.toString()),
                     (accepted == 0 ? Durability.NODE : weakestDurability).label());
@@ -334,5 +390,13 @@ final class BatchRoute implements Route {
     private record BatchResponse(
             int accepted, int changed, List<RejectedLine> rejected, Optional<String> version, String durability) {}
 
-    private record RejectedLine(int line, String detail) {}
+    private record RejectedLine(int line, String type, int status, String detail) {
+        static RejectedLine of(int line, ServiceException problem) {
+            return new RejectedLine(
+                    line,
+                    "/problems/" + Problems.slug(problem.code()),
+                    Problems.status(problem.code()).code(),
+                    problem.getMessage());
+        }
+    }
 }

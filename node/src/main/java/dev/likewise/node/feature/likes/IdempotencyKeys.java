@@ -133,7 +133,7 @@ public final class IdempotencyKeys {
                 ErrorCode.IDEMPOTENCY_KEY_REUSED, name, name + ": already used for another request");
     }
 
-    private static ServiceException keyInFlight(String name) {
+    static ServiceException keyInFlight(String name) {
         return ServiceException.field(ErrorCode.TAP_IN_FLIGHT, name, name + ": a tap with this key is still in flight")
                 .retryAfter(1);
     }

@@ -5,6 +5,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.http.server.JsonFields;
 import java.time.Clock;
+import java.util.function.Supplier;
 
 /** Validates the age that a client reports for a delayed tap, for example one that it queued while offline. */
 public final class TapAges {
@@ -20,10 +21,22 @@ public final class TapAges {
 
     private final ServerView view;
     private final Clock clock;
+    private final Supplier<Age> present;
 
     TapAges(ServerView view, Clock clock) {
+        this(view, clock, Age::now);
+    }
+
+    private TapAges(ServerView view, Clock clock, Supplier<Age> present) {
         this.view = view;
         this.clock = clock;
+        this.present = present;
+    }
+
+    /** Returns a copy whose clocks stand still, so that equal times result in equal ages. */
+    TapAges frozen() {
+        Age now = Age.now();
+        return new TapAges(view, Clock.fixed(clock.instant(), clock.getZone()), () -> now);
     }
 
     /**
@@ -41,7 +54,7 @@ public final class TapAges {
 
     /** Returns the age of a tap that states its time. Such an age already includes network and socket delays. */
     Age ageByTime(String name, long tappedAt, long ageMillis, Age arrival) {
-        Age now = Age.now();
+        Age now = present.get();
         long limit = view.tapAgeLimitMillis();
         long elapsed = clock.millis() - tappedAt;
         if (tappedAt < 0 || elapsed > limit) {

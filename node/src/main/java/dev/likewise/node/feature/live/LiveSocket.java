@@ -32,8 +32,10 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Sink;
 import dev.likewise.node.http.server.WebSocket;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
+import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +79,10 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     private final Set<String> defaultExtras;
 
     private final KeyedLock<String> posts = new KeyedLock<>();
+
+    /** The order of the taps of each post that has any in flight. */
+    private final Map<String, TapOrder> orders = new HashMap<>();
+
     private WebSocket socket;
     private LiveClient client;
     private Session session = Session.EMPTY;
@@ -326,14 +332,21 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         int reaction = likes.reactions().parseKind(message, like);
         tapsInFlight++;
         updateReading();
+        TapOrder order = orders.computeIfAbsent(post, unused -> new TapOrder());
+        order.inFlight++;
         posts.acquire(post, done -> {
-            SocketCallback callback = new SocketCallback(id, like, done);
+            SocketCallback callback = new SocketCallback(id, like, order, () -> {
+                if (--order.inFlight == 0) {
+                    orders.remove(post);
+                }
+                done.run();
+            });
             callback.guard(() -> {
                 Optional<IdempotencyKey> key = Optional.of(IdempotencyKeys.parse(callback.keyName(), id));
                 TapRequest tap = new TapRequest(
                                 RegisterKey.like(post, user), like, false, session.tapOn(post), age, key)
                         .withReaction(reaction);
-                likes.taps().submit(request, tap, callback);
+                likes.taps().submit(request, order.begin(tap), callback);
             });
         });
     }
@@ -416,18 +429,46 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         client.end();
     }
 
+    /** Makes each queued tap of a post override those before it, unless it states that it is older. */
+    private static final class TapOrder {
+        /** Ages and clocks are rounded to milliseconds. */
+        private static final long TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+        private int inFlight;
+        private TapRequest current;
+        private TapRequest newest;
+        private TapOutcome outcomeOfNewest;
+
+        TapRequest begin(TapRequest tap) {
+            current = newest == null || isOlder(tap) ? tap : tap.after(newest, outcomeOfNewest);
+            return current;
+        }
+
+        void completed(TapOutcome outcome) {
+            if (newest == null || !isOlder(current)) {
+                newest = current;
+                outcomeOfNewest = outcome;
+            }
+        }
+
+        private boolean isOlder(TapRequest tap) {
+            return newest.age().tappedAt() - tap.age().tappedAt() > TOLERANCE_NANOS;
+        }
+    }
+
     /** Responds to one tap with an ack or an error, on the event loop. */
     private final class SocketCallback implements TapCallback {
 
         private final String id;
         private final boolean like;
+        private final TapOrder order;
         private final Runnable done;
 
         /** @param done releases the post for the socket's next tap */
-        SocketCallback(String id, boolean like, Runnable done) {
-
+        SocketCallback(String id, boolean like, TapOrder order, Runnable done) {
             this.id = id;
             this.like = like;
+            this.order = order;
             this.done = done;
         }
 
@@ -450,6 +491,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         public void complete(TapResponse response) {
             executor().execute(() -> {
                 likes.counters().count(Via.SOCKET, like, response.status());
+                order.completed(response.outcome());
                 session = response.addTo(session);
                 sendBatched(SocketMessages.ack(id, response, likes.reactions(), SessionToken.encode(user(), session)));
                 finish();

@@ -19,7 +19,7 @@ public final class Admin {
      * @param behind the regions whose writes are late
      * @param durability what a write can expect now
      */
-    public record Status(
+    public record NodeStatus(
             String cluster,
             Optional<String> cell,
             String region,
@@ -34,7 +34,7 @@ public final class Admin {
             List<String> behind,
             Durability durability) {
         /** Copies the lists. */
-        public Status {
+        public NodeStatus {
             reasons = List.copyOf(reasons);
             warnings = List.copyOf(warnings);
             behind = List.copyOf(behind);

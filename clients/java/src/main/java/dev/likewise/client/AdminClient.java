@@ -10,11 +10,11 @@ import dev.likewise.client.Admin.ErasureTraces;
 import dev.likewise.client.Admin.Health;
 import dev.likewise.client.Admin.LinkFault;
 import dev.likewise.client.Admin.Member;
+import dev.likewise.client.Admin.NodeStatus;
 import dev.likewise.client.Admin.Peer;
 import dev.likewise.client.Admin.Retirement;
 import dev.likewise.client.Admin.Review;
 import dev.likewise.client.Admin.Split;
-import dev.likewise.client.Admin.Status;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -49,7 +49,7 @@ public final class AdminClient implements AutoCloseable {
     final Duration timeout;
     private final Optional<Supplier<String>> token;
 
-    private AdminClient(Builder builder) {
+    private AdminClient(AdminBuilder builder) {
         url = builder.url;
         timeout = builder.timeout;
         token = builder.token;
@@ -61,20 +61,20 @@ public final class AdminClient implements AutoCloseable {
      *
      * @throws IllegalArgumentException if it is not an HTTP or HTTPS URL
      */
-    public static Builder builder(String url) {
-        return new Builder(Endpoint.parse(url)
+    public static AdminBuilder builder(String url) {
+        return new AdminBuilder(Endpoint.parse(url)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "url: " + url + " (expected: a URL such as http://127.0.0.1:7080)")));
     }
 
     /** Returns the node's identity and readiness. */
-    public Status status() {
+    public NodeStatus status() {
         return await(statusAsync());
     }
 
     /** The asynchronous form of {@link #status}. */
-    public CompletableFuture<Status> statusAsync() {
-        return send(url, get("status"), Status.class);
+    public CompletableFuture<NodeStatus> statusAsync() {
+        return send(url, get("status"), NodeStatus.class);
     }
 
     /** Returns the health of the node's cluster, or of its cell if there are several. */
@@ -124,7 +124,7 @@ public final class AdminClient implements AutoCloseable {
      *
      * @return the erasure proofs in the given order, users first
      * @throws UnavailableException if a cell is unreachable, in which case nothing was erased
-     * @throws OutcomeUnknownException if the erasure has begun, but was not confirmed within {@link Builder#timeout},
+     * @throws OutcomeUnknownException if the erasure has begun, but was not confirmed within {@link AdminBuilder#timeout},
      *     for example because a region is down or a cell has split
      */
     public List<String> erase(List<String> users, List<String> posts) {
@@ -313,30 +313,30 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /** The settings of an admin client. Not thread-safe. */
-    public static final class Builder {
+    public static final class AdminBuilder {
         private final URI url;
         private Optional<Supplier<String>> token = Optional.empty();
         private Optional<HttpClient> httpClient = Optional.empty();
         private Duration timeout = Duration.ofMinutes(1);
 
-        private Builder(URI url) {
+        private AdminBuilder(URI url) {
             this.url = url;
         }
 
         /** Sets the source of the token in the node's {@code admin-token-file}. It is called for each request. */
-        public Builder token(Supplier<String> source) {
+        public AdminBuilder token(Supplier<String> source) {
             token = Optional.of(source);
             return this;
         }
 
         /** Sets how long to wait for a response, and for an erasure to complete. The default is one minute. */
-        public Builder timeout(Duration duration) {
+        public AdminBuilder timeout(Duration duration) {
             timeout = Likewise.Builder.checkTimeout("timeout", duration);
             return this;
         }
 
         /** Sets the HTTP client, for example to configure TLS. {@link AdminClient#close} does not close it. */
-        public Builder httpClient(HttpClient client) {
+        public AdminBuilder httpClient(HttpClient client) {
             httpClient = Optional.of(client);
             return this;
         }

@@ -113,7 +113,7 @@ final class Erasure {
     }
 
     private String replicaAt(URI url) {
-        return call(url, AdminClient.get("status"), Admin.Status.class).replica();
+        return call(url, AdminClient.get("status"), Admin.NodeStatus.class).replica();
     }
 
     private Progress submit(Target target, boolean dryRun) {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -127,12 +128,12 @@ class DelayedTapOrderTest {
     void socketAppliesEveryQueuedTap() {
         // Of several users, some have the other sibling as their home node.
         for (int user = 0; user < 6; user++) {
-            StringBuffer received = new StringBuffer();
+            List<String> received = new CopyOnWriteArrayList<>();
             WebSocket socket = HTTP.newWebSocketBuilder()
                     .buildAsync(URI.create("ws://" + address + "/v1/live?user=u" + user), new WebSocket.Listener() {
                         @Override
                         public CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
-                            received.append(text);
+                            received.add(text.toString());
                             return WebSocket.Listener.super.onText(from, text, last);
                         }
                     })
@@ -144,10 +145,10 @@ class DelayedTapOrderTest {
                                 true)
                         .join();
             }
-            await().until(() -> received.indexOf("\"k199\"") >= 0);
+            await().until(() -> String.join("", received).contains("\"k199\""));
             socket.abort();
 
-            assertThat(Stream.of("\"superseded\":true", "\"error\"")).noneMatch(received.toString()::contains);
+            assertThat(Stream.of("\"superseded\":true", "\"error\"")).noneMatch(String.join("", received)::contains);
         }
         assertThat(count("p")).isZero();
     }

@@ -64,7 +64,6 @@
     <dependency>
       <groupId>dev.likewise</groupId>
       <artifactId>likewise-client</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
@@ -89,8 +88,9 @@
     </dependency>
     <!-- Runs regions in containers. They are found and removed even if a test is killed. -->
     <dependency>
-      <groupId>org.testcontainers</groupId>
-      <artifactId>testcontainers</artifactId>
+      <groupId>dev.likewise</groupId>
+      <artifactId>likewise-testcontainers</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

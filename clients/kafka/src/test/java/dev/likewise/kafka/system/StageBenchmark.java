@@ -40,7 +40,8 @@ public final class StageBenchmark {
         "session.timeout.ms=900000",
         "max.poll.interval.ms=900000",
         "transaction.timeout.ms=900000",
-        "request.timeout.ms=110000"
+        "request.timeout.ms=110000",
+        "default.api.timeout.ms=110000"
     };
 
     private final Deployment deployment;

@@ -291,8 +291,8 @@ public final class NodeClient implements AutoCloseable {
      * @param notBefore a cursor for {@link #changes}
      */
     public ChangesResponse exportNotBefore(CallerIdentity who, String notBefore, boolean everything) {
-        HttpCall call = withCursor(who, "export", "not_before", notBefore);
-        return caller.sendForText(call.withQuery("of", everything ? "everything" : "likes"), ChangesResponse::of);
+        HttpCall call = withCursor(who, "export", everything ? "everything" : "likes", "not_before", notBefore);
+        return caller.sendForText(call, ChangesResponse::of);
     }
 
     /**
@@ -306,15 +306,14 @@ public final class NodeClient implements AutoCloseable {
     }
 
     private static HttpCall ofCluster(CallerIdentity who, String route, String of, Optional<String> after) {
-        return after.map(cursor -> withCursor(who, route, "after", cursor))
-                .orElseGet(() -> who.call("GET", "v1", route))
-                .withQuery("of", of);
+        return after.map(cursor -> withCursor(who, route, of, "after", cursor))
+                .orElseGet(() -> who.call("GET", "v1", route).withQuery("of", of));
     }
 
-    private static HttpCall withCursor(CallerIdentity who, String route, String name, String cursor) {
+    private static HttpCall withCursor(CallerIdentity who, String route, String of, String name, String cursor) {
         return cursor.length() > QUERY_CURSOR_MAX
-                ? who.call("POST", "v1", route).withJson(JsonText.of(Map.of(name, cursor)))
-                : who.call("GET", "v1", route).withQuery(name, cursor);
+                ? who.call("POST", "v1", route).withQuery("of", of).withJson(JsonText.of(Map.of(name, cursor)))
+                : who.call("GET", "v1", route).withQuery("of", of).withQuery(name, cursor);
     }
 
     private static String cursor(RawResponse response) {

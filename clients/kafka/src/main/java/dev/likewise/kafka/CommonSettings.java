@@ -4,7 +4,6 @@ import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
-import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigException;
 
 /** The settings that must be the same for the connector and the Streams application. */
@@ -30,7 +29,7 @@ public abstract class CommonSettings extends AbstractConfig {
         return new ConfigDef()
                 .define(
                         PREFIX,
-                        Type.STRING,
+                        ConfigDef.Type.STRING,
                         "likes",
                         (name, value) -> {
                             if (value == null || !value.toString().matches("[A-Za-z0-9._-]{1,100}")) {
@@ -42,7 +41,7 @@ public abstract class CommonSettings extends AbstractConfig {
                         "The first part of the name of each topic.")
                 .define(
                         PARTITIONS,
-                        Type.INT,
+                        ConfigDef.Type.INT,
                         12,
                         ConfigDef.Range.between(1, 1024),
                         Importance.MEDIUM,

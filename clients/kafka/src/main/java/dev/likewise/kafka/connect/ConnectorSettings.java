@@ -11,7 +11,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
-import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigException;
 
 /** The settings of the connector and its tasks. */
@@ -34,22 +33,27 @@ final class ConnectorSettings extends CommonSettings {
     static ConfigDef definition() {
         return common().define(
                         URLS,
-                        Type.LIST,
+                        ConfigDef.Type.LIST,
                         ConfigDef.NO_DEFAULT_VALUE,
                         ConnectorSettings::checkUrls,
                         Importance.HIGH,
                         "The URLs of nodes, or of gateways if there are cells. The nearest working region is used.")
-                .define(TOKEN, Type.PASSWORD, null, Importance.HIGH, "A token with the scope events:everything.")
+                .define(
+                        TOKEN,
+                        ConfigDef.Type.PASSWORD,
+                        null,
+                        Importance.HIGH,
+                        "A token with the scope events:everything.")
                 .define(
                         SLICES,
-                        Type.INT,
+                        ConfigDef.Type.INT,
                         4,
                         ConfigDef.Range.between(1, ShardPlacement.MAX_SHARDS),
                         Importance.LOW,
                         "How many tasks can share a cell. Delete the offsets when you change it.")
                 .define(
                         INCLUDE,
-                        Type.LIST,
+                        ConfigDef.Type.LIST,
                         List.of(RELATIONS, COMMENTS),
                         ConfigDef.ValidList.in(RELATIONS, COMMENTS),
                         Importance.MEDIUM,

@@ -12,7 +12,6 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.kafka.FeedPartition;
 import dev.likewise.kafka.FeedRecord;
-import dev.likewise.kafka.FeedRecord.Type;
 import dev.likewise.kafka.Json;
 import dev.likewise.kafka.Register;
 import dev.likewise.kafka.Topic;
@@ -84,9 +83,10 @@ final class FeedReader {
     /**
      * Returns the records of the next page if it has arrived.
      *
+     * @param onResponse is called on another thread when the next call has something to process
      * @throws ConnectException if the cluster refuses the request, and repeating it cannot help
      */
-    List<SourceRecord> poll() {
+    List<SourceRecord> poll(Runnable onResponse) {
         List<SourceRecord> records = List.of();
         if (request != null && request.isDone()) {
             try {
@@ -108,6 +108,7 @@ final class FeedReader {
                 case EXPORTING -> feed.continueExportAsync(offset.exportCursor());
                 case FOLLOWING -> feed.changesAsync(offset.cursor());
             };
+            request.whenComplete((page, failure) -> onResponse.run());
         }
         return records;
     }
@@ -152,7 +153,7 @@ final class FeedReader {
                         Utils.toPositive(Utils.murmur2(key)) % topicPartitions,
                         key,
                         new FeedRecord(
-                                isExport ? Type.EXPORTED : Type.CHANGED,
+                                isExport ? FeedRecord.Type.EXPORTED : FeedRecord.Type.CHANGED,
                                 next.export(),
                                 topicPartitions,
                                 register,
@@ -175,7 +176,7 @@ final class FeedReader {
             records.add(new Addressed(
                     heartbeatPartition,
                     null,
-                    new FeedRecord(Type.HEARTBEAT, next.export(), topicPartitions, null, null)));
+                    new FeedRecord(FeedRecord.Type.HEARTBEAT, next.export(), topicPartitions, null, null)));
         }
         return advance(records, next);
     }
@@ -188,7 +189,7 @@ final class FeedReader {
             return List.of();
         }
         LOG.info("The export of {} is complete", partition);
-        FeedRecord end = new FeedRecord(Type.EXPORT_END, export, topicPartitions, null, partition);
+        FeedRecord end = new FeedRecord(FeedRecord.Type.EXPORT_END, export, topicPartitions, null, partition);
         return IntStream.range(0, topicPartitions)
                 .mapToObj(number -> new Addressed(number, null, end))
                 .toList();

@@ -8,6 +8,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.metrics.Gauge;
 import org.apache.kafka.common.metrics.PluginMetrics;
@@ -24,6 +27,9 @@ public final class LikewiseSourceTask extends SourceTask {
 
     /** A poll is one transaction, which must not time out however many partitions a task has. */
     private static final int RECORDS_PER_POLL = 20_000;
+
+    /** Wakes an idle poll when a response has arrived. */
+    private final BlockingQueue<Boolean> responses = new ArrayBlockingQueue<>(1);
 
     private List<FeedReader> readers = List.of();
     private Likewise client;
@@ -67,10 +73,10 @@ public final class LikewiseSourceTask extends SourceTask {
         List<SourceRecord> records = new ArrayList<>();
         for (int i = 0; i < readers.size() && records.size() < RECORDS_PER_POLL; i++) {
             turn = (turn + 1) % readers.size();
-            records.addAll(readers.get(turn).poll());
+            records.addAll(readers.get(turn).poll(() -> responses.offer(true)));
         }
         if (records.isEmpty()) {
-            Thread.sleep(IDLE_MILLIS);
+            responses.poll(IDLE_MILLIS, TimeUnit.MILLISECONDS);
             return null;
         }
         return records;

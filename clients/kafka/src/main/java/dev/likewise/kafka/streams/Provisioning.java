@@ -2,6 +2,7 @@ package dev.likewise.kafka.streams;
 
 import dev.likewise.kafka.CommonSettings;
 import dev.likewise.kafka.Topic;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.connect.util.RetryUtil;
 import org.apache.kafka.streams.StreamsConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +39,8 @@ import org.slf4j.LoggerFactory;
 /** Creates the topics, and rejects a Kafka cluster on which the application would hang or lose data. */
 final class Provisioning {
     private static final Logger LOG = LoggerFactory.getLogger(Provisioning.class);
-    private static final int METADATA_ATTEMPTS = 100;
+    private static final Duration METADATA_TIMEOUT = Duration.ofSeconds(30);
+    private static final int METADATA_BACKOFF_MILLIS = 300;
 
     /** The broker settings that must not exceed the number of brokers, with the internal topic of each. */
     private static final SortedMap<String, String> REPLICATION = new TreeMap<>(Map.of(
@@ -207,14 +209,17 @@ final class Provisioning {
 
     /** Repeats a request while the broker has not learned of a new topic yet. */
     private static <T> T onceKnown(Supplier<Future<T>> request) throws InterruptedException {
-        for (int attempt = 1; attempt < METADATA_ATTEMPTS; attempt++) {
-            try {
-                return await(request.get());
-            } catch (UnknownTopicOrPartitionException e) {
-                Thread.sleep(300);
-            }
+        try {
+            return RetryUtil.retryUntilTimeout(
+                    () -> await(request.get()),
+                    () -> "read the metadata of the topics",
+                    METADATA_TIMEOUT,
+                    METADATA_BACKOFF_MILLIS);
+        } catch (RuntimeException | InterruptedException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new KafkaException(e);
         }
-        return await(request.get());
     }
 
     private static <T> T await(Future<T> response) throws InterruptedException {

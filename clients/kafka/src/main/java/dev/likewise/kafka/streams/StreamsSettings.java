@@ -14,7 +14,6 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
-import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.streams.StreamsConfig;
@@ -41,20 +40,33 @@ public final class StreamsSettings extends CommonSettings {
     }
 
     public static ConfigDef definition() {
-        return common().define(NOTIFY, Type.BOOLEAN, false, Importance.MEDIUM, "Whether to write notifications.")
-                .define(HOLD, Type.INT, 10_000, Range.between(0, HOUR), Importance.LOW, "As notify --hold.")
-                .define(UPDATE_AFTER, Type.INT, 60_000, Range.between(1, HOUR), Importance.LOW, "As --update-after.")
+        return common().define(
+                        NOTIFY, ConfigDef.Type.BOOLEAN, false, Importance.MEDIUM, "Whether to write notifications.")
+                .define(HOLD, ConfigDef.Type.INT, 10_000, Range.between(0, HOUR), Importance.LOW, "As notify --hold.")
+                .define(
+                        UPDATE_AFTER,
+                        ConfigDef.Type.INT,
+                        60_000,
+                        Range.between(1, HOUR),
+                        Importance.LOW,
+                        "As --update-after.")
                 .define(
                         AGE_MAX,
-                        Type.INT,
+                        ConfigDef.Type.INT,
                         24 * HOUR,
                         Range.between(60_000, 168 * HOUR),
                         Importance.LOW,
                         "As --age-max.")
-                .define(LIMIT, Type.INT, 20, Range.between(2, 1_000), Importance.LOW, "As --limit.")
-                .define(SUMS_ABOVE, Type.INT, 1_000, Range.atLeast(1), Importance.LOW, "As --sums-above.")
-                .define(FIRST_MILESTONE, Type.INT, 1_000, Range.atLeast(2), Importance.LOW, "As --first-milestone.")
-                .define(OFF_FILE, Type.STRING, null, Importance.LOW, "As --off-file.");
+                .define(LIMIT, ConfigDef.Type.INT, 20, Range.between(2, 1_000), Importance.LOW, "As --limit.")
+                .define(SUMS_ABOVE, ConfigDef.Type.INT, 1_000, Range.atLeast(1), Importance.LOW, "As --sums-above.")
+                .define(
+                        FIRST_MILESTONE,
+                        ConfigDef.Type.INT,
+                        1_000,
+                        Range.atLeast(2),
+                        Importance.LOW,
+                        "As --first-milestone.")
+                .define(OFF_FILE, ConfigDef.Type.STRING, null, Importance.LOW, "As --off-file.");
     }
 
     /** Returns the settings of Kafka Streams, with our defaults. */

@@ -12,7 +12,6 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.kafka.FeedPartition;
 import dev.likewise.kafka.FeedRecord;
-import dev.likewise.kafka.FeedRecord.Type;
 import dev.likewise.kafka.Json;
 import dev.likewise.kafka.Readers;
 import dev.likewise.kafka.Register;
@@ -122,7 +121,7 @@ class LikesTopologyTest {
                 0);
     }
 
-    private void send(Type type, Register... registers) {
+    private void send(FeedRecord.Type type, Register... registers) {
         Stream.of(registers)
                 .forEach(register -> input.pipeInput(
                         register.id(),
@@ -131,8 +130,9 @@ class LikesTopologyTest {
 
     private void export(String id, FeedPartition covered, Register... registers) {
         export = id;
-        send(Type.EXPORTED, registers);
-        input.pipeInput(Json.write(new FeedRecord(Type.EXPORT_END, export, settings.partitions(), null, covered)));
+        send(FeedRecord.Type.EXPORTED, registers);
+        input.pipeInput(
+                Json.write(new FeedRecord(FeedRecord.Type.EXPORT_END, export, settings.partitions(), null, covered)));
     }
 
     private void settle() {
@@ -144,7 +144,7 @@ class LikesTopologyTest {
     @Test
     void onlyRealTransitionsAreEvents() {
         send(
-                Type.CHANGED,
+                FeedRecord.Type.CHANGED,
                 like("p", "ann", 1),
                 like("p", "ann", 1),
                 like("p", "ann", 2),
@@ -166,7 +166,7 @@ class LikesTopologyTest {
     @Test
     void exportRetractsLostWritesOfItsOwnPartition() {
         send(
-                Type.CHANGED,
+                FeedRecord.Type.CHANGED,
                 like("p", "lost", 1),
                 like("p", "revived", 3).removed(),
                 like("p", "late", 5),
@@ -174,7 +174,7 @@ class LikesTopologyTest {
 
         export("second", new FeedPartition(UserRange.ALL, new ShardSlice(0, 2)), like("p", "revived", 2));
         // An older like from another region arrives before the sweep has removed the lost one.
-        send(Type.CHANGED, like("p", "late", 4));
+        send(FeedRecord.Type.CHANGED, like("p", "late", 4));
         settle();
 
         readers.assertLikes(Set.of("p revived", "p late", "q other"));
@@ -191,7 +191,7 @@ class LikesTopologyTest {
                 register(Relation.AUTHOR, "p", "first", 1, 3),
                 register(Relation.AUTHOR, "p", "second", 1, 4));
         all.forEach(register -> {
-            send(Type.CHANGED, register);
+            send(FeedRecord.Type.CHANGED, register);
             settle();
         });
         assertThat(readers.counts(Topic.HOURLY, "hour"))
@@ -199,7 +199,8 @@ class LikesTopologyTest {
         assertThat(readers.counts(Topic.AUTHORS, "author")).isEqualTo(Map.of("second", 12L));
         assertThat(readers.table(Topic.STATE)).containsKeys("{\"post\":\"p\"}", "{\"post\":\"p\",\"user\":\"ann\"}");
 
-        all.forEach(old -> send(Type.CHANGED, register(Relation.of(old.relation()), "p", old.element(), 0, 50)));
+        all.forEach(
+                old -> send(FeedRecord.Type.CHANGED, register(Relation.of(old.relation()), "p", old.element(), 0, 50)));
         driver.advanceWallClockTime(MergeStage.TOMBSTONE_RETENTION.minusHours(25));
         assertThat(Stage.take(driver.getKeyValueStore("registers").all(), 10)).hasSize(5);
         driver.advanceWallClockTime(Duration.ofHours(26));
@@ -215,7 +216,7 @@ class LikesTopologyTest {
 
     @Test
     void oldLikeDoesNotKeepTheIdOfThePostsAuthor() {
-        send(Type.CHANGED, like("p", "ann", 0));
+        send(FeedRecord.Type.CHANGED, like("p", "ann", 0));
 
         driver.advanceWallClockTime(MergeStage.TOMBSTONE_RETENTION.plusHours(1));
 
@@ -227,7 +228,7 @@ class LikesTopologyTest {
     @Test
     void commentsMergeByRankAndRelationsHaveTheirOwnTopics() {
         send(
-                Type.CHANGED,
+                FeedRecord.Type.CHANGED,
                 comment(new Comment(Comment.CommentStatus.VISIBLE, "ann", "Hi"), 1, 1),
                 comment(new Comment(Comment.CommentStatus.FILTERED, "ann", "Hi"), 9, 2),
                 comment(new Comment(Comment.CommentStatus.VISIBLE, "ann", "A concurrent edit"), 2, 3),
@@ -247,7 +248,7 @@ class LikesTopologyTest {
     @Test
     void notificationsOmitOldCancelledAndBlockedLikes() {
         send(
-                Type.CHANGED,
+                FeedRecord.Type.CHANGED,
                 register(Relation.AUTHOR, "p", "writer", 1, 0),
                 register(Relation.BLOCKS, "writer", "troll", 1, 0),
                 like("p", "old", -5),
@@ -270,7 +271,8 @@ class LikesTopologyTest {
     @Test
     void malformedRecordsBecomeDeadLetters() {
         String valid = new String(
-                Json.write(new FeedRecord(Type.CHANGED, export, settings.partitions(), like("p", "bad", 1), null)),
+                Json.write(new FeedRecord(
+                        FeedRecord.Type.CHANGED, export, settings.partitions(), like("p", "bad", 1), null)),
                 UTF_8);
         List<String> malformed = List.of(
                 "",
@@ -301,7 +303,7 @@ class LikesTopologyTest {
     @Test
     void hotPostIsCombinedAndSweptInSteps() {
         int likes = MergeStage.SWEEP_ROWS + 10;
-        IntStream.range(0, likes).forEach(user -> send(Type.CHANGED, like("hot", "u" + user, -5)));
+        IntStream.range(0, likes).forEach(user -> send(FeedRecord.Type.CHANGED, like("hot", "u" + user, -5)));
         settle();
         assertThat(readers.fields(Topic.COUNTS, "count")).containsExactly("1", "" + likes);
 
@@ -338,7 +340,7 @@ class LikesTopologyTest {
                     .orElseThrow();
             export = exports.getOrDefault(partition, partition.toString());
             log.add(write);
-            send(Type.CHANGED, write);
+            send(FeedRecord.Type.CHANGED, write);
             switch (random.nextInt(10)) {
                 case 0, 1 -> {
                     log.removeIf(each -> partition.contains(each) && random.nextBoolean());
@@ -359,7 +361,7 @@ class LikesTopologyTest {
                                     .toArray(Register[]::new));
                     export = resumed;
                     send(
-                            Type.CHANGED,
+                            FeedRecord.Type.CHANGED,
                             log.subList(log.size() / 2, log.size()).stream()
                                     .filter(partition::contains)
                                     .toArray(Register[]::new));

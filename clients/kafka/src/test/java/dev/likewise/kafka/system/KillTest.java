@@ -134,7 +134,8 @@ class KillTest {
             }
             Victim victim = deck.remove(0);
             System.out.println(Instant.now() + " kill " + kill + ": " + victim);
-            Thread.sleep(random.nextInt(2_000));
+            // This randomizes the moment of the kill, and waits for nothing.
+            LockSupport.parkNanos(Duration.ofMillis(random.nextInt(2_000)).toNanos());
             kill(victim);
             // Some kills come while the others are still recovering.
             if (random.nextInt(3) > 0) {

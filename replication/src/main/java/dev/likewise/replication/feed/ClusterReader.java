@@ -238,7 +238,13 @@ public final class ClusterReader {
      * @throws GoneException if a disk rollback has erased writes that the consumer may have read earlier
      */
     public ClusterPosition checkpoint(ClusterPosition next) {
-        return new ClusterPosition(next.open(), next.closed(), next.closedDigest(), verifier.update(next.marks()));
+        return checkpoint(next, ShardSlice.ALL);
+    }
+
+    /** Like {@link #checkpoint(ClusterPosition)}, for a consumer of some shards. */
+    public ClusterPosition checkpoint(ClusterPosition next, ShardSlice slice) {
+        return new ClusterPosition(
+                next.open(), next.closed(), next.closedDigest(), verifier.update(next.marks(), slice));
     }
 
     /** Whether a consumer at this position may have read writes that this node has not received. */

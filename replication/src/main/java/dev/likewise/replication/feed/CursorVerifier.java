@@ -3,6 +3,7 @@ package dev.likewise.replication.feed;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.ShardSlice;
 import dev.likewise.replication.feed.ClusterPosition.OriginPosition;
 import dev.likewise.replication.feed.ClusterReader.GoneException;
 import dev.likewise.replication.feed.HighWaterMarks.Mark;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Compares a cursor with the logs of this node, to detect that its consumer has read writes that no longer exist (ADR
@@ -93,9 +95,10 @@ final class CursorVerifier {
      * Marks the current ends of this node's logs, and clears the marks of deltas that it has, because it would itself
      * reveal a rollback of their origin.
      *
+     * @param slice the shards that the consumer reads. A mark in another log would expire when that log is trimmed.
      * @throws GoneException if a marked delta is lost
      */
-    HighWaterMarks update(HighWaterMarks marks) {
+    HighWaterMarks update(HighWaterMarks marks, ShardSlice slice) {
         SortedMap<Long, Mark> updated = new TreeMap<>(marks.byOrigin());
         boolean expired = marks.expired();
         for (ReplicaId origin : markedOrigins(marks)) {
@@ -106,7 +109,7 @@ final class CursorVerifier {
             expired |= verdicts.contains(Verdict.TRIMMED);
             updated.computeIfPresent(ClusterPosition.hash(origin), (hash, mark) -> notReceived(mark, verdicts));
         }
-        Mark own = ownMark();
+        Mark own = ownMark(slice);
         // While the logs are idle the old time remains valid, so that the cursor does not change.
         Mark old = marks.byOrigin().get(ClusterPosition.hash(self));
         updated.put(ClusterPosition.hash(self), old != null && old.ends().equals(own.ends()) ? old : own);
@@ -115,11 +118,15 @@ final class CursorVerifier {
     }
 
     /** Reads the store instead of the views, because registers and counts can be ahead of the views. */
-    private Mark ownMark() {
+    private Mark ownMark(ShardSlice slice) {
         List<ShardState> states = shards.stream().map(ShardReader::state).toList();
         return new Mark(
                 Collections.max(states.stream().map(ShardState::clock).toList()),
-                states.stream().map(state -> state.applied().of(self)).toList());
+                IntStream.range(0, states.size())
+                        .mapToObj(shard -> slice.contains(shard)
+                                ? states.get(shard).applied().of(self)
+                                : LogPosition.START)
+                        .toList());
     }
 
     private static Mark notReceived(Mark mark, List<Verdict> verdicts) {

@@ -232,7 +232,7 @@ final class FeedMirror {
 
     /** A real consumer keeps only the bytes of its cursor. */
     private ClusterPosition checkpoint(ClusterReader reader, ClusterPosition next) {
-        byte[] cursor = world.mutation.checkpoint(reader, next).toBytes();
+        byte[] cursor = world.mutation.checkpoint(reader, next, slice).toBytes();
         return ClusterPosition.readFrom(ByteBuffer.wrap(cursor), world.shards());
     }
 

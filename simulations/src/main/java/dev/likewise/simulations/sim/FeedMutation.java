@@ -98,7 +98,7 @@ enum FeedMutation implements Mutation {
     /** A cursor records only where to resume, although exports and counts include later writes. */
     FEED_WITHOUT_MARKS(Detector.scenario("export-includes-rolled-back-write")) {
         @Override
-        public ClusterPosition checkpoint(ClusterReader reader, ClusterPosition next) {
+        public ClusterPosition checkpoint(ClusterReader reader, ClusterPosition next, ShardSlice slice) {
             return next;
         }
     },
@@ -119,9 +119,9 @@ enum FeedMutation implements Mutation {
     /** A node discards a mark whose deltas it has trimmed, as if it had verified it. */
     FEED_TRUSTS_TRIMMED_MARK(Detector.scenario("rolled-back-log-trimmed-during-export")) {
         @Override
-        public ClusterPosition checkpoint(ClusterReader reader, ClusterPosition next) {
+        public ClusterPosition checkpoint(ClusterReader reader, ClusterPosition next, ShardSlice slice) {
             HighWaterMarks marks =
-                    new HighWaterMarks(reader.checkpoint(next).marks().byOrigin(), false);
+                    new HighWaterMarks(reader.checkpoint(next, slice).marks().byOrigin(), false);
             return new ClusterPosition(next.open(), next.closed(), next.closedDigest(), marks);
         }
     },

@@ -168,8 +168,8 @@ interface Mutation {
     }
 
     /** Returns the cursor that a node gives to a consumer that resumes at {@code next}. */
-    default ClusterPosition checkpoint(ClusterReader reader, ClusterPosition next) {
-        return reader.checkpoint(next);
+    default ClusterPosition checkpoint(ClusterReader reader, ClusterPosition next, ShardSlice slice) {
+        return reader.checkpoint(next, slice);
     }
 
     /** Returns the member table that consumers of the change feed see. */

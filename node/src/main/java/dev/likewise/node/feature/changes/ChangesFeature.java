@@ -393,7 +393,8 @@ public final class ChangesFeature implements Feature {
 
     /** Encodes a cursor of the change feed. Must be called after the rest of the response has been read. */
     private String cursor(ClusterReader reader, ShardSlice slice, ClusterPosition next) {
-        return cursors.encode(feedName(CHANGES, slice), reader.checkpoint(next).toBytes());
+        return cursors.encode(
+                feedName(CHANGES, slice), reader.checkpoint(next, slice).toBytes());
     }
 
     /** Encodes the cursor of an export's next page, or that of the change feed if the export is complete. */
@@ -401,7 +402,7 @@ public final class ChangesFeature implements Feature {
         if (next.shard() == shards) {
             return cursor(reader, slice, next.changes());
         }
-        ExportCursor marked = new ExportCursor(reader.checkpoint(next.changes()), next.shard(), next.after());
+        ExportCursor marked = new ExportCursor(reader.checkpoint(next.changes(), slice), next.shard(), next.after());
         return cursors.encode(feedName("export of " + of, slice), marked.toBytes());
     }
 

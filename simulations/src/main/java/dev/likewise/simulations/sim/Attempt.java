@@ -35,6 +35,7 @@ final class Attempt extends Input.LocalWrite {
     final long forwardedMicros;
 
     private final Fence fence;
+    private final HybridTimestamp predecessor;
     private final Consumer<Attempt> done;
     private State state = State.PENDING;
     private IdempotencyRecord replayed;
@@ -51,12 +52,14 @@ final class Attempt extends Input.LocalWrite {
             Optional<RegisterMutator> change,
             ReplicaId executor,
             Fence fence,
+            HybridTimestamp predecessor,
             long forwardedMicros,
             Consumer<Attempt> done) {
         super(request.tap.key(), request.tap.present(), request.tap.session(), request.tap.ageMicros(), change);
         this.request = request;
         this.executor = executor;
         this.fence = fence;
+        this.predecessor = predecessor;
         this.forwardedMicros = forwardedMicros;
         this.done = done;
     }
@@ -75,6 +78,11 @@ final class Attempt extends Input.LocalWrite {
     @Override
     public Fence fence() {
         return fence;
+    }
+
+    @Override
+    public HybridTimestamp predecessor() {
+        return predecessor;
     }
 
     /** Replays the outcome of an idempotency record. The attempt then writes nothing and only waits for durability. */

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.Immutable;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardSlice;
@@ -224,6 +225,11 @@ interface Mutation {
 
     /** Returns the fence under which a node executes a tap. */
     default Fence fence(Fence correct) {
+        return correct;
+    }
+
+    /** Returns the time of the previous tap in the same batch, as the executing node knows it. */
+    default HybridTimestamp predecessor(HybridTimestamp correct) {
         return correct;
     }
 

@@ -83,6 +83,13 @@ enum RegionMutation implements Mutation {
             return new Fence(HybridTimestamp.ZERO, correct.until());
         }
     },
+    /** The taps of a batch are ordered only by their ages. */
+    PREDECESSOR_IGNORED(Detector.seeds()) {
+        @Override
+        public HybridTimestamp predecessor(HybridTimestamp correct) {
+            return HybridTimestamp.ZERO;
+        }
+    },
     /** A node stores only the idempotency records of its own taps. */
     IDEMPOTENCY_RECORDS_NOT_REPLICATED(Detector.seeds()) {
         @Override

@@ -14,6 +14,7 @@ final class Request {
      * The content of a request, which a retry repeats.
      *
      * @param ageMicros the age when the user sent the tap; 0 for none
+     * @param predecessor the time of the previous tap in the same batch; zero for none
      * @param idempotencyKey the idempotency key
      */
     record Tap(
@@ -21,6 +22,7 @@ final class Request {
             boolean present,
             HybridTimestamp session,
             long ageMicros,
+            HybridTimestamp predecessor,
             Optional<IdempotencyKey> idempotencyKey,
             Operation operation) {}
 
@@ -68,6 +70,7 @@ final class Request {
         return "request " + number + ": " + verb + " " + EventTrace.key(tap.key())
                 + (tap.operation().equals(Operation.PLAIN) ? "" : ", " + tap.operation())
                 + (tap.ageMicros() > 0 ? ", " + tap.ageMicros() / 1_000 + " ms late" : "")
+                + (tap.predecessor().packed() > 0 ? ", after " + EventTrace.time(tap.predecessor()) : "")
                 + (tap.session().packed() > 0 ? ", session " + EventTrace.time(tap.session()) : "")
                 + tap.idempotencyKey().map(key -> ", key " + key.low()).orElse("");
     }

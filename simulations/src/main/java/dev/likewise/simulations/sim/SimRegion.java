@@ -1,6 +1,7 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.CountingRule.RegisterMutator;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.ForwardResponseFrame;
 import dev.likewise.replication.proto.ForwardedTap;
@@ -213,7 +214,9 @@ final class SimRegion implements Region.Host {
 
     private void execute(Request request, Fence fence, long forwardedMicros, Consumer<Attempt> onAttempt) {
         Optional<RegisterMutator> change = world.mutation.change(request.tap.operation());
-        Attempt attempt = new Attempt(request, change, node.id, world.mutation.fence(fence), forwardedMicros, ended -> {
+        HybridTimestamp predecessor = world.mutation.predecessor(request.tap.predecessor());
+        Fence bounds = world.mutation.fence(fence);
+        Attempt attempt = new Attempt(request, change, node.id, bounds, predecessor, forwardedMicros, ended -> {
             unacknowledged.remove(ended);
             onAttempt.accept(ended);
             request.tap.idempotencyKey().ifPresent(this::release);

@@ -39,6 +39,12 @@ final class TapInvariants {
             Attempt attempt = (Attempt) reply.write();
             attempt.stepped(reply.result());
             world.trace.log(node.index, shard, () -> "executes " + attempt.execution());
+            require(
+                    keepsBatchOrder(attempt, now),
+                    "a tap overrides the previous tap of its batch",
+                    node,
+                    shard,
+                    attempt);
             if (attempt.isWritten()) {
                 stamped(node, shard, now, attempt);
             } else {
@@ -59,6 +65,25 @@ final class TapInvariants {
                         attempt);
             }
         }
+    }
+
+    /**
+     * Whether the register is now newer than the tap's predecessor, either through this tap or through one that has
+     * superseded it. A node does not follow a stamp beyond its drift limit unless it has that register.
+     */
+    private boolean keepsBatchOrder(Attempt attempt, Now now) {
+        HybridTimestamp predecessor = attempt.request.tap.predecessor();
+        if (predecessor.equals(HybridTimestamp.ZERO) || attempt.isRejected() || !attempt.writes()) {
+            return true;
+        }
+        boolean isTrusted = predecessor.compareTo(driftLimit(now)) <= 0
+                || predecessor.equals(attempt.result().before().stamp().time());
+        return !isTrusted || attempt.time().compareTo(predecessor) > 0;
+    }
+
+    private HybridTimestamp driftLimit(Now now) {
+        return new HybridClock(world.plan.replicas().maxClockDriftMicros(), HybridTimestamp.ZERO)
+                .limit(now.wallMicros());
     }
 
     private void stamped(SimNode node, int shard, Now now, Attempt attempt) {
@@ -83,9 +108,7 @@ final class TapInvariants {
                 node,
                 shard,
                 attempt);
-        HybridTimestamp limit = new HybridClock(world.plan.replicas().maxClockDriftMicros(), HybridTimestamp.ZERO)
-                .limit(now.wallMicros());
-        HybridTimestamp session = HybridTimestamp.min(attempt.session(), limit);
+        HybridTimestamp session = HybridTimestamp.min(attempt.session(), driftLimit(now));
         require(stamp.time().compareTo(session) > 0, "a tap is stamped after its session", node, shard, attempt);
         HybridTimestamp horizon = node.store().shard(shard).state().horizon();
         require(stamp.time().compareTo(horizon) > 0, "no tap is stamped at or below the horizon", node, shard, attempt);

@@ -10,6 +10,7 @@ import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.TapOutcome;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,6 +24,9 @@ final class Workload {
     private static final int RETRIES_MAX = 3;
     private static final int RETRY_IN_REGION_PERCENT = 75;
     private static final int TIMEOUT_MAX_MILLIS = 2_000;
+
+    /** How many late taps are followed by their opposite in the same batch. */
+    private static final int UNDONE_IN_BATCH_PERCENT = 25;
 
     private static final int NEW_COMMENT_PERCENT = 20;
     private static final int REPLY_PERCENT = 30;
@@ -58,6 +62,10 @@ final class Workload {
     private final SeededRandom random;
     private final NavigableMap<RegisterKey, Client> clients = new TreeMap<>();
     private final List<KnownComment> comments = new ArrayList<>();
+
+    /** For each request that has a successor in its batch, when the user made both taps. */
+    private final Map<Request, Long> batches = new HashMap<>();
+
     private boolean over;
     private int planned;
     private int tapped;
@@ -99,7 +107,27 @@ final class Workload {
         Operation operation = present && happens(plan.mix().reactionPercent())
                 ? Operation.reaction(random.pick(0, 1, 2, LwwRegister.KINDS - 1))
                 : Operation.PLAIN;
-        tap(key, present, operation, balanced(node), age, random.chance(plan.sessionPercent()));
+        Request request = tap(key, present, operation, balanced(node), age, random.chance(plan.sessionPercent()));
+        if (age > 0 && random.chance(UNDONE_IN_BATCH_PERCENT)) {
+            batches.put(request, world.time.now() - age);
+        }
+    }
+
+    /** Submits the next tap of a batch, if there is one. A gateway may send it to another node of the region. */
+    private void continueBatch(Attempt previous) {
+        Long tappedAt = batches.remove(previous.request);
+        if (tappedAt != null && !over) {
+            world.counters.increment(Counter.TAPS);
+            Request.Tap next = new Request.Tap(
+                    previous.key(),
+                    !previous.present(),
+                    HybridTimestamp.ZERO,
+                    world.time.now() - tappedAt,
+                    previous.outcome().version().time(),
+                    Optional.empty(),
+                    Operation.PLAIN);
+            submit(next, balanced(previous.request.entry), 0);
+        }
     }
 
     /** Draws nothing for 0, so that reactions and comments do not affect schedules that have none. */
@@ -167,7 +195,8 @@ final class Workload {
                         ? Optional.of(new IdempotencyKey(0, world.requests.size()))
                         : Optional.empty();
         HybridTimestamp session = withSession ? client.session : HybridTimestamp.ZERO;
-        client.last = new Request.Tap(key, present, session, ageMicros, idempotencyKey, operation);
+        client.last =
+                new Request.Tap(key, present, session, ageMicros, HybridTimestamp.ZERO, idempotencyKey, operation);
         return submit(client.last, node, RETRIES_MAX);
     }
 
@@ -221,6 +250,7 @@ final class Workload {
         if (!attempt.isRejected() && attempt.outcome().kind() != TapOutcome.TapEffect.SUPERSEDED) {
             client.session = HybridTimestamp.max(
                     client.session, attempt.outcome().version().time());
+            continueBatch(attempt);
         }
     }
 

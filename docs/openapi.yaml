@@ -5784,7 +5784,7 @@ components:
         status:
           description: >-
             The HTTP status of that type. After 503 or 409, the tap may have been applied, and the batch can be retried.
-            If a line with an age gets 503, so do the later lines for the same user and post.
+            If a line with an age gets 503, so do the later lines for the same user and post. A 409 applies to all of them.
           type: integer
         detail:
           type: string

@@ -172,6 +172,24 @@ class BatchTest {
     }
 
     @Test
+    void lineInFlightHoldsBackTheOtherLinesOfItsUserAndPost() {
+        List<Runnable> held = new CopyOnWriteArrayList<>();
+        running.node.deliverBy(
+                (pending, completion) -> held.add(() -> pending.executor().execute(completion)));
+        String like = keyed("u", "p", "like", "a");
+        CompletableFuture<HttpResponse<String>> first = CompletableFuture.supplyAsync(() -> batch(like));
+        await().until(() -> held.size() == 1);
+        running.node.deliverBy((pending, completion) -> pending.executor().execute(completion));
+
+        Map<String, Object> retry = result(batch(like, keyed("u", "p", "unlike", "b"), keyed("u", "q", "like", "c")));
+        held.get(0).run();
+        first.join();
+
+        assertThat(rejectedLines(retry)).containsExactly(1L, 2L);
+        assertThat((List<?>) retry.get("rejected")).extracting("type").containsOnly("/problems/tap-in-flight");
+    }
+
+    @Test
     void batchHoldsItsKeysUntilItsResponse() {
         List<Runnable> held = new CopyOnWriteArrayList<>();
         running.node.deliverBy(

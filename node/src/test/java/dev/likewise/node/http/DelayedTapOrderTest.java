@@ -80,6 +80,23 @@ class DelayedTapOrderTest {
                 .contains("\"rejected\":[]");
     }
 
+    private WebSocket connect(String user, List<String> received) {
+        return HTTP.newWebSocketBuilder()
+                .buildAsync(URI.create("ws://" + address + "/v1/live?user=" + user), new WebSocket.Listener() {
+                    @Override
+                    public CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
+                        received.add(text.toString());
+                        return WebSocket.Listener.super.onText(from, text, last);
+                    }
+                })
+                .join();
+    }
+
+    private static void send(WebSocket socket, String action, String key) {
+        socket.sendText("{\"type\":\"%s\",\"post\":\"p\",\"id\":\"%s\",%s}".formatted(action, key, AGE), true)
+                .join();
+    }
+
     private long count(String post) {
         cluster.awaitConverged();
         return TestCluster.count(cluster.get("us"), post);
@@ -125,25 +142,28 @@ class DelayedTapOrderTest {
     }
 
     @Test
+    void socketKeepsTheOrderAfterAReplayHasCompleted() {
+        List<String> received = new CopyOnWriteArrayList<>();
+        WebSocket socket = connect("u0", received);
+        batch(lines(1, "p", "like", "\"key\":\"first\""));
+
+        send(socket, "like", "first");
+        await().until(() -> String.join("", received).contains("\"replayed\":true"));
+        send(socket, "unlike", "second");
+        await().until(() -> String.join("", received).contains("\"second\""));
+        socket.abort();
+
+        assertThat(count("p")).isZero();
+    }
+
+    @Test
     void socketAppliesEveryQueuedTap() {
         // Of several users, some have the other sibling as their home node.
         for (int user = 0; user < 6; user++) {
             List<String> received = new CopyOnWriteArrayList<>();
-            WebSocket socket = HTTP.newWebSocketBuilder()
-                    .buildAsync(URI.create("ws://" + address + "/v1/live?user=u" + user), new WebSocket.Listener() {
-                        @Override
-                        public CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
-                            received.add(text.toString());
-                            return WebSocket.Listener.super.onText(from, text, last);
-                        }
-                    })
-                    .join();
+            WebSocket socket = connect("u" + user, received);
             for (int i = 0; i < 200; i++) {
-                socket.sendText(
-                                "{\"type\":\"%s\",\"post\":\"p\",\"id\":\"k%s\",%s}"
-                                        .formatted(i % 2 == 0 ? "like" : "unlike", i, AGE),
-                                true)
-                        .join();
+                send(socket, i % 2 == 0 ? "like" : "unlike", "k" + i);
             }
             await().until(() -> String.join("", received).contains("\"k199\""));
             socket.abort();

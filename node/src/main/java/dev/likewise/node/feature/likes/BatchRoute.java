@@ -136,6 +136,9 @@ final class BatchRoute implements Route {
          */
         private final Map<RegisterKey, Queue<Line>> successors = new HashMap<>();
 
+        /** The registers with a line that another request is executing. Their other lines cannot be ordered yet. */
+        private final Set<RegisterKey> inFlightElsewhere = new HashSet<>();
+
         private final TapAges ages = likes.ages().frozen();
         private final Set<Map.Entry<String, IdempotencyKey>> usedKeys = new HashSet<>();
         private final List<Runnable> claims = new ArrayList<>();
@@ -226,6 +229,7 @@ final class BatchRoute implements Route {
             Optional<Runnable> claim = likes.keys().tryClaim(tap);
             if (claim.isEmpty()) {
                 reject(line, IdempotencyKeys.keyInFlight("key"));
+                inFlightElsewhere.add(tap.key());
                 return;
             }
             claims.add(claim.get());
@@ -245,7 +249,12 @@ final class BatchRoute implements Route {
             List<Line> ready = new ArrayList<>();
             for (Line line : lines) {
                 Queue<Line> waiting = successors.get(line.tap().key());
-                if (waiting != null) {
+                if (inFlightElsewhere.contains(line.tap().key())) {
+                    reject(
+                            line,
+                            new ServiceException(
+                                    ErrorCode.TAP_IN_FLIGHT, "another line for this user and post is still in flight"));
+                } else if (waiting != null) {
                     waiting.add(line);
                 } else {
                     ready.add(line);

@@ -35,7 +35,8 @@ import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +65,9 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     private static final String GATEWAY_SCOPE = "live:gateway";
     private static final long AUTH_SECONDS = 5;
 
+    /** A post's order outlives its taps, because one may complete before the next has been read. */
+    private static final int IDLE_ORDERS_MAX = 32;
+
     private final LiveHub hub;
     private final Services services;
     private final LikeServices likes;
@@ -80,8 +84,8 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
 
     private final KeyedLock<String> posts = new KeyedLock<>();
 
-    /** The order of the taps of each post that has any in flight. */
-    private final Map<String, TapOrder> orders = new HashMap<>();
+    /** The order of the taps of each recent post, least recently tapped first. */
+    private final Map<String, TapOrder> orders = new LinkedHashMap<>(2, 0.75f, true);
 
     private WebSocket socket;
     private LiveClient client;
@@ -336,9 +340,8 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         order.inFlight++;
         posts.acquire(post, done -> {
             SocketCallback callback = new SocketCallback(id, like, order, () -> {
-                if (--order.inFlight == 0) {
-                    orders.remove(post);
-                }
+                order.inFlight--;
+                evictIdleOrders();
                 done.run();
             });
             callback.guard(() -> {
@@ -349,6 +352,15 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
                 likes.taps().submit(request, order.begin(tap), callback);
             });
         });
+    }
+
+    private void evictIdleOrders() {
+        Iterator<TapOrder> oldest = orders.values().iterator();
+        while (orders.size() > tapsInFlight + IDLE_ORDERS_MAX && oldest.hasNext()) {
+            if (oldest.next().inFlight == 0) {
+                oldest.remove();
+            }
+        }
     }
 
     private void refuse(ServiceException problem, String id) {
@@ -429,7 +441,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         client.end();
     }
 
-    /** Makes each queued tap of a post override those before it, unless it states that it is older. */
+    /** Makes each tap of a post override those before it, unless it states that it is older. */
     private static final class TapOrder {
         /** Ages and clocks are rounded to milliseconds. */
         private static final long TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);

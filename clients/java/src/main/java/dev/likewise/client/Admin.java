@@ -142,6 +142,19 @@ public final class Admin {
         public static final long END = 1L << 32;
     }
 
+    /**
+     * The result of searching a node for erased ids.
+     *
+     * @param quarantined the number of quarantined stores on the node, which are neither erased nor searched
+     * @param scrubBy when removed rows will have left the store's files
+     */
+    public record ErasureAudit(List<ErasureTraces> erasures, int quarantined, Instant scrubBy) {
+        /** Copies the list. */
+        public ErasureAudit {
+            erasures = List.copyOf(erasures);
+        }
+    }
+
     /** What a node still stores of an erased id. */
     public record ErasureTraces(String proof, ErasureState state, long likes, long rows) {}
 
@@ -174,12 +187,15 @@ public final class Admin {
      * @param detail why it has failed or stopped
      * @param drift the first 1,000 errors
      */
-    public record Audit(String id, AuditState state, String detail, List<Finding> drift) {
+    public record Audit(String id, AuditState state, String detail, AuditTotals totals, List<Finding> drift) {
         /** Copies the list. */
         public Audit {
             drift = List.copyOf(drift);
         }
     }
+
+    /** How many errors an audit has found and repaired, including those that it does not list. */
+    public record AuditTotals(long drift, long repaired) {}
 
     /** The state of an audit. */
     public enum AuditState {
@@ -193,9 +209,20 @@ public final class Admin {
      * An error that an audit has found.
      *
      * @param kind such as {@code own_entry}; {@code docs/openapi.yaml} lists all
+     * @param of what is counted, such as {@code visible comments}; empty for likes
+     * @param user the user whose list has a wrong row
+     * @param replica the owner of a wrong counter entry
      */
     public record Finding(
-            String kind, Optional<String> post, long expected, long found, boolean repaired, String detail) {}
+            String kind,
+            Optional<String> post,
+            Optional<String> of,
+            Optional<String> user,
+            Optional<String> replica,
+            long expected,
+            long found,
+            boolean repaired,
+            String detail) {}
 
     /**
      * A comment that awaits moderation.

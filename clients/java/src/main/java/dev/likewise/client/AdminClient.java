@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.likewise.client.Admin.Audit;
 import dev.likewise.client.Admin.Backup;
 import dev.likewise.client.Admin.Cells;
-import dev.likewise.client.Admin.ErasureTraces;
+import dev.likewise.client.Admin.ErasureAudit;
 import dev.likewise.client.Admin.Health;
 import dev.likewise.client.Admin.LinkFault;
 import dev.likewise.client.Admin.Member;
@@ -137,14 +137,14 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /** Searches this node's whole store for what remains of the ids behind up to 10,000 erasure proofs. */
-    public List<ErasureTraces> auditErasures(List<String> proofs) {
+    public ErasureAudit auditErasures(List<String> proofs) {
         return await(auditErasuresAsync(proofs));
     }
 
     /** The asynchronous form of {@link #auditErasures}. */
-    public CompletableFuture<List<ErasureTraces>> auditErasuresAsync(List<String> proofs) {
+    public CompletableFuture<ErasureAudit> auditErasuresAsync(List<String> proofs) {
         Request request = Request.read("POST", PREFIX + "erasures:audit").json(Map.of("proofs", proofs));
-        return send(url, request, json -> Json.list(json.required("erasures"), ErasureTraces.class));
+        return send(url, request, ErasureAudit.class);
     }
 
     /** Permanently removes another member, given as its {@link Member#replica}, from the cluster. */

@@ -1,5 +1,6 @@
 package dev.likewise.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
@@ -8,8 +9,7 @@ import java.util.List;
  *
  * @param accepted the number of taps that are durable, counting one for each user and post
  * @param changed how many of those changed anything
- * @param rejected the taps that were invalid, or that the node could not confirm at the moment. The latter may have
- *     been applied. The client does not retry them, but they have their keys, so you can.
+ * @param rejected the taps that the node has refused. After a temporary failure, the client retries the batch instead.
  */
 public record BatchResult(int accepted, int changed, List<Rejection> rejected, Durability durability) {
     /** Copies the list. */
@@ -21,18 +21,18 @@ public record BatchResult(int accepted, int changed, List<Rejection> rejected, D
         return new BatchResult(
                 json.required("accepted").intValue(),
                 json.required("changed").intValue(),
-                Json.map(
-                        json.required("rejected"),
-                        line -> new Rejection(
-                                taps.get(line.required("line").intValue() - 1),
-                                Problem.of(line.required("status").intValue(), line, "type"))),
+                Json.map(json.required("rejected"), line -> rejection(line, taps)),
                 Json.read(json.required("durability"), Durability.class));
     }
 
-    /**
-     * A tap that the node did not confirm.
-     *
-     * @param problem the reason, which tells whether it is {@linkplain Problem#isTemporary temporary}
-     */
+    private static Rejection rejection(JsonNode line, List<Tap.ByUser> taps) {
+        Problem problem = Problem.of(line.required("status").intValue(), line, "type");
+        if (problem.isTemporary()) {
+            throw new Call.PartialFailure(problem);
+        }
+        return new Rejection(taps.get(line.required("line").intValue() - 1), problem);
+    }
+
+    /** A tap that the node has refused, and would refuse again. */
     public record Rejection(Tap.ByUser tap, Problem problem) {}
 }

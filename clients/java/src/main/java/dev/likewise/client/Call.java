@@ -54,6 +54,17 @@ final class Call<T> {
     private Throwable failure;
     private String lastAttempt = "it was waiting for earlier calls, for its token or for a response";
 
+    /** A parser throws this to repeat a request of which a part has failed temporarily. */
+    static final class PartialFailure extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final Problem problem;
+
+        PartialFailure(Problem problem) {
+            this.problem = problem;
+        }
+    }
+
     Call(Transport transport, Request request, Function<HttpResponse<byte[]>, T> parser) {
         this.transport = transport;
         this.request = request;
@@ -123,7 +134,9 @@ final class Call<T> {
                             } else if (response.statusCode() / 100 == 2) {
                                 accepted(endpoint, response, sent);
                             } else {
-                                rejected(endpoint, response, session);
+                                Problem rejection =
+                                        Problem.of(response.statusCode(), Json.parse(response.body()), "type");
+                                rejected(endpoint, response, rejection, session);
                             }
                         },
                         transport.http.executor);
@@ -152,6 +165,9 @@ final class Call<T> {
         T value;
         try {
             value = parser.apply(response);
+        } catch (PartialFailure e) {
+            rejected(endpoint, response, e.problem, Optional.empty());
+            return;
         } catch (RuntimeException | LinkageError e) {
             unreachable(endpoint, new IOException("the response cannot be read: " + e, e));
             return;
@@ -179,13 +195,14 @@ final class Call<T> {
         retry(Duration.ZERO);
     }
 
-    private void rejected(Endpoint endpoint, HttpResponse<byte[]> response, Optional<String> session) {
-        Problem rejection = Problem.of(response.statusCode(), Json.parse(response.body()), "type");
+    private void rejected(
+            Endpoint endpoint, HttpResponse<byte[]> response, Problem rejection, Optional<String> session) {
         Optional<Duration> wait = response.headers()
                 .firstValue("Retry-After")
                 .filter(seconds -> seconds.matches("[0-9]{1,6}"))
                 .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
-        failed(endpoint.url() + " responded with " + rejection, rejection, null, rejection.isAmbiguous());
+        boolean isPartial = response.statusCode() / 100 == 2;
+        failed(endpoint.url() + " responded with " + rejection, rejection, null, isPartial || rejection.isAmbiguous());
         if (rejection.status() >= 500) {
             if (tried.put(
                             endpoint,

@@ -30,7 +30,6 @@ final class Erasure {
     private final AdminClient admin;
     private final List<String> users;
     private final List<String> posts;
-    private final long startNanos = System.nanoTime();
     private final CompletableFuture<List<String>> result = new CompletableFuture<>();
     private boolean hasBegun;
 
@@ -57,12 +56,13 @@ final class Erasure {
 
     private List<String> run() {
         List<Target> targets = discover();
+        long startNanos = System.nanoTime();
         List<ErasureTraces> accepted = List.of();
         for (Target target : targets) {
             accepted = submit(target, false).erasures();
             hasBegun = true;
         }
-        targets.forEach(this::awaitRemoval);
+        targets.forEach(target -> awaitRemoval(target, startNanos));
         return accepted.stream().map(ErasureTraces::proof).toList();
     }
 
@@ -123,11 +123,13 @@ final class Erasure {
         try {
             return call(target.url, AdminClient.post("erasures", body), Progress.class);
         } catch (RefusedException e) {
-            throw e.problem().type().equals("misdirected") ? unavailable("a cell has split meanwhile") : e;
+            // A node checks its range again after it has stored the request.
+            hasBegun |= e.problem().type().equals("misdirected");
+            throw e;
         }
     }
 
-    private void awaitRemoval(Target target) {
+    private void awaitRemoval(Target target, long startNanos) {
         Progress progress = submit(target, true);
         while (progress.erasures.stream().anyMatch(one -> one.state() == ErasureState.OPEN)) {
             if (System.nanoTime() - startNanos > admin.timeout.toNanos()) {

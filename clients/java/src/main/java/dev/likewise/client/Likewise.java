@@ -75,7 +75,8 @@ public final class Likewise implements AutoCloseable {
 
     /**
      * Applies up to 10,000 taps of any users. Of several for the same user and post, only the latest is sent, which is
-     * the last in the list unless their ages differ. A batch is not ordered with other calls, and does not update
+     * the last in the list unless their ages differ. The keys of the others are therefore not recorded, and an unlike
+     * before a like does not reset the reaction. A batch is not ordered with other calls, and does not update
      * sessions. Requires the scope {@code likes:batch}.
      *
      * @return the outcome, in which single taps may have been {@linkplain BatchResult#rejected rejected}

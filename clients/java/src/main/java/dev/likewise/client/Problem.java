@@ -21,7 +21,7 @@ public record Problem(int status, String type, String detail) implements Seriali
     }
 
     /** Whether the same request may succeed later. */
-    public boolean isTemporary() {
+    boolean isTemporary() {
         return status >= 500 || status == 408 || status == 425 || status == 429 || type.equals("tap-in-flight");
     }
 

@@ -11,6 +11,10 @@ import dev.likewise.node.TestCluster;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -155,7 +159,7 @@ class AdminClientTest {
 
         assertThat(nodes).allSatisfy(node -> {
             assertThat(TestCluster.count(node, "p")).isZero();
-            assertThat(admin(node).auditErasures(proofs))
+            assertThat(admin(node).auditErasures(proofs).erasures())
                     .map(Admin.ErasureTraces::state)
                     .containsExactly(Admin.ErasureState.REMOVED);
         });
@@ -171,6 +175,28 @@ class AdminClientTest {
         assertThatThrownBy(() -> admin(a).erase(List.of("ann"), List.of()))
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining("cell b");
+    }
+
+    @Test
+    void splitDuringAnErasureMakesItsOutcomeUnknown() throws Exception {
+        String real = TestCells.adminUrl(cells.cell("a", "us").get("us"));
+        try (ScriptedNode node = new ScriptedNode();
+                AdminClient admin = AdminClient.builder(node.url()).build()) {
+            for (String resource : List.of("cells", "status")) {
+                HttpRequest request = HttpRequest.newBuilder(URI.create(real + "/v1/admin/" + resource))
+                        .build();
+                node.play(ScriptedNode.respond(
+                        200,
+                        HttpClient.newHttpClient()
+                                .send(request, HttpResponse.BodyHandlers.ofString())
+                                .body()));
+            }
+            node.play(ScriptedNode.problem(421, "misdirected"));
+
+            assertThatThrownBy(() -> admin.erase(List.of("ann"), List.of()))
+                    .isInstanceOf(OutcomeUnknownException.class)
+                    .hasMessageContaining("the remedy");
+        }
     }
 
     @Test

@@ -117,6 +117,33 @@ class RetryTest {
         assertThat(lines.get(1).has("age_ms")).isTrue();
     }
 
+    private static ScriptedNode.Step rejectLine(int status, String type) {
+        return respond(200, """
+                {"accepted":1,"changed":1,"durability":"node",
+                 "rejected":[{"line":1,"status":%d,"type":"/problems/%s","detail":""}]}""".formatted(status, type));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"409,tap-in-flight", "503,clock-refused"})
+    void batchIsRetriedWhileALineIsRejectedTemporarily(int status, String type) {
+        node.play(rejectLine(status, type));
+
+        BatchResult result =
+                client().batch(List.of(Tap.like("p").by("ann"), Tap.like("p").by("bob")));
+
+        assertThat(result.rejected()).isEmpty();
+        assertThat(node.received.get(1).body()).contains("age_ms");
+    }
+
+    @Test
+    void partlyAppliedBatchHasAnUnknownOutcome() {
+        node.play(rejectLine(429, "too-many-requests"), problem(403, "forbidden"));
+
+        assertThatThrownBy(() -> client().batch(
+                                List.of(Tap.like("p").by("ann"), Tap.like("p").by("bob"))))
+                .isInstanceOf(OutcomeUnknownException.class);
+    }
+
     @Test
     void onlyNodeIsNotCalledBeforeItsRetryAfter() {
         node.play(problem(503, "overloaded", "Retry-After", "1"));

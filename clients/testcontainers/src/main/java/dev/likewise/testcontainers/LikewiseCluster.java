@@ -2,7 +2,9 @@ package dev.likewise.testcontainers;
 
 import com.github.dockerjava.api.model.ContainerNetwork;
 import dev.likewise.client.Likewise;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +24,7 @@ public final class LikewiseCluster implements Startable {
             .build();
 
     private final Map<String, LikewiseContainer> regions = new LinkedHashMap<>();
+    private final List<Network> regionNetworks = new ArrayList<>();
     private final Set<String> partitioned = ConcurrentHashMap.newKeySet();
 
     /**
@@ -41,8 +44,10 @@ public final class LikewiseCluster implements Startable {
                     }
                 }
             });
+            Network own = Network.newNetwork();
+            regionNetworks.add(own);
             region(name)
-                    .withNetwork(Network.newNetwork())
+                    .withNetwork(own)
                     .withSetting("region", name)
                     .withSetting("name", name + "-1")
                     .withSetting("advertise-gossip", gossipAddress(name));
@@ -126,7 +131,7 @@ public final class LikewiseCluster implements Startable {
     @Override
     public void stop() {
         regions.values().forEach(LikewiseContainer::stop);
-        regions.values().forEach(node -> node.getNetwork().close());
+        regionNetworks.forEach(Network::close);
         wan.close();
         partitioned.clear();
     }

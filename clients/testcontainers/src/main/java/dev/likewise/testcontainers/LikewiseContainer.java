@@ -34,6 +34,9 @@ public class LikewiseContainer extends GenericContainer<LikewiseContainer> {
 
     /** Replaces a setting of {@code docs/reference/configuration.md}, as in {@code withSetting("relation", "follows")}. */
     public LikewiseContainer withSetting(String name, String... values) {
+        if (values.length == 0) {
+            throw new IllegalArgumentException(name + ": no value (expected: at least one, such as true for a flag)");
+        }
         settings.put(name, List.of(values));
         return this;
     }

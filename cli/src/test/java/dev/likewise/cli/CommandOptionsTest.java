@@ -182,7 +182,7 @@ class CommandOptionsTest {
                 "doctor --admin-token-file t | --admin-token-file has no effect without --admin",
                 "import f --s3-region r --admin NODE | --s3-region has no effect without an s3:// archive",
                 "archive --to d --s3-path-style --url NODE | --s3-path-style has no effect without an s3:// archive",
-                "notify --data d --bootstrap k:1 --webhook-header a:b | --webhook-header has no effect without --webhook"
+                "notify --data d --webhook-header a:b | --webhook: missing"
             })
     void anOptionThatWouldBeIgnoredIsRejectedBeforeAnyRequest(String line, String error) {
         try (FakeNode node = new FakeNode("us")) {

@@ -213,7 +213,7 @@ class CellTest {
         String batch = "{\"user\":\"" + foreign + "\",\"post\":\"q\",\"action\":\"like\"}\n";
         assertThat(call(eu.httpAddress(), "POST", "/v1/likes:batch", batch + batch.replace(foreign, own))
                         .body())
-                .contains("\"accepted\":1", "\"line\":1", "another cell");
+                .contains("\"accepted\":1", "\"line\":1", "/problems/misdirected", "a request to a gateway");
         String line = "{\"user\":\"" + foreign + "\",\"post\":\"q\",\"date_us\":1}\n";
         assertThat(call(eu.adminAddress(), "POST", "/v1/admin/import?dry_run=true", line)
                         .statusCode())

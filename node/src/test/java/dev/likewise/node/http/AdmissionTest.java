@@ -47,8 +47,8 @@ import org.junit.jupiter.api.Test;
 @Slow
 class AdmissionTest {
     /** These use POST, but write nothing. */
-    private static final Set<String> READ_ONLY_POSTS =
-            Set.of("POST /v1/likes:lookup", "POST /v1/posts:warm", "POST /v1/visitors");
+    private static final Set<String> READ_ONLY_POSTS = Set.of(
+            "POST /v1/likes:lookup", "POST /v1/posts:warm", "POST /v1/visitors", "POST /v1/changes", "POST /v1/export");
 
     /** These need a scope. The example for views is also sent by a back end. */
     private static final Set<String> BACK_END_ROUTES = Set.of(

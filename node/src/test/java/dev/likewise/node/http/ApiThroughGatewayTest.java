@@ -99,7 +99,7 @@ class ApiThroughGatewayTest {
     class OpenApiViaGateway {
         /** These cases use a cursor that a node has issued, or name a cell. A gateway issues its own cursors. */
         private static final Pattern NODE_SPECIFIC =
-                Pattern.compile("(after|cursor|not_before|Last-Event-ID)=A|[?&]cell=");
+                Pattern.compile("(after|cursor|not_before|Last-Event-ID)(=|\":\")A|[?&]cell=");
 
         private static final Set<String> EXCLUDED = Set.of(
                 // A gateway sheds batches based on its own writes, and rejects only the lines of a cell that refuses
@@ -114,7 +114,9 @@ class ApiThroughGatewayTest {
                 "a call that hits an internal error: GET /v1/trending",
                 "a call while the store is unreadable: GET /v1/trending",
                 // A gateway covers all users.
-                "changes of half the users");
+                "changes of half the users",
+                "changes of other users",
+                "ranges at one cell");
 
         @TestFactory
         Stream<DynamicTest> eachCaseHasItsExpectedOutcomeAndConformsToTheDocument() {
@@ -129,7 +131,9 @@ class ApiThroughGatewayTest {
             return cases.filter(line -> !line.call().admin() && !EXCLUDED.contains(line.name()))
                     .filter(line -> !EXCLUDED.contains(line.name() + ": " + line.operation()))
                     .filter(line -> !NODE_SPECIFIC
-                            .matcher(line.call().target() + line.call().headers())
+                            .matcher(line.call().target()
+                                    + line.call().headers()
+                                    + line.call().body())
                             .find())
                     .map(line -> DynamicTest.dynamicTest(line.name(), () -> {
                         Exchange exchange = ApiDriver.HTTP_1_1.run(line);

@@ -34,6 +34,8 @@ final class Http {
     private volatile boolean isClosed;
 
     Http(Optional<HttpClient> given, Duration connectTimeout) {
+        // A missing Jackson module must fail here, and not after a write has been sent.
+        Json.parse(new byte[0]);
         ownsClient = given.isEmpty();
         client = given.orElseGet(() -> HttpClient.newBuilder()
                 .connectTimeout(connectTimeout)

@@ -32,7 +32,7 @@ public final class StageBenchmark {
     private static final int LIKES = 300_000;
     private static final int POSTS = 100_000;
     private static final int BATCH = 5_000;
-    private static final int ROUNDS = 6;
+    private static final int ROUNDS = 8;
     private static final String CONNECTOR = "/connectors/likewise";
 
     /** These settings let a process be suspended while it is another stage's turn. */
@@ -91,7 +91,7 @@ public final class StageBenchmark {
                 Progress copied = new Progress("likes.changes");
                 Progress counted = new Progress("likes.counts")) {
             deployment.awaitExports(4);
-            load(likes, BATCH);
+            load(likes, BATCH, false);
             counted.awaitTotal();
             signal(instances, "STOP");
             signal(sinks, "STOP");
@@ -100,25 +100,27 @@ public final class StageBenchmark {
                 deployment.eventually(
                         () -> assertThat(deployment.rest(workers.get(0), "GET", CONNECTOR + "/status", null))
                                 .doesNotContain("RUNNING"));
-                load(likes, LIKES);
+                boolean hasHotPost = round % 2 == 1;
+                String label = round + (hasHotPost ? " hot" : " scattered");
+                load(likes, LIKES, hasHotPost);
                 if (!sinks.isEmpty()) {
-                    measure(round + " baseline", sinks, sunk);
+                    measure(label + " baseline", sinks, sunk);
                     signal(sinks, "STOP");
                 }
                 deployment.rest(workers.get(0), "PUT", CONNECTOR + "/resume", null);
-                measure(round + " connector", workers, copied);
-                measure(round + " streams", instances, counted);
+                measure(label + " connector", workers, copied);
+                measure(label + " streams", instances, counted);
                 signal(instances, "STOP");
             }
         }
     }
 
-    /** Adds new likes, half of them to one hot post. */
-    private void load(Likewise likes, int count) {
+    /** Adds new likes, of which a hot post gets half. */
+    private void load(Likewise likes, int count, boolean hasHotPost) {
         for (int sent = 0; sent < count; sent += BATCH) {
             List<Tap.ByUser> taps = new ArrayList<>();
             while (taps.size() < BATCH) {
-                taps.add(Tap.like("post" + (random.nextBoolean() ? 0 : random.nextInt(POSTS)))
+                taps.add(Tap.like("post" + (hasHotPost && random.nextBoolean() ? 0 : random.nextInt(POSTS)))
                         .by("user" + total++));
             }
             assertThat(likes.batch(taps).rejected()).isEmpty();
@@ -142,7 +144,7 @@ public final class StageBenchmark {
         signal(stage, "CONT");
         progress.awaitTotal();
         System.out.printf(
-                "round %-12s %,7.0f likes/s; CPU microseconds per like:",
+                "round %-22s %,7.0f likes/s; CPU microseconds per like:",
                 label, LIKES * 1e9 / (System.nanoTime() - start));
         processes.forEach((name, process) ->
                 System.out.printf("  %s %.1f", name, (cpuNanos(process) - before.get(name)) / 1e3 / LIKES));

@@ -60,7 +60,7 @@
       <artifactId>kafka-streams</artifactId>
       <version>${kafka.version}</version>
     </dependency>
-    <!-- The connector needs only connect-api. The rest is the worker of `likewise-kafka dev`. -->
+    <!-- The connector needs only connect-api. The application uses the utilities and, for `dev`, the worker. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-runtime</artifactId>

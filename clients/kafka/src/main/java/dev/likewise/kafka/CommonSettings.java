@@ -1,6 +1,7 @@
 package dev.likewise.kafka;
 
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
@@ -17,9 +18,14 @@ public abstract class CommonSettings extends AbstractConfig {
     /** @throws ConfigException if a setting is invalid or unknown */
     protected CommonSettings(ConfigDef definition, Map<String, String> values) {
         super(definition, values, false);
-        for (String name : values.keySet()) {
-            if (name.startsWith(NAMESPACE) && !definition.names().contains(name)) {
-                throw new ConfigException(name + ": unknown setting (expected: one of " + definition.names() + ")");
+        requireKnown(values.keySet(), definition.names());
+    }
+
+    /** Throws a {@link ConfigException} if a name in our {@link #NAMESPACE} is not among the known ones. */
+    public static void requireKnown(Set<String> names, Set<String> known) {
+        for (String name : names) {
+            if (name.startsWith(NAMESPACE) && !known.contains(name)) {
+                throw new ConfigException(name + ": unknown setting (expected: one of " + known + ")");
             }
         }
     }

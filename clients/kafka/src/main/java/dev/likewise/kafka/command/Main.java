@@ -14,9 +14,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.cli.ConnectDistributed;
@@ -113,15 +115,15 @@ public final class Main {
                 LikewiseSourceConnector.CONVERTER,
                 "likewise.urls",
                 "http://127.0.0.1:8080"));
-        for (String name : new LikewiseSourceConnector().config().names()) {
+        ConfigDef ofConnector = new LikewiseSourceConnector().config();
+        Set<String> ofStreams = StreamsSettings.definition().names();
+        CommonSettings.requireKnown(settings.keySet(), Utils.union(TreeSet::new, ofConnector.names(), ofStreams));
+        for (String name : ofConnector.names()) {
             if (settings.containsKey(name)) {
-                connector.put(
-                        name,
-                        StreamsSettings.definition().names().contains(name)
-                                ? settings.get(name)
-                                : settings.remove(name));
+                connector.put(name, ofStreams.contains(name) ? settings.get(name) : settings.remove(name));
             }
         }
+        ofConnector.parse(connector);
         // This comes first, because it checks the broker and creates the connector's topic.
         StreamsApplication application = startStreams(settings);
         String prefix = new StreamsSettings(settings).getString(CommonSettings.PREFIX);

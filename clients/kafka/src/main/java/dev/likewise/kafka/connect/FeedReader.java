@@ -120,7 +120,10 @@ final class FeedReader {
         // An export cannot continue at a gateway if it began at a node.
         if (ChangeFeed.hasExpired(failure)
                 || (isInvalid && !offset.exportCursor().isEmpty())) {
-            LOG.info("{} needs a new export: {}", partition, failure.getMessage());
+            LOG.warn(
+                    "{} needs a new export, which retracts whatever the cluster no longer has: {}",
+                    partition,
+                    failure.getMessage());
             offset = FeedOffset.needingExport(offset.cursor());
         } else if (isDenied(failure)) {
             throw new ConnectException(

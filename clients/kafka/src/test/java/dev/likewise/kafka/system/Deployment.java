@@ -46,6 +46,9 @@ final class Deployment implements AutoCloseable {
     /** The options of the JVMs that start from now on. */
     String javaOptions = "-XX:TieredStopAtLevel=1 -Xmx512m -Dlog=INFO";
 
+    /** The cluster of the nodes that are created from now on. */
+    String cluster = "test";
+
     private final Path dir;
     private final List<Program> programs = new ArrayList<>();
 
@@ -153,7 +156,7 @@ final class Deployment implements AutoCloseable {
         Program node = program(cell + "-" + region, ROOT.resolve("likewise"));
         return node.with(
                         "node",
-                        "--cluster=test",
+                        "--cluster=" + cluster,
                         "--cell=" + cell,
                         "--region=" + region,
                         "--name=" + node.name,
@@ -229,6 +232,7 @@ final class Deployment implements AutoCloseable {
                     .with(javaOptions.split(" "))
                     .with(
                             "-Djava.io.tmpdir=" + dir,
+                            "-Djava.rmi.server.hostname=127.0.0.1",
                             "-Dlogback.configurationFile=" + TARGET.resolve("likewise-kafka/config/logback.xml"),
                             "-cp",
                             classPath,

@@ -3,6 +3,7 @@ package dev.likewise.kafka.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.tools.attach.VirtualMachine;
 import dev.likewise.client.Likewise;
 import dev.likewise.kafka.Readers;
 import dev.likewise.kafka.Topic;
@@ -11,10 +12,16 @@ import dev.likewise.testkit.Postgres;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import javax.management.MBeanServerConnection;
+import javax.management.ObjectName;
+import javax.management.remote.JMXConnector;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -183,6 +190,39 @@ class PipelineTest {
                             .application("other", "streams", "application.id=other")
                             .expectExit(2))
                     .contains("has no offsets");
+
+            deployment.eventually(
+                    () -> assertThat(lagSeconds(worker)).isNotEmpty().allMatch(lag -> lag < 10));
+            node.kill();
+            deployment.eventually(
+                    () -> assertThat(lagSeconds(worker)).isNotEmpty().allMatch(lag -> lag > 30));
+
+            deployment.cluster = "staging";
+            Program foreign = deployment.node("main", "eu", "--bootstrap", "--auth=jwt", "--jwt-secret-file=" + secret);
+            deployment.rest(
+                    worker,
+                    "PUT",
+                    CONNECTOR + "/config",
+                    valid.put("likewise.urls", foreign.awaitReady().url()));
+            deployment.eventually(() -> assertThat(deployment.rest(worker, "GET", CONNECTOR + "/status", null))
+                    .contains("belongs to another cluster"));
+            deployment.readers.assertLikes(Set.of("p ann", "p bob"));
+        }
+    }
+
+    /** Reads the metric of each task over JMX. */
+    private static List<Double> lagSeconds(Program worker) throws Exception {
+        VirtualMachine jvm = VirtualMachine.attach(Long.toString(worker.process.pid()));
+        try (JMXConnector connector = JMXConnectorFactory.connect(new JMXServiceURL(jvm.startLocalManagementAgent()))) {
+            MBeanServerConnection beans = connector.getMBeanServerConnection();
+            List<Double> lags = new ArrayList<>();
+            for (ObjectName task :
+                    beans.queryNames(new ObjectName("kafka.connect:type=plugins,connector=likewise,*"), null)) {
+                lags.add((Double) beans.getAttribute(task, "lag-seconds"));
+            }
+            return lags;
+        } finally {
+            jvm.detach();
         }
     }
 
@@ -234,6 +274,12 @@ class PipelineTest {
                                 .expectExit(2))
                         .contains(mistake[1]);
             }
+            assertThat(deployment.application("typo", "dev", "likewise.url=x").expectExit(2))
+                    .contains("likewise.urls");
+            assertThat(deployment
+                            .application("value", "dev", "likewise.include=likes")
+                            .expectExit(2))
+                    .hasLineCount(1);
         }
     }
 }

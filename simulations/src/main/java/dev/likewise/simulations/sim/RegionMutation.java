@@ -84,7 +84,7 @@ enum RegionMutation implements Mutation {
         }
     },
     /** The taps of a batch are ordered only by their ages. */
-    PREDECESSOR_IGNORED(Detector.seeds()) {
+    PREDECESSOR_IGNORED(Detector.scenario("batches-across-skewed-siblings")) {
         @Override
         public HybridTimestamp predecessor(HybridTimestamp correct) {
             return HybridTimestamp.ZERO;

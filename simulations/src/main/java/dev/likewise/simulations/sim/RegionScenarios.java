@@ -22,6 +22,9 @@ final class RegionScenarios {
     /** Users who tap in bursts and stay in their regions. */
     private static final Plan.Work BURSTS = new Plan.Work(300, 8, 2, 55, 0, 0, 100, 0, 0, 10, 0, Plan.WriteMix.NONE);
 
+    /** Users whose taps mostly arrive late. */
+    private static final Plan.Work LATE = new Plan.Work(300, 40, 4, 55, 80, 0, 50, 0, 0, 3, 0, Plan.WriteMix.NONE);
+
     static final List<Scenario> ALL = List.of(
             new Scenario(
                     "regions-without-faults",
@@ -66,6 +69,11 @@ final class RegionScenarios {
                     "partitioned siblings both count the same user; one of them corrects its count",
                     PAIR,
                     RegionScenarios::disagree),
+            new Scenario(
+                    "batches-across-skewed-siblings",
+                    "taps with equal ages reach siblings whose clocks differ, also during a partition; the later one wins",
+                    PAIR.with(LATE, 9_000),
+                    RegionScenarios::batches),
             Scenario.ofDisasters(
                     "disk-lost-right-after-the-response",
                     "in an isolated region a home responds and loses its disk; it rejoins empty under the same name",
@@ -158,6 +166,18 @@ final class RegionScenarios {
         cluster.converge();
         cluster.require("one like is corrected", cluster.counter(Counter.CORRECTIONS) == 1);
         cluster.requireCounts(1);
+    }
+
+    private static void batches(Cluster cluster) {
+        cluster.simulation.workload.startWithBatches();
+        cluster.run(1_500);
+        cluster.world.node(0).process().pause(800_000);
+        cluster.run(1_500);
+        cluster.partition(0, 2);
+        cluster.world.node(0).clock.setSkew(400_000);
+        cluster.run(6_000);
+        cluster.converge();
+        cluster.require("many taps have a successor", cluster.counter(Counter.TAPS) > LATE.taps() * 4L / 3);
     }
 
     private static void diskLost(Cluster cluster) {

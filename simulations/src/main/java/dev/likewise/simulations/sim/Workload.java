@@ -25,9 +25,6 @@ final class Workload {
     private static final int RETRY_IN_REGION_PERCENT = 75;
     private static final int TIMEOUT_MAX_MILLIS = 2_000;
 
-    /** How many late taps are followed by their opposite in the same batch. */
-    private static final int UNDONE_IN_BATCH_PERCENT = 25;
-
     private static final int NEW_COMMENT_PERCENT = 20;
     private static final int REPLY_PERCENT = 30;
     private static final int LONG_TEXT_PERCENT = 3;
@@ -66,6 +63,7 @@ final class Workload {
     /** For each request that has a successor in its batch, when the user made both taps. */
     private final Map<Request, Long> batches = new HashMap<>();
 
+    private boolean sendsBatches;
     private boolean over;
     private int planned;
     private int tapped;
@@ -90,6 +88,12 @@ final class Workload {
         }
     }
 
+    /** Like {@link #start}, but each late tap is followed by its opposite in the same batch. */
+    void startWithBatches() {
+        sendsBatches = true;
+        start();
+    }
+
     private void tap() {
         planned--;
         // With a window, two keys are active at a time, and the window advances after a number of taps.
@@ -108,7 +112,7 @@ final class Workload {
                 ? Operation.reaction(random.pick(0, 1, 2, LwwRegister.KINDS - 1))
                 : Operation.PLAIN;
         Request request = tap(key, present, operation, balanced(node), age, random.chance(plan.sessionPercent()));
-        if (age > 0 && random.chance(UNDONE_IN_BATCH_PERCENT)) {
+        if (age > 0 && sendsBatches) {
             batches.put(request, world.time.now() - age);
         }
     }

@@ -211,6 +211,7 @@ class PipelineTest {
     }
 
     /** Reads the metric of each task over JMX. */
+    @SuppressWarnings("BanJNDI") // The peer is a process that this test has started.
     private static List<Double> lagSeconds(Program worker) throws Exception {
         VirtualMachine jvm = VirtualMachine.attach(Long.toString(worker.process.pid()));
         try (JMXConnector connector = JMXConnectorFactory.connect(new JMXServiceURL(jvm.startLocalManagementAgent()))) {

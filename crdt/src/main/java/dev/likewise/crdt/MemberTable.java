@@ -3,22 +3,27 @@ package dev.likewise.crdt;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * All replicas known to this node, including retired ones, and the {@link CellState} of their cluster. The table is a
- * grow-only map CRDT whose entries are merged by {@link ClusterMember#merge}. Immutable, and sorted by id.
+ * All replicas known to this node, including retired ones, with the {@link ClusterId} and the {@link CellState} of
+ * their cluster. The table is a grow-only map CRDT whose entries are merged by {@link ClusterMember#merge}. Immutable,
+ * and sorted by id.
  */
 public final class MemberTable {
     /** No members. */
-    public static final MemberTable EMPTY = new MemberTable(new TreeMap<>(), CellState.NONE);
+    public static final MemberTable EMPTY = new MemberTable(ClusterId.NONE, new TreeMap<>(), CellState.NONE);
 
+    private final ClusterId cluster;
     private final NavigableMap<ReplicaId, ClusterMember> members;
     private final CellState cell;
 
-    private MemberTable(NavigableMap<ReplicaId, ClusterMember> members, CellState cell) {
+    private MemberTable(ClusterId cluster, NavigableMap<ReplicaId, ClusterMember> members, CellState cell) {
+        this.cluster = cluster;
         this.members = members;
         this.cell = cell;
     }
@@ -27,12 +32,30 @@ public final class MemberTable {
     public MemberTable with(ReplicaId id, ClusterMember member) {
         NavigableMap<ReplicaId, ClusterMember> changed = new TreeMap<>(members);
         changed.merge(id, member, ClusterMember::merge);
-        return new MemberTable(changed, cell);
+        return new MemberTable(cluster, changed, cell);
+    }
+
+    /** Returns a copy with a cluster's identity merged in. */
+    public MemberTable with(ClusterId id) {
+        return new MemberTable(ClusterId.merge(cluster, id), members, cell);
+    }
+
+    /** Returns a copy in which a replica is retired. */
+    public MemberTable withRetired(ReplicaId id) {
+        return with(id, get(id).asRetired());
+    }
+
+    /** Returns the table of a new cluster that starts with a copy of this one's data. All earlier members are retired. */
+    public MemberTable foundedBy(ReplicaId founder) {
+        NavigableMap<ReplicaId, ClusterMember> former = new TreeMap<>(members);
+        former.replaceAll((id, member) -> member.asRetired());
+        former.put(founder, ClusterMember.UNKNOWN);
+        return new MemberTable(ClusterId.foundedBy(founder), former, cell);
     }
 
     /** Returns a copy with a cell state merged in. */
     public MemberTable with(CellState state) {
-        return new MemberTable(members, CellState.merge(cell, state));
+        return new MemberTable(cluster, members, CellState.merge(cell, state));
     }
 
     /**
@@ -52,6 +75,17 @@ public final class MemberTable {
                 .orElse(next));
     }
 
+    public ClusterId cluster() {
+        return cluster;
+    }
+
+    /** Returns the founder of this cluster, or of a cluster from whose backup it descends; empty for any other. */
+    public Optional<ReplicaId> founderOf(ClusterId id) {
+        return members.keySet().stream()
+                .filter(member -> ClusterId.foundedBy(member).equals(id))
+                .findFirst();
+    }
+
     public CellState cell() {
         return cell;
     }
@@ -65,7 +99,7 @@ public final class MemberTable {
     public static MemberTable merge(MemberTable a, MemberTable b) {
         NavigableMap<ReplicaId, ClusterMember> merged = new TreeMap<>(a.members);
         b.members.forEach((id, member) -> merged.merge(id, member, ClusterMember::merge));
-        return new MemberTable(merged, CellState.merge(a.cell, b.cell));
+        return new MemberTable(ClusterId.merge(a.cluster, b.cluster), merged, CellState.merge(a.cell, b.cell));
     }
 
     /** Returns one member, or {@link ClusterMember#UNKNOWN} if it is not in the table. */
@@ -151,6 +185,7 @@ public final class MemberTable {
     }
 
     void writeTo(Canonical.Output out) {
+        out.fixed64(cluster.value());
         out.count(members.size());
         members.forEach((id, member) -> {
             out.replica(id);
@@ -162,6 +197,7 @@ public final class MemberTable {
     }
 
     static MemberTable readFrom(Canonical.Input in) {
+        ClusterId cluster = new ClusterId(in.fixed64());
         NavigableMap<ReplicaId, ClusterMember> read = new TreeMap<>();
         int n = in.count();
         for (int i = 0; i < n; i++) {
@@ -170,25 +206,28 @@ public final class MemberTable {
             read.put(id, ClusterMember.readFrom(in));
         }
         if (!in.hasMore()) {
-            return new MemberTable(read, CellState.NONE);
+            return new MemberTable(cluster, read, CellState.NONE);
         }
         CellState cell = CellState.readFrom(in);
         in.require(!cell.isNone(), "a cell without a name");
-        return new MemberTable(read, cell);
+        return new MemberTable(cluster, read, cell);
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof MemberTable that && members.equals(that.members) && cell.equals(that.cell);
+        return other instanceof MemberTable that
+                && cluster.equals(that.cluster)
+                && members.equals(that.members)
+                && cell.equals(that.cell);
     }
 
     @Override
     public int hashCode() {
-        return 31 * members.hashCode() + cell.hashCode();
+        return Objects.hash(cluster, members, cell);
     }
 
     @Override
     public String toString() {
-        return members + (cell.isNone() ? "" : " of " + cell);
+        return members + " in cluster " + cluster + (cell.isNone() ? "" : " of " + cell);
     }
 }

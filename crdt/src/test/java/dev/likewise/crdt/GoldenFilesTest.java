@@ -127,6 +127,7 @@ class GoldenFilesTest {
                     Canonical.MEMBER_TABLE,
                     "member_table",
                     entry("empty", MemberTable.EMPTY),
+                    entry("founded", MemberTable.EMPTY.foundedBy(EU)),
                     entry("unknown", MemberTable.EMPTY.with(EU, ClusterMember.UNKNOWN)),
                     entry(
                             "two",

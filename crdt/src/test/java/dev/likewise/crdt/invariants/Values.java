@@ -3,6 +3,7 @@ package dev.likewise.crdt.invariants;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellState;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.Credits;
@@ -114,7 +115,7 @@ public final class Values {
         for (ReplicaId replica : random.some(REPLICAS)) {
             table = table.with(replica, MEMBER.draw(random));
         }
-        return table;
+        return random.coin() ? table : table.with(ClusterId.foundedBy(REPLICA.draw(random)));
     };
 
     /** A first cell, and a few entries whose names and positions collide. */

@@ -1,5 +1,8 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.crdt.ClusterId;
+import dev.likewise.crdt.ClusterMember;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings.StoreSettings;
@@ -64,7 +67,7 @@ public final class DataHome {
             RocksNodeStore store = RocksNodeStore.exists(config.data()) ? replaceIfRetired(reopen()) : create();
             try {
                 requireOwn(store.identity().replica());
-                markJoinedIfAlone(store);
+                foundClusterIfAlone(store);
                 // Only now is the directory known to be ours. Kubernetes widens its permissions for fsGroup.
                 Stream.of(config.data(), config.data().resolve("db"), files.quarantineRoot())
                         .filter(Files::isDirectory)
@@ -86,11 +89,15 @@ public final class DataHome {
     }
 
     /** A bootstrap node that has never had any peers has nobody to wait for. */
-    private void markJoinedIfAlone(RocksNodeStore store) {
+    private void foundClusterIfAlone(RocksNodeStore store) {
         ReplicaId self = store.identity().replica();
         boolean alone =
                 config.peers().isEmpty() && store.members().active().stream().allMatch(self::equals);
-        if (alone && files.startMode() == StartMode.BOOTSTRAP) {
+        // A node that has begun to join a cluster must never start empty under that cluster's identity.
+        MemberTable founded = store.members().with(self, ClusterMember.UNKNOWN).with(ClusterId.foundedBy(self));
+        boolean isFree = !store.members().cluster().conflictsWith(ClusterId.foundedBy(self));
+        if (alone && isFree && files.startMode() == StartMode.BOOTSTRAP) {
+            store.saveMembers(founded);
             files.markJoined();
         }
     }

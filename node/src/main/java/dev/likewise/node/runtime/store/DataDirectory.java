@@ -42,7 +42,7 @@ import org.rocksdb.util.StdErrLogger;
  */
 public final class DataDirectory {
     /** The only format that this version writes and reads. */
-    private static final int FORMAT = 3;
+    private static final int FORMAT = 4;
 
     private static final String USE_ANOTHER_DIRECTORY = ", or use another data directory";
     private static final String UNFINISHED = "db.new";

@@ -2945,8 +2945,8 @@ paths:
       summary: Remove a replica permanently
       description: >-
         Takes the complete replica id. The response is 200 once a second active member has stored the retirement, and
-        202 if that has not happened within five seconds. A node cannot retire itself, and a retired node cannot retire
-        others (409).
+        202 if that has not happened within five seconds. A node cannot retire itself, a retired node can retire only the
+        members that it waits for, and a joining node cannot retire what may be the only complete copy (409).
       requestBody:
         required: true
         content:
@@ -2971,6 +2971,43 @@ paths:
         "403":
           $ref: "#/components/responses/Problem"
         "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/admin/join:
+    post:
+      operationId: joinCluster
+      tags: ["Admin: cluster"]
+      security:
+        - {}
+        - adminToken: []
+      summary: Merge this node into another cluster
+      description: >-
+        Ends a conflict with another cluster, or with a diverged part of this one. The node quarantines its store, copies
+        the other side's data and recovers its own writes. The response is 409 if it has met no complete node of that
+        side, or if joining would undo purged unlikes or erasures and `force` is not set.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/JoinRequest"
+      responses:
+        "202":
+          description: The node re-bootstraps as soon as the donor confirms that it is serving.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/JoinAccepted"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
           $ref: "#/components/responses/Problem"
         "409":
           $ref: "#/components/responses/Problem"
@@ -5150,6 +5187,9 @@ components:
       type: object
       required: [cluster, region, node, replica, version, started_at, uptime_ms, ready, reasons, warnings, shards, spread, as_of, behind, lag_ms, peers, members, acks, durability, siblings, unsent_deltas, pending_shards, tombstones, audit]
       properties:
+        cluster_id:
+          type: string
+          description: The identity of the cluster's data. Absent until an empty node has met or founded a cluster.
         cluster:
           type: string
         cell:
@@ -6137,6 +6177,29 @@ components:
           type: object
           additionalProperties:
             type: string
+    JoinRequest:
+      type: object
+      additionalProperties: false
+      required: [cluster_id]
+      properties:
+        cluster_id:
+          type: string
+          pattern: "^[0-9a-f]{16}$"
+          description: The id of the cluster to join.
+        force:
+          type: boolean
+          description: Join even if that brings back data that only this node's side has removed.
+        dry_run:
+          type: boolean
+          description: Only check the request.
+    JoinAccepted:
+      type: object
+      additionalProperties: false
+      required: [donor]
+      properties:
+        donor:
+          type: string
+          description: The replica from which the node copies the data.
     Retirement:
       type: object
       required: [replica]

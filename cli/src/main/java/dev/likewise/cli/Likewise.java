@@ -18,6 +18,7 @@ import dev.likewise.cli.command.ExplainCommand;
 import dev.likewise.cli.command.ExportCommand;
 import dev.likewise.cli.command.FaultCommand;
 import dev.likewise.cli.command.ImportCommand;
+import dev.likewise.cli.command.JoinCommand;
 import dev.likewise.cli.command.LikedCommand;
 import dev.likewise.cli.command.ListCommand;
 import dev.likewise.cli.command.MembersCommand;
@@ -167,7 +168,7 @@ public final class Likewise extends CommandGroup {
         sections.put(
                 "Cluster",
                 List.of(
-                        command(cluster(shell), "Manage the replicas: members, peers, retire, audit, wait"),
+                        command(cluster(shell), "Manage the replicas: members, peers, retire, join, audit, wait"),
                         command(cells(shell), "Manage the cells: list, split, status, abort, recover, urls")));
         sections.put("Test", testCommands(shell));
         sections.put(
@@ -184,6 +185,7 @@ public final class Likewise extends CommandGroup {
                 .addSubcommand(command(new MembersCommand(shell), "List the current and former cluster members"))
                 .addSubcommand(command(new PeersCommand(shell), "Show a node's links and replication lag"))
                 .addSubcommand(command(new RetireCommand(shell), "Remove a replica permanently"))
+                .addSubcommand(command(new JoinCommand(shell), "Merge a node into another cluster"))
                 .addSubcommand(command(new AuditCommand(shell), "Verify stored data, or confirm an erasure"))
                 .addSubcommand(command(new WaitCommand(shell), "Wait until nodes have converged"));
     }

@@ -53,6 +53,11 @@ public final class MemberTable {
         return new MemberTable(ClusterId.foundedBy(founder), former, cell);
     }
 
+    /** Returns the table with which a backup's node joins a cluster. Another cluster must not learn of these members. */
+    public MemberTable toJoin(ClusterId target, ReplicaId backedUp) {
+        return target.equals(cluster) ? withRetired(backedUp) : EMPTY.with(target);
+    }
+
     /** Returns a copy with a cell state merged in. */
     public MemberTable with(CellState state) {
         return new MemberTable(cluster, members, CellState.merge(cell, state));

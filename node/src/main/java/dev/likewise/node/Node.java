@@ -19,6 +19,7 @@ import dev.likewise.node.host.FeatureHost;
 import dev.likewise.node.ops.console.LocalServers;
 import dev.likewise.node.runtime.peer.Addresses;
 import dev.likewise.node.work.Worker;
+import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
 import dev.likewise.replication.store.StoreException;
 import java.io.UncheckedIOException;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A running node, from {@link #start} to {@link #close}. Thread-safe.
  *
- * <p>If its replica is quarantined or retired, the node re-bootstraps: it replaces its {@link NodeInstance} and keeps
+ * <p>If its replica is retired, the node re-bootstraps: it replaces its {@link NodeInstance} and keeps
  * its addresses. The getters return components of the current instance, so callers must not cache the results.
  */
 public final class Node implements AutoCloseable {
@@ -62,7 +63,7 @@ public final class Node implements AutoCloseable {
         this.regions = regions;
         replacing.lock();
         try {
-            NodeInstance first = NodeInstance.start(config, regions, this::onQuarantined);
+            NodeInstance first = NodeInstance.start(config, regions, this::onRetired);
             // A later instance must listen on the same ports, even if the operating system chose them.
             this.config = config.with("http", Addresses.advertised(first.httpAddress()))
                     .with("admin", Addresses.advertised(first.adminAddress()))
@@ -100,24 +101,24 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Replaces a quarantined instance. This needs a new thread, because the caller is one of that instance's threads.
+     * Replaces a retired instance. This needs a new thread, because the caller is one of that instance's threads.
      */
-    private void onQuarantined(NodeInstance quarantined, String reason) {
-        LOG.error("re-bootstrapping: {}", reason);
-        Worker worker = quarantined.supervisor().worker("rebootstrap");
+    private void onRetired(NodeInstance retired, Successor successor) {
+        LOG.error("re-bootstrapping: {}", successor.reason());
+        Worker worker = retired.supervisor().worker("rebootstrap");
         worker.retry(() -> {
-            rebootstrap(quarantined, reason);
+            rebootstrap(retired, successor);
             worker.cancel();
         });
     }
 
-    private void rebootstrap(NodeInstance quarantined, String reason) throws InterruptedException {
+    private void rebootstrap(NodeInstance retired, Successor successor) throws InterruptedException {
         replacing.lock();
         try {
             // The old instance keeps serving reads until the marker is durable and the disk has room for a new store.
-            if (retryUntilClosed(() -> quarantined.requestRebootstrap(reason)) && closed.getCount() > 0) {
-                quarantined.stopNow();
-                retryUntilClosed(() -> instance = NodeInstance.start(config, regions, this::onQuarantined));
+            if (retryUntilClosed(() -> retired.requestRebootstrap(successor)) && closed.getCount() > 0) {
+                retired.stopNow();
+                retryUntilClosed(() -> instance = NodeInstance.start(config, regions, this::onRetired));
             }
         } finally {
             replacing.unlock();

@@ -58,6 +58,8 @@ import dev.likewise.replication.driver.Effects.ShardSend;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
+import dev.likewise.replication.link.LinkDriver.Successor;
+import dev.likewise.replication.link.Standing;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.ShardView;
@@ -97,9 +99,6 @@ final class NodeInstance implements AutoCloseable {
     /** How long startup blocks for the catch-up with siblings. If it takes longer, the node becomes ready later. */
     private static final long CATCH_UP_MILLIS = 5_000;
 
-    /** How often a node that bootstrapped alone checks whether it has caught up with its existing cluster. */
-    private static final long CATCH_UP_POLL_MILLIS = 50;
-
     private static final Optional<String> SHUTTING_DOWN = Optional.of("the node is shutting down");
 
     private final NodeConfig config;
@@ -121,12 +120,12 @@ final class NodeInstance implements AutoCloseable {
     private final Eraser eraser;
     private final DataWatch dataWatch;
     private final HealthMonitor health;
-    private final LoneBootstrap loneBootstrap;
+
     private final NodeMetrics metrics;
     private final NodeBackend backend;
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile boolean joining;
-    private volatile boolean behind;
+
     private volatile boolean catchingUp = true;
     private volatile boolean retiringPreviousIncarnations;
     private volatile boolean serving = true;
@@ -140,7 +139,7 @@ final class NodeInstance implements AutoCloseable {
             Optional<LocalRegions> regions,
             DataHome home,
             RocksNodeStore store,
-            BiConsumer<NodeInstance, String> onQuarantine) {
+            BiConsumer<NodeInstance, Successor> onRetired) {
         this.config = config;
         this.regions = regions;
 
@@ -156,7 +155,7 @@ final class NodeInstance implements AutoCloseable {
                         config.replica(), self, () -> joining ? home.files().startMode() : StartMode.INITIALIZED),
                 store.supervisedBy(supervisor),
                 () -> home.reopen().supervisedBy(supervisor),
-                new Listener(onQuarantine),
+                new Listener(),
                 supervisor);
         availability = engine.availability();
 
@@ -178,10 +177,15 @@ final class NodeInstance implements AutoCloseable {
             joining = true;
             availability.refuse(Cause.JOINING, joiningReason(startMode));
         }
-        loneBootstrap = new LoneBootstrap(self, engine.members(), !joining, engine::views);
         LocalNode local = new LocalNode(self, engine::members, engine::views);
         links = new PeerLinks(
-                PeerSettings.of(config), local, clock::now, this::gossip, new Inbox(), this::healthSummary, supervisor);
+                PeerSettings.of(config),
+                local,
+                clock::now,
+                this::gossip,
+                new Inbox(onRetired),
+                this::healthSummary,
+                supervisor);
         cell = new LocalCell(config.settings().node().cell(), config.placement(), engine, links, supervisor);
         eraser = new Eraser(config, engine, links::stability, cell, home.files(), clock, supervisor);
         split = new LocalSplit(cell, links, this::isRecoveringWrites, supervisor);
@@ -333,13 +337,12 @@ final class NodeInstance implements AutoCloseable {
      * Starts an instance; see {@link Node#start(NodeConfig)}.
      *
      * @param regions all nodes of this process, if the public port serves them too
-     * @param onQuarantine called once, on any thread, with the reason if this replica is quarantined. The instance
-     *     rejects writes from then on
+     * @param onRetired called once, on any thread, if this replica is retired and must be replaced
      */
     static NodeInstance start(
-            NodeConfig config, Optional<LocalRegions> regions, BiConsumer<NodeInstance, String> onQuarantine) {
+            NodeConfig config, Optional<LocalRegions> regions, BiConsumer<NodeInstance, Successor> onRetired) {
         requireKeys(config);
-        NodeInstance node = assemble(config, regions, onQuarantine);
+        NodeInstance node = assemble(config, regions, onRetired);
         try {
             node.startComponents();
             return node;
@@ -364,7 +367,7 @@ final class NodeInstance implements AutoCloseable {
     }
 
     private static NodeInstance assemble(
-            NodeConfig config, Optional<LocalRegions> regions, BiConsumer<NodeInstance, String> onQuarantine) {
+            NodeConfig config, Optional<LocalRegions> regions, BiConsumer<NodeInstance, Successor> onRetired) {
         DataHome home = new DataHome(config);
         RocksNodeStore store;
         try {
@@ -373,7 +376,7 @@ final class NodeInstance implements AutoCloseable {
             throw new StartException(e.getMessage(), e);
         }
         try {
-            return new NodeInstance(config, regions, home, store, onQuarantine);
+            return new NodeInstance(config, regions, home, store, onRetired);
         } catch (RuntimeException e) {
             store.close();
             throw e;
@@ -440,27 +443,6 @@ final class NodeInstance implements AutoCloseable {
         writeRecovery.start();
     }
 
-    /** Runs on the links' event loop, before the shard is notified of the peer. */
-    private void existingClusterFound(ReplicaId peer) {
-        behind = true;
-        availability.refuse(Cause.BEHIND, "joining: this node bootstrapped alone and is syncing with its cluster");
-        LOG.warn(
-                "{} belongs to an existing cluster, but this node bootstrapped a new one. Rejecting requests until"
-                        + " the initial sync is complete. Replace --bootstrap with --peer on this node",
-                peer);
-        links.onLoopAfter(CATCH_UP_POLL_MILLIS, this::serveIfCaughtUp);
-    }
-
-    private void serveIfCaughtUp() {
-        if (loneBootstrap.hasCaughtUp()) {
-            availability.allow(Cause.BEHIND);
-            behind = false;
-            LOG.info("Initial sync complete");
-        } else {
-            links.onLoopAfter(CATCH_UP_POLL_MILLIS, this::serveIfCaughtUp);
-        }
-    }
-
     private void caughtUpWithSiblings() {
         catchingUp = false;
         availability.allow(Cause.CATCHING_UP);
@@ -501,6 +483,9 @@ final class NodeInstance implements AutoCloseable {
                 new SplittableRandom(),
                 driver,
                 siblings.region());
+        if (home.files().startMode() == StartMode.BOOTSTRAP) {
+            gossip.allowFounding(config.replica().relayGraceMillis());
+        }
         if (retiringPreviousIncarnations) {
             gossip.retirePreviousIncarnations(this::previousIncarnationsRetired);
         }
@@ -583,9 +568,9 @@ final class NodeInstance implements AutoCloseable {
      * @throws UncheckedIOException if the marker cannot be written
      * @throws StoreException if the disk has no room for a new store
      */
-    void requestRebootstrap(String reason) {
+    void requestRebootstrap(Successor successor) {
         writeRecovery.close();
-        home.requestRebootstrap(engine.self(), reason);
+        home.requestRebootstrap(engine.self(), successor);
     }
 
     private void drain() throws InterruptedException {
@@ -636,13 +621,14 @@ final class NodeInstance implements AutoCloseable {
     /** Receives messages and events from the links, on their event loop. */
     private final class Inbox implements ShardInbox {
         private final LinkLog log = new LinkLog(NodeInstance.this::isDialled, clock::ticks);
+        private final BiConsumer<NodeInstance, Successor> onRetired;
+
+        Inbox(BiConsumer<NodeInstance, Successor> onRetired) {
+            this.onRetired = onRetired;
+        }
 
         @Override
         public void deliver(int shard, Input input) {
-            if (input instanceof Input.PeerUp up
-                    && loneBootstrap.peerConnected(shard, up.view().applied())) {
-                existingClusterFound(up.peer());
-            }
             engine.deliver(shard, input);
         }
 
@@ -657,8 +643,8 @@ final class NodeInstance implements AutoCloseable {
         }
 
         @Override
-        public void diskCopyDetected(String reason) {
-            engine.quarantine(reason);
+        public void replaceWith(Successor successor) {
+            onRetired.accept(NodeInstance.this, successor);
         }
 
         @Override
@@ -696,6 +682,11 @@ final class NodeInstance implements AutoCloseable {
         }
 
         @Override
+        public Standing standing() {
+            return links.standing();
+        }
+
+        @Override
         public ShardPlacement placement() {
             return config.placement();
         }
@@ -722,7 +713,7 @@ final class NodeInstance implements AutoCloseable {
 
         @Override
         public boolean isJoining() {
-            return joining || behind || (catchingUp && engine.members().hasSiblingOf(engine.self()));
+            return joining || (catchingUp && engine.members().hasSiblingOf(engine.self()));
         }
 
         @Override
@@ -802,12 +793,6 @@ final class NodeInstance implements AutoCloseable {
 
     /** Connects the engine to the other components, all of which exist by the time it starts. */
     private final class Listener implements EngineListener {
-        private final BiConsumer<NodeInstance, String> onQuarantine;
-
-        Listener(BiConsumer<NodeInstance, String> onQuarantine) {
-            this.onQuarantine = onQuarantine;
-        }
-
         @Override
         public void commitDurable(long number, Commit commit, CountWatch counts) {
             cell.commitDurable(number, commit, counts);
@@ -846,7 +831,7 @@ final class NodeInstance implements AutoCloseable {
 
         @Override
         public void quarantined(String reason) {
-            onQuarantine.accept(NodeInstance.this, reason);
+            links.retireSelf(reason);
         }
 
         @Override

@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -456,7 +457,7 @@ class VisitorsTest {
             blog.stop("us");
             Trees.remove(config.data());
 
-            new Restore(backup, config.data(), true).run();
+            new Restore(backup, config.data(), Optional.empty()).run();
             Node restored = blog.start(config);
 
             await().until(() -> restored.view().notReady().isEmpty());

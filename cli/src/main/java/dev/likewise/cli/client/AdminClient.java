@@ -263,6 +263,14 @@ public final class AdminClient implements AutoCloseable {
         return caller.send(post("retire", Map.of("replica", replica)), Retired.class);
     }
 
+    /** Moves the node to the other side of a conflict, and returns the replica from which it copies the data. */
+    public String join(String clusterId, boolean force, boolean dryRun) {
+        return caller.send(
+                        post("join", Map.of("cluster_id", clusterId, "force", force, "dry_run", dryRun)),
+                        json -> json.text("donor"))
+                .value();
+    }
+
     /**
      * Copies the node's store into its backup directory and waits for completion.
      *

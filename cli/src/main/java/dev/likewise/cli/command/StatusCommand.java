@@ -262,7 +262,9 @@ public final class StatusCommand extends ClientCommand {
         } else {
             print(seen.health().value(), Set.of(), output);
             output.line(Text.printable(status.replica() + (status.cell().isEmpty() ? "" : " in cell " + status.cell())
-                    + " of cluster " + status.cluster() + ", " + status.version()));
+                    + " of cluster " + status.cluster()
+                    + (status.clusterId().isEmpty() ? "" : " (id " + status.clusterId() + ")") + ", "
+                    + status.version()));
             output.verdict(
                     status.ready(), status.ready() ? "ready" : "not ready: " + String.join("; ", status.reasons()));
             output.table(screen(seen));

@@ -3,18 +3,18 @@ package dev.likewise.cli.local;
 import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.base.Confirmation;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.node.runtime.disk.Restore;
 import dev.likewise.node.runtime.disk.Restore.Restorable;
 import dev.likewise.node.runtime.disk.Restore.Restored;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,13 +23,13 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise restore}. */
 @Command(
         name = "restore",
-        description = "Restores a backup into a data directory where no node runs. The node then starts as a new"
-                + " replica and retires the backup's replica. It fetches the cluster's data and recovers the"
-                + " taps that only the backup has. An interrupted restore can be repeated.",
+        description = "Restores a backup into a data directory where no node runs. Use --only-member"
+                + " to test a backup or to rebuild a lost cluster, and --join to replace one lost node. An interrupted"
+                + " restore can be repeated.",
         footer = {
             "",
             "Examples:",
-            "  likewise restore eu-2026-11-29 --backup-dir /var/backups --data /var/lib/likewise/data --dry-run",
+            "  likewise restore eu-2026-11-29 --backup-dir /var/backups --data /srv/likewise --join 5f0c2a9e41d7b863",
             "  likewise restore /mnt/copied/eu-2026-11-29 --data /var/lib/likewise/data --only-member --yes"
         })
 public final class RestoreCommand extends BaseCommand {
@@ -57,9 +57,16 @@ public final class RestoreCommand extends BaseCommand {
 
     @Option(
             names = "--only-member",
-            description = "Use this if all other nodes are lost. It retires them permanently, so the node keeps the"
-                    + " backup's data and does not wait for them.")
+            description = "Start a new cluster with the backup's data. It gets a new id, so it cannot affect the"
+                    + " cluster that made the backup.")
     boolean onlyMember;
+
+    @Option(
+            names = "--join",
+            paramLabel = "CLUSTER_ID",
+            description = "Replace the backup's node in a running cluster, whose id 'likewise status' shows. The node"
+                    + " copies that cluster's data and adds the taps that only the backup has.")
+    String join;
 
     @Mixin
     Confirmation confirmation;
@@ -72,7 +79,13 @@ public final class RestoreCommand extends BaseCommand {
     protected int run(Output output) {
         rejectUnless(!source.contains("/"), "if the backup is given as a directory", "--backup-dir");
         Path backup = backup();
-        Restorable restorable = new Restore(backup, data, false).preview();
+        Restore restore = new Restore(backup, data, Optional.ofNullable(join).map(RestoreCommand::clusterId));
+        Restorable restorable = restore.preview();
+        if (onlyMember == (join != null)) {
+            throw Failure.usage("specify either --only-member, to start a new cluster with this data, or --join "
+                    + restorable.clusterId().map(ClusterId::toString).orElse("CLUSTER_ID")
+                    + ", to replace the lost node " + restorable.replica().fullName() + " in its running cluster");
+        }
         output.target(restorable.cluster().map(name -> "cluster " + name + ", ").orElse("") + "node "
                 + restorable.replica().fullName() + " in " + data.toAbsolutePath());
         if (confirmation.isDryRun()) {
@@ -80,13 +93,21 @@ public final class RestoreCommand extends BaseCommand {
             return ExitCode.OK;
         }
         confirmation.require(shell, describe(restorable), "yes", "nothing was restored");
-        Restored restored = new Restore(backup, data, onlyMember).run();
+        Restored restored = restore.run();
         if (output.isJson()) {
             output.json(json(restored));
         } else {
             print(output, restored);
         }
         return ExitCode.OK;
+    }
+
+    private static ClusterId clusterId(String text) {
+        try {
+            return ClusterId.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw Failure.usage(e.getMessage());
+        }
     }
 
     private Path backup() {
@@ -102,8 +123,14 @@ public final class RestoreCommand extends BaseCommand {
     private String describe(Restorable restorable) {
         return "would restore " + restorable.replica() + " as of " + restorable.at() + " into "
                 + Text.printable(data.toString()) + ": " + Text.bytes(restorable.bytes())
-                + "; its node continues as a new replica"
-                + (onlyMember ? ", and all other members are retired permanently." : ".");
+                + (onlyMember
+                        ? "; it starts a new cluster."
+                        : "; it replaces that node in cluster " + join
+                                + restorable
+                                        .clusterId()
+                                        .filter(id -> !id.toString().equals(join))
+                                        .map(id -> ", and adds the data of another cluster, " + id + ", to it.")
+                                        .orElse("."));
     }
 
     private void print(Output output, Restorable restorable) {
@@ -125,23 +152,16 @@ public final class RestoreCommand extends BaseCommand {
         json.put("bytes", restored.bytes());
         json.put("data", data.toString());
         json.put("only_member", onlyMember);
-        json.put("retired", retired(restored));
+        json.put("cluster_id", restored.clusterId().toString());
         return json;
-    }
-
-    private static List<String> retired(Restored restored) {
-        return restored.retired().stream().map(Object::toString).collect(Collectors.toList());
     }
 
     private void print(Output output, Restored restored) {
         output.line("restored " + restored.replica() + " of cluster " + restored.cluster() + " as of " + restored.at()
                 + " into " + Text.printable(data.toString()) + ": " + Text.bytes(restored.bytes()));
-        if (!restored.retired().isEmpty()) {
-            output.line("retired " + String.join(", ", retired(restored)));
-        }
         output.note("Start the node " + restored.replica().fullName() + " with this directory: "
                 + (onlyMember
-                        ? "it continues as a new replica, with this data."
-                        : "it continues as a new replica, joins the others and recovers what only the backup has."));
+                        ? "it is the only member of the new cluster " + restored.clusterId() + "."
+                        : "it joins cluster " + join + " and recovers what only the backup has."));
     }
 }

@@ -61,9 +61,10 @@ class LatticeInvariantsTest {
     }
 
     private static boolean covers(MemberTable a, MemberTable b) {
-        return b.asMap().entrySet().stream()
-                .allMatch(entry ->
-                        a.asMap().containsKey(entry.getKey()) && covers(a.get(entry.getKey()), entry.getValue()));
+        return Long.compareUnsigned(a.cluster().value(), b.cluster().value()) >= 0
+                && b.asMap().entrySet().stream()
+                        .allMatch(entry -> a.asMap().containsKey(entry.getKey())
+                                && covers(a.get(entry.getKey()), entry.getValue()));
     }
 
     private static boolean covers(ClusterMember a, ClusterMember b) {

@@ -10,6 +10,7 @@ import java.util.Map;
 /**
  * A summary of a node's state: the response of {@code /v1/admin/status}.
  *
+ * @param clusterId the identity of the cluster's data; empty until an empty node has met or founded a cluster
  * @param cell empty if the cluster has no cell map
  * @param ready whether the node accepts reads and writes
  * @param reasons why the node is not ready
@@ -26,6 +27,7 @@ import java.util.Map;
  */
 public record NodeStatus(
         String cluster,
+        @Omit(when = "") String clusterId,
         @Omit(when = "") String cell,
         String region,
         String node,

@@ -6,6 +6,7 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.json.JsonText.Omit;
+import dev.likewise.replication.link.Standing;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.stability.Stability;
@@ -59,6 +60,9 @@ public interface NodeView extends ServerView {
 
     /** Returns what this node and the other members are known to have. */
     Stability stability();
+
+    /** Returns the problems with this node's membership that may need an operator. */
+    Standing standing();
 
     @Override
     default SortedMap<String, String> applied(Subject post, Reads read) {

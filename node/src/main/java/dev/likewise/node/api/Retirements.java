@@ -1,5 +1,6 @@
 package dev.likewise.node.api;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import java.util.Collections;
 import java.util.Set;
@@ -16,9 +17,19 @@ public interface Retirements {
      * @param replica an active member other than this node
      * @return completes once a second active member has stored the retirement durably, immediately if there is no such
      *     member, and after five seconds at the latest. Fails with an {@link IllegalStateException} if this node is
-     *     shutting down or cannot make the retirement durable.
+     *     shutting down or cannot make the retirement durable, and with a {@link ServiceException} if the replica may
+     *     have the only complete copy.
      */
     CompletionStage<Retired> retire(ReplicaId replica);
+
+    /**
+     * Retires this node's own replica, so that it re-bootstraps from a node with which it has a conflict.
+     *
+     * @param force whether to proceed although that undoes purged removals
+     * @param dryRun whether to stop after choosing the donor
+     * @return the donor, or a {@link ServiceException} that names the remedy
+     */
+    CompletionStage<ReplicaId> join(ClusterId cluster, boolean force, boolean dryRun);
 
     /**
      * A retirement that is durable on this node: the response of {@code POST /v1/admin/retire}.

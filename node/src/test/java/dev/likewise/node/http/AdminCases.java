@@ -110,7 +110,13 @@ final class AdminCases {
     private static List<ApiCase> retirements() {
         ApiCase retire = ApiCase.of("a retirement", "POST", "/v1/admin/retire", "/v1/admin/retire")
                 .sendingJson("{\"replica\":\"eu/eu-1/0bb\"}");
+        ApiCase join = ApiCase.of("a join", "POST", "/v1/admin/join", "/v1/admin/join")
+                .sendingJson("{\"cluster_id\":\"5f0c2a9e41d7b863\"}");
         return List.of(
+                join.gives(202),
+                join.named("a join during a shutdown")
+                        .after(running -> running.retirements.failure = "the node is shutting down")
+                        .refused(503, "not-writable"),
                 retire.after(running -> running.retirements.knownBy = Set.of(FakeNode.SELF)),
                 retire.named("a retirement that no other member has confirmed")
                         .after(running -> running.retirements.safe = false)

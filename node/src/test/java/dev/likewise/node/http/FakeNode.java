@@ -31,6 +31,7 @@ import dev.likewise.node.api.Siblings;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.api.Writes.SubmitResult;
+import dev.likewise.replication.link.Standing;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Input;
@@ -479,6 +480,11 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
     public List<PeerStatus> peers() {
         return List.of(new PeerStatus(
                 OTHER.toString(), "eu", "127.0.0.1:9081", "up", "", true, 3, 0.25, 410, -20, 1_000, 2_000, 30, 40));
+    }
+
+    @Override
+    public Standing standing() {
+        return Standing.GOOD;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Retirements;
 import java.util.ArrayList;
@@ -21,5 +22,12 @@ final class FakeRetirements implements Retirements {
         }
         retired.add(replica);
         return CompletableFuture.completedFuture(new Retired(replica, knownBy, safe));
+    }
+
+    @Override
+    public CompletableFuture<ReplicaId> join(ClusterId cluster, boolean force, boolean dryRun) {
+        return failure == null
+                ? CompletableFuture.completedFuture(ReplicaId.parse("us/n1/a"))
+                : CompletableFuture.failedFuture(new IllegalStateException(failure));
     }
 }

@@ -1,20 +1,16 @@
 package dev.likewise.replication.link;
 
 import dev.likewise.crdt.CellState;
-import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.replication.link.Handshake.Refused;
-import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.RefusalFrame;
-import dev.likewise.replication.proto.ReportFrame;
-import dev.likewise.replication.wire.Frames;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether two nodes hold the data of the same cell, and may therefore merge their member tables and replicate
+ * Decides whether two nodes with the same cluster id hold the data of the same cell, which the halves of a split do not
  * (ADR 0050). Each node decides for itself before it merges anything, and the rules are symmetric.
  *
  * @param own this node, as it is once it knows the peer's map
@@ -29,18 +25,8 @@ record CellHandshake(Side own, Side peer) {
      *     that of its cell state
      */
     record Side(ReplicaId id, MemberTable members, boolean joining) {
-        static Side ofHello(HelloFrame hello) {
-            ReportFrame report = hello.getReport();
-            return new Side(
-                    ReplicaId.parse(hello.getReplica()),
-                    Frames.merge(MemberTable.EMPTY, report.getMembersList()).with(Frames.cell(report)),
-                    report.getShardsList().stream()
-                            .anyMatch(shard -> shard.getPending() && shard.getAppliedCount() == 0));
-        }
-
-        /** @param known this node's entry for the peer, with which it has an established link */
-        static Side ofReport(ReplicaId id, ClusterMember known, ReportFrame report) {
-            return new Side(id, MemberTable.EMPTY.with(id, known).with(Frames.cell(report)), false);
+        static Side of(Party party) {
+            return new Side(party.id(), party.members(), !party.isComplete());
         }
 
         String cell() {
@@ -51,18 +37,11 @@ record CellHandshake(Side own, Side peer) {
             return members.cell();
         }
 
-        /** Nodes with a common history exchange maps even if they part, which is how one half learns of a cutover. */
+        /** Nodes exchange maps even if they part, which is how one half learns of a cutover. */
         private Side withMapOf(Side other) {
-            return state().isNone() || !members.isRelatedTo(other.members)
+            return state().isNone()
                     ? this
                     : new Side(id, members.withMap(other.state().map(), id), joining);
-        }
-
-        /** A node that is not in a cell yet needs an anchor, because a joining node can relate it to any cluster. */
-        private boolean mayShareHistoryWith(Side other) {
-            return state().isNone()
-                    ? joining || other.state().map().isAnchoredIn(members)
-                    : other.state().isNone() || members.isRelatedTo(other.members);
         }
 
         /** Whether a state can be this node's own, now or after later splits. A guest stays with its host. */
@@ -90,7 +69,9 @@ record CellHandshake(Side own, Side peer) {
         }
     }
 
-    static CellHandshake between(Side own, Side peer) {
+    static CellHandshake between(Party local, Party remote) {
+        Side own = Side.of(local);
+        Side peer = Side.of(remote);
         return new CellHandshake(own.withMapOf(peer), peer.withMapOf(own));
     }
 
@@ -100,37 +81,28 @@ record CellHandshake(Side own, Side peer) {
             return Optional.empty();
         }
         return checkCells()
-                .or(() -> checkHistory(own.mayShareHistoryWith(peer) && peer.mayShareHistoryWith(own)))
                 .or(() -> checkEpoch(own, peer))
                 .or(() -> checkEpoch(peer, own))
                 .or(() -> checkGuest(own, peer))
                 .or(() -> checkGuest(peer, own));
     }
 
-    /** Returns the refusal of an established link on which the peer has reported a new cell state. */
-    Optional<Refused> checkReport() {
-        return checkCells().or(() -> checkHistory(own.mayShareHistoryWith(peer)));
-    }
-
-    private Optional<Refused> checkCells() {
+    /** Returns a refusal if the two hold different users, which a split can also cause on an established link. */
+    Optional<Refused> checkCells() {
         if (own.members().hasLeft(peer.id())) {
             return Optional.of(Handshake.retired(peer.id(), own.members()));
         }
         boolean differ = own.state().isElsewhere(peer.cell())
                 || peer.state().isElsewhere(own.cell())
                 || !(own.mayBecome(peer.state()) || peer.mayBecome(own.state()));
-        return differ ? Optional.of(differentCells("are in different cells")) : Optional.empty();
+        return differ ? Optional.of(differentCells()) : Optional.empty();
     }
 
-    private Optional<Refused> checkHistory(boolean isShared) {
-        return isShared ? Optional.empty() : Optional.of(differentCells("were bootstrapped separately"));
-    }
-
-    private Refused differentCells(String how) {
+    private Refused differentCells() {
         return new Refused(
                 RefusalFrame.Code.CELL,
                 "correct --peer or --cell, or use an empty directory to change a node's cell: " + own + " and " + peer
-                        + " " + how);
+                        + " are in different cells");
     }
 
     private static Optional<Refused> checkEpoch(Side node, Side other) {
@@ -138,7 +110,7 @@ record CellHandshake(Side own, Side peer) {
                 ? Optional.of(new Refused(
                         RefusalFrame.Code.CELL,
                         node + " has data from before a split, and must re-bootstrap to join " + other.state()
-                                + "; if it does not, restore it without --only-member"))
+                                + "; if it does not, back it up and restore it with --join"))
                 : Optional.empty();
     }
 
@@ -154,38 +126,18 @@ record CellHandshake(Side own, Side peer) {
                         node + " can join only after " + host.state() + " has split into " + receiver.name()));
     }
 
-    /** Returns this node's table with the peer or the node itself retired, if a Hello shows that it cannot stay. */
-    MemberTable withRetirements(MemberTable table) {
-        ClusterMember entry = peer.members().get(peer.id());
-        MemberTable next = hasPeerSettledElsewhere() ? table.with(peer.id(), entry.asRetired()) : table;
-        return mustRebootstrap()
-                ? next.with(peer.id(), entry).with(own.id(), next.get(own.id()).asRetired())
-                : next;
-    }
-
     /**
      * Whether the peer is listed as a member but holds other users, so that it can never return. That happens to a new
      * node with peers in two cells, both of which admit it while it accepts only the first.
      */
-    private boolean hasPeerSettledElsewhere() {
+    boolean hasPeerSettledElsewhere() {
         UserRange ours = own.state().held();
         UserRange theirs = peer.state().held();
         return own.members().isActive(peer.id()) && !ours.contains(theirs.from()) && !theirs.contains(ours.from());
     }
 
-    /**
-     * Whether this node should join the peer, because it has missed a cutover of their cell or has {@linkplain
-     * Handshake#startedAlone started alone}. Its store is then quarantined, so its writes are recovered or reported.
-     */
-    private boolean mustRebootstrap() {
-        if (peer.state().isNone()
-                || peer.joining()
-                || own.members().isRetired(peer.id())
-                || checkCells().isPresent()) {
-            return false;
-        }
-        return own.mayShareHistoryWith(peer)
-                ? own.isBehind(peer)
-                : Handshake.startedAlone(own.id(), own.members(), peer.id(), peer.members());
+    /** Whether this node has missed a cutover in which the peer took part. */
+    boolean hasMissedCutover() {
+        return own.isBehind(peer);
     }
 }

@@ -1,13 +1,16 @@
 package dev.likewise.replication.link;
 
 import dev.likewise.crdt.CellState;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.link.CellHandshake.Side;
+import dev.likewise.replication.link.Handshake.Refused;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
+import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.link.Links.Link;
 import dev.likewise.replication.link.Reports.ReportedState;
+import dev.likewise.replication.link.Standing.Obstacle;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.RefusalFrame;
@@ -29,14 +32,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The state machine for all links of one node. Not thread-safe: the {@link LinkDriver} calls every method from one
  * thread.
  *
  * <p>It validates incoming frames and routes them to the shards, and sends the shards' messages. It also decides when
- * to dial ({@link PeerDialer}), which peers to refuse ({@link Handshake}, {@link CellHandshake}), and which of two
- * duplicate connections to keep ({@link Links}).
+ * to dial ({@link PeerDialer}), which peers to refuse ({@link Handshake}, {@link Party}, {@link CellHandshake}),
+ * which of two duplicate connections to keep ({@link Links}), when to start a cluster ({@link Founding}), and when to
+ * give up the store ({@link Succession}).
  */
 public final class Gossip {
     private static final int REASON_CHARS_MAX = 300;
@@ -49,6 +55,7 @@ public final class Gossip {
     private final PeerDialer dialer;
     private final Links links;
     private final Membership members;
+    private final Succession succession;
 
     /** A random id for this run of the node, which distinguishes it from a node running on a copy of its disk. */
     private final long run;
@@ -59,6 +66,7 @@ public final class Gossip {
     private final Set<String> separatedAddresses = new TreeSet<>();
 
     private Optional<PreviousIncarnations> previousIncarnations = Optional.empty();
+    private Optional<Founding> founding = Optional.empty();
     private String health = "";
     private CellState confirmed = CellState.NONE;
     private boolean allPeersContacted;
@@ -94,6 +102,7 @@ public final class Gossip {
         this.dialer = new PeerDialer(settings, jitter);
         this.links = new Links(self);
         this.members = new Membership(self, addresses, members);
+        this.succession = new Succession(self, settings);
         this.unmet = new TreeSet<>(settings.peers());
         // Members that this node knew before its restart count as met.
         members.asMap().values().forEach(member -> unmet.removeAll(member.gossip()));
@@ -106,7 +115,7 @@ public final class Gossip {
 
     /** Sends the Hello on a dialled or accepted connection that has just opened. */
     public void connected(Now now, long link, String remoteAddress, boolean dialled) {
-        if (stopped) {
+        if (isInactive()) {
             driver.close(link);
             return;
         }
@@ -118,7 +127,22 @@ public final class Gossip {
         // The other side is not identified yet, so the Hello omits this node's health. Nor does it vouch for the
         // membership, because this node may start a cluster and purge before it learns of the other side.
         ReportedState state = new ReportedState(members.table(), views.get(), false, "", false);
-        driver.write(link, added.hello(now, settings, self, run, state));
+        boolean replaces =
+                previousIncarnations.filter(PreviousIncarnations::isPending).isPresent();
+        driver.write(link, added.hello(now, settings, self, run, replaces, state));
+    }
+
+    private boolean isInactive() {
+        return stopped
+                || previousIncarnations.filter(PreviousIncarnations::hasGivenUp).isPresent();
+    }
+
+    private Party own() {
+        return Party.local(self, members.table(), views.get());
+    }
+
+    private boolean isRetired() {
+        return members.table().isRetired(self);
     }
 
     /** Handles a frame, or ignores it if this side has closed the link. */
@@ -163,6 +187,10 @@ public final class Gossip {
 
     private void deliver(Now now, Link link, int shard, Message message) {
         link.peerReports.checkShard(shard);
+        if (!link.peerReports.cluster().equals(members.table().cluster())) {
+            // The peer was empty at its last report, and may have joined another cluster since.
+            return;
+        }
         if (message instanceof Message.Ack ack) {
             // Responses are released without waiting for the shard, which may itself be waiting for a sync.
             region.acknowledged(now, link.peer(), shard, ack.applied());
@@ -177,52 +205,126 @@ public final class Gossip {
             repeatedHello(link, hello);
             return;
         }
-        Optional<Handshake.Refused> refused = handshake.check(hello).or(() -> checkMembership(now, hello));
-        if (refused.isPresent()) {
-            refuse(now, link, refused.get());
+        Optional<Refused> incompatible = handshake.check(hello);
+        if (incompatible.isPresent()) {
+            refuse(now, link, incompatible.get());
             return;
         }
-        ReplicaId peer = ReplicaId.parse(hello.getReplica());
-        dialer.identified(link.id, peer).ifPresent(unmet::remove);
-        link.identified(peer);
-        if (links.wins(link)) {
-            establish(now, link, peer, hello.getReport());
+        // This throws if the report is malformed, so it comes before any other change.
+        link.applyReport(now, hello.getReport());
+        Party peer = link.party(ReplicaId.parse(hello.getReplica()));
+        Optional<Refused> refused = own().isStrangerTo(peer)
+                ? Optional.of(meetStranger(now, link, peer, hello))
+                : checkMember(now, link, peer, hello);
+        if (links.get(link.id).isEmpty()) {
+            // This node has just retired itself, which closes all connections.
+            return;
+        }
+        if (refused.isEmpty()) {
+            accept(now, link, peer, hello);
+        } else if (isRetired() && succession.isDonor(own(), peer)) {
+            link.donor = Optional.of(peer);
         } else {
-            refuse(now, link, RefusalFrame.Code.DUPLICATE, "another connection to " + peer + " already exists");
+            refuse(now, link, refused.get(), peer.isRetired() && own().canDonateTo(peer) && region.isServing());
         }
     }
 
-    /** Checks the cell before the retirement, because each half of a split lists the other's members as retired. */
-    private Optional<Handshake.Refused> checkMembership(Now now, HelloFrame hello) {
-        CellHandshake cells = compareCells(now, Side.ofHello(hello));
-        updateMembers(now, cells.withRetirements(members.table()));
-        return cells.checkHello()
-                .or(() -> Optional.of(cells.peer().id())
-                        .filter(members.table()::isRetired)
-                        .map(retired -> Handshake.retired(retired, members.table())));
+    /** A node of another cluster is believed only in what it says about itself. */
+    private Refused meetStranger(Now now, Link link, Party peer, HelloFrame hello) {
+        succession.met(peer, link, now.ticks());
+        dialer.address(link.id).ifPresent(unmet::remove);
+        if (members.table().isActive(peer.id())) {
+            // It was admitted while it was empty, and has joined the other cluster instead.
+            retire(now, peer.id());
+        }
+        if (peer.canDonateTo(own()) && own().hasLostItsDiskIn(peer, hello.getDialedAddress())) {
+            retireSelf(
+                    now,
+                    "this node has bootstrapped alone, although it belongs to cluster " + peer.cluster(),
+                    Optional.of(peer.id()));
+        }
+        return Handshake.stranger(own(), peer);
     }
 
-    /** Also learns the peer's cell map, if the two have a common history. */
-    private CellHandshake compareCells(Now now, Side peer) {
-        CellHandshake cells = CellHandshake.between(new Side(self, members.table(), isFreeToJoin()), peer);
+    /** Checks the cell before the retirements, because each half of a split lists the other's members as retired. */
+    private Optional<Refused> checkMember(Now now, Link link, Party peer, HelloFrame hello) {
+        CellHandshake cells = compareCells(now, peer);
+        if (cells.hasPeerSettledElsewhere()) {
+            retire(now, peer);
+        }
+        if (cells.checkCells().isPresent()) {
+            return cells.checkCells();
+        }
+        succession.met(peer, link, now.ticks());
+        Party own = own();
+        if (own.isRetired()) {
+            return Optional.of(Handshake.retired(self, own.members()));
+        }
+        if (peer.isRetired()) {
+            if (peer.cluster().equals(own.cluster())) {
+                retire(now, peer);
+            }
+            return Optional.of(Handshake.retired(peer.id(), own.members()));
+        }
+        if (own.hasDivergedFrom(peer)) {
+            return Optional.of(Handshake.diverged(own, peer));
+        }
+        if (hello.getReplaces() && isNameTaken(peer)) {
+            return Optional.of(Handshake.nameTaken(own, peer));
+        }
+        if (succession.isDonor(own, peer)) {
+            if (peer.members().isRetired(self) || cells.hasMissedCutover()) {
+                retire(now, self);
+            } else if (peer.hasPurgedBeyond(own)) {
+                retireSelf(now, Handshake.outdated(own, peer).reason());
+            }
+        }
+        return cells.checkHello()
+                .or(() -> Stream.of(self, peer.id())
+                        .filter(replica -> own.members().isRetired(replica)
+                                || peer.members().isRetired(replica))
+                        .findFirst()
+                        .map(retired -> Handshake.retired(retired, own.members())))
+                .or(() -> Optional.of(peer).filter(own::hasPurgedBeyond).map(older -> Handshake.outdated(older, own)));
+    }
+
+    private boolean isNameTaken(Party newcomer) {
+        MemberTable table = members.table();
+        return !table.isActive(newcomer.id())
+                && table.otherIncarnations(newcomer.id()).stream()
+                        .filter(member -> table.get(member).cell().equals(newcomer.cell()))
+                        .anyMatch(member -> member.equals(self)
+                                ? own().isComplete()
+                                : links.peers().contains(member));
+    }
+
+    /** Also learns the peer's cell map. */
+    private CellHandshake compareCells(Now now, Party peer) {
+        CellHandshake cells = CellHandshake.between(own(), peer);
         updateMembers(now, cells.own().members());
         return cells;
     }
 
-    /** A node that is not in a cell is bound to the first cluster from which it can have received a snapshot. */
-    private boolean isFreeToJoin() {
-        if (!members.table().cell().isNone()) {
-            return isJoining();
+    private void accept(Now now, Link link, Party peer, HelloFrame hello) {
+        if (!link.dialled && isUninvited(peer, hello)) {
+            drop(now, link, "this node is empty, and asks its own peers first");
+            return;
         }
-        return views.get().stream().allMatch(ShardView::awaitsFirstSnapshot)
-                && links.open().stream()
-                        .filter(link -> links.isUp(link)
-                                && link.peerReports.cell().state().isNone())
-                        .allMatch(link -> link.peerReports.views().stream().allMatch(PeerView::awaitsFirstSnapshot));
+        dialer.identified(link.id, peer.id()).ifPresent(unmet::remove);
+        link.identified(peer.id());
+        if (links.wins(link)) {
+            establish(now, link, peer.id());
+        } else {
+            refuse(now, link, RefusalFrame.Code.DUPLICATE, "another connection to " + peer.id() + " already exists");
+        }
     }
 
-    private boolean isJoining() {
-        return views.get().stream().anyMatch(ShardView::awaitsFirstSnapshot);
+    /** An empty node must not fall to a cluster that dials it by mistake, before its own peers have responded. */
+    private boolean isUninvited(Party peer, HelloFrame hello) {
+        return members.table().cluster().isNone()
+                && !peer.cluster().isNone()
+                && !unmet.isEmpty()
+                && peer.namesakesAt(hello.getDialedAddress(), own()).noneMatch(peer.members()::isActive);
     }
 
     /** Ignores a repeated Hello, but rejects one from another replica, because a link belongs to one peer. */
@@ -232,14 +334,8 @@ public final class Gossip {
         }
     }
 
-    private void establish(Now now, Link link, ReplicaId peer, ReportFrame report) {
-        // These two calls throw if the report is malformed, so they come before any other change.
-        MemberTable merged = withReport(report);
-        link.applyReport(now, report);
-        if (closeIfStartedAlone(now, link, report, merged)) {
-            return;
-        }
-        updateMembers(now, merged.with(peer, ClusterMember.UNKNOWN));
+    private void establish(Now now, Link link, ReplicaId peer) {
+        merge(now, link.peerReports.members().with(peer, ClusterMember.UNKNOWN));
         if (members.table().isRetired(peer)) {
             refuse(now, link, Handshake.retired(peer, members.table()));
             return;
@@ -247,6 +343,8 @@ public final class Gossip {
         members.table().get(peer).gossip().forEach(unmet::remove);
         links.to(peer).ifPresent(older -> drop(now, older, "replaced by a newer connection"));
         links.markUp(link);
+        succession.linked(peer);
+        announceCluster(now, link);
         dialer.succeeded(link.id);
         boolean ofOwnCell = members.table().get(peer).cell().equals(members.cell());
         region.up(now, peer, ofOwnCell, frame -> driver.write(link.id, frame), link.peerReports.views());
@@ -258,10 +356,9 @@ public final class Gossip {
 
     private void report(Now now, Link link, ReportFrame report) {
         List<Integer> shards = link.applyReport(now, report);
-        if (report.hasCell() && closeIfInAnotherCell(now, link, report)) {
-            return;
+        if (report.hasCell() || report.getClusterId() != 0 || report.getMembersCount() > 0) {
+            mergeTableOf(now, link);
         }
-        updateMembers(now, withReport(report));
         if (!links.isUp(link)) {
             return;
         }
@@ -271,48 +368,22 @@ public final class Gossip {
         }
     }
 
-    private MemberTable withReport(ReportFrame report) {
-        return Frames.merge(members.table(), report.getMembersList()).with(Frames.cell(report));
-    }
-
-    /**
-     * Closes a link to the other half of a split. That half's member table lists this node as retired, so it must never
-     * be merged.
-     *
-     * @return whether the link is closed
-     */
-    private boolean closeIfInAnotherCell(Now now, Link link, ReportFrame report) {
-        Side peer = Side.ofReport(link.peer(), members.table().get(link.peer()), report);
-        Optional<Handshake.Refused> refused = compareCells(now, peer).checkReport();
+    /** Closes the link instead if the peer has joined another cluster, or is now in the other half of a split. */
+    private void mergeTableOf(Now now, Link link) {
+        Party peer = link.party(link.peer());
+        Optional<Refused> refused = own().isStrangerTo(peer)
+                ? Optional.of(Handshake.stranger(own(), peer))
+                : compareCells(now, peer).checkCells();
         if (links.isUp(link)) {
-            refused.ifPresent(why -> refuse(now, link, why));
+            refused.ifPresentOrElse(why -> refuse(now, link, why), () -> merge(now, peer.members()));
         }
-        return !links.isUp(link);
     }
 
-    /**
-     * Closes a link between a cluster and a member that has started a second one after losing its disk. That node may
-     * have purged on its own, which would force every other member to re-bootstrap, so it retires itself instead.
-     *
-     * @param merged this node's table merged with the peer's
-     * @return whether the link was closed
-     */
-    private boolean closeIfStartedAlone(Now now, Link link, ReportFrame hello, MemberTable merged) {
-        // A joining node has started no cluster, and cannot provide a snapshot either.
-        if (link.peerReports.views().stream().anyMatch(PeerView::awaitsFirstSnapshot) || isJoining()) {
-            return false;
+    /** Does not wait for the next heartbeat, because the peer ignores this node's shards until it knows their cluster. */
+    private void announceCluster(Now now, Link link) {
+        if (!link.announcedCluster().equals(members.table().cluster())) {
+            driver.write(link.id, link.heartbeat(now, localState()));
         }
-        MemberTable theirs = Frames.merge(MemberTable.EMPTY, hello.getMembersList());
-        if (Handshake.startedAlone(link.peer(), theirs, self, members.table())) {
-            refuse(now, link, Handshake.alone(link.peer()));
-            return true;
-        }
-        if (Handshake.startedAlone(self, members.table(), link.peer(), theirs)) {
-            refuse(now, link, Handshake.alone(self));
-            updateMembers(now, merged.with(self, merged.get(self).asRetired()));
-            return true;
-        }
-        return false;
     }
 
     /** Returns this node's member table, which may be ahead of the durable one while the store is failing. */
@@ -326,6 +397,7 @@ public final class Gossip {
     }
 
     private void updateMembers(Now now, MemberTable merged) {
+        boolean wasRetired = isRetired();
         members.update(merged);
         members.pollChange().ifPresent(table -> {
             driver.membersChanged(table);
@@ -334,6 +406,11 @@ public final class Gossip {
                 unmet.removeAll(table.get(retired).gossip());
                 links.to(retired).ifPresent(link -> dismiss(now, link, table));
             }
+            if (isRetired() && !wasRetired) {
+                List.copyOf(links.open()).forEach(link -> refuse(now, link, Handshake.retired(self, table)));
+                dialer.resetBackoff();
+            }
+            links.up().forEach(link -> announceCluster(now, link));
         });
     }
 
@@ -345,12 +422,17 @@ public final class Gossip {
         refuse(now, link, Handshake.retired(link.peer(), table));
     }
 
-    private void refuse(Now now, Link link, Handshake.Refused why) {
-        refuse(now, link, why.code(), why.reason());
+    private void refuse(Now now, Link link, Refused why) {
+        refuse(now, link, why, false);
     }
 
     private void refuse(Now now, Link link, RefusalFrame.Code code, String detail) {
-        String reason = oneLine(detail);
+        refuse(now, link, new Refused(code, detail));
+    }
+
+    private void refuse(Now now, Link link, Refused why, boolean offersSnapshot) {
+        RefusalFrame.Code code = why.code();
+        String reason = oneLine(why.reason());
         if (code == RefusalFrame.Code.SELF) {
             dialer.markSelf(link.id).ifPresent(unmet::remove);
         } else if (code == RefusalFrame.Code.SPLIT) {
@@ -362,16 +444,24 @@ public final class Gossip {
             // A node of another cell cannot reveal an unknown member of this one.
             dialer.address(link.id).ifPresent(unmet::remove);
         }
-        driver.write(link.id, Frames.refusal(code, reason));
+        Frame.Builder refusal = Frames.refusal(code, reason).toBuilder();
+        refusal.getRefusalBuilder().setOffersSnapshot(offersSnapshot);
+        driver.write(link.id, refusal.build());
         drop(now, link, "refused: " + reason, true);
-        quarantineIfCopied(code);
+        if (code == RefusalFrame.Code.COPY) {
+            retireSelf(now, reason);
+        }
     }
 
     private void refused(Now now, Link link, RefusalFrame refusal) {
         String reason = oneLine(refusal.getReason());
-        if (refusal.getCode() == RefusalFrame.Code.RETIRED) {
-            // Peers send no member table to a retired replica, so it learns of its retirement from this refusal.
-            retire(now, self);
+        if (refusal.getOffersSnapshot()
+                && link.donor.filter(donor -> succession.isDonor(own(), donor)).isPresent()) {
+            replaceWith(now, succession.joining(own(), link.donor.get()));
+            return;
+        }
+        if (refusal.getCode() == RefusalFrame.Code.NAME_TAKEN) {
+            previousIncarnations.ifPresent(incarnations -> incarnations.nameTaken(now.ticks()));
         }
         if (refusal.getCode() == RefusalFrame.Code.SELF) {
             dialer.markSelf(link.id).ifPresent(unmet::remove);
@@ -381,13 +471,12 @@ public final class Gossip {
             driver.reportEvent(new LinkEvent(LinkEvent.LinkEventKind.REFUSED_BY_PEER, name(link), reason));
         }
         drop(now, link, "refused by the peer: " + reason, true);
-        quarantineIfCopied(refusal.getCode());
     }
 
-    private void quarantineIfCopied(RefusalFrame.Code code) {
-        if (code == RefusalFrame.Code.COPY) {
-            driver.diskCopyDetected(Handshake.copy(self));
-        }
+    private void replaceWith(Now now, Successor successor) {
+        List.copyOf(links.open()).forEach(link -> drop(now, link, "this replica is being replaced"));
+        stopped = true;
+        driver.replaceWith(successor);
     }
 
     private static String name(Link link) {
@@ -439,10 +528,15 @@ public final class Gossip {
      * {@link #idleMillis}.
      */
     public void tick(Now now) {
-        if (stopped) {
+        if (isInactive()) {
             return;
         }
         updateMembers(now, members.table());
+        succession.tick(now.ticks());
+        if (members.table().cluster().isNone() && unmet.isEmpty()) {
+            founding.flatMap(waiting -> waiting.tick(now.ticks(), members.table()))
+                    .ifPresent(cluster -> updateMembers(now, members.table().with(cluster)));
+        }
         previousIncarnations.ifPresent(incarnations ->
                 incarnations.tick(now.ticks(), members.table()).forEach(incarnation -> retire(now, incarnation)));
         announceIfAllPeersContacted();
@@ -454,7 +548,8 @@ public final class Gossip {
             }
         }
         region.tick(now);
-        dial(now);
+        Optional<Successor> lastCopy = isRetired() ? succession.lastCopy(own()) : Optional.empty();
+        lastCopy.ifPresentOrElse(successor -> replaceWith(now, successor), () -> dial(now));
     }
 
     /**
@@ -462,7 +557,7 @@ public final class Gossip {
      * while a peer is not linked, and with siblings.
      */
     public long idleMillis(Now now) {
-        if (!region.isIdle() || dialer.targets().stream().anyMatch(this::isDown)) {
+        if (isRetired() || !region.isIdle() || dialer.targets().stream().anyMatch(this::isDown)) {
             return 0;
         }
         long idle = Long.MAX_VALUE;
@@ -526,10 +621,6 @@ public final class Gossip {
     }
 
     private void dial(Now now) {
-        if (members.table().isRetired(self)) {
-            // All peers would refuse this replica.
-            return;
-        }
         members.separatedAddresses().forEach(separatedAddresses::add);
         for (PeerDialer.Target target : dialer.targets()) {
             if (target.peer() != null && members.table().hasLeft(target.peer())) {
@@ -538,7 +629,11 @@ public final class Gossip {
         }
         unmet.removeAll(separatedAddresses);
         dialer.skip(separatedAddresses);
-        dialer.setMemberAddresses(members.dialable());
+        Set<String> addresses = members.dialable();
+        if (isRetired()) {
+            succession.addresses(own()).forEach(addresses::add);
+        }
+        dialer.setMemberAddresses(addresses);
         for (PeerDialer.Target target : dialer.due(now.ticks(), links.peers())) {
             if (!isConnected(target.address)) {
                 long link = nextLinkId();
@@ -567,8 +662,98 @@ public final class Gossip {
 
     /** Permanently retires a replica. Peers learn of it with the next heartbeat. */
     public void retire(Now now, ReplicaId replica) {
+        updateMembers(now, members.table().withRetired(replica));
+    }
+
+    private void retire(Now now, Party peer) {
         updateMembers(
-                now, members.table().with(replica, members.table().get(replica).asRetired()));
+                now,
+                members.table().with(peer.id(), peer.members().get(peer.id()).asRetired()));
+    }
+
+    /**
+     * Retires a replica at an operator's request.
+     *
+     * @throws IllegalStateException if it may have the only complete copy; the message includes the remedy
+     */
+    public void requestRetirement(Now now, ReplicaId replica) {
+        boolean leavesCopy = own().isComplete()
+                || links.up().stream()
+                        .anyMatch(link -> !link.peer().equals(replica)
+                                && link.party(link.peer()).isComplete());
+        if (!leavesCopy
+                && !members.table().cluster().isNone()
+                && !members.table().isRetired(replica)) {
+            throw new IllegalStateException(
+                    self.fullName() + " is still joining, so " + replica
+                            + " may have the only complete copy of cluster "
+                            + members.table().cluster()
+                            + ". Repeat the command once this node is ready; if it does not become ready, see 'likewise status'");
+        }
+        retire(now, replica);
+    }
+
+    /**
+     * Retires this replica because its disk can no longer be trusted. {@link LinkDriver#replaceWith} follows once it is
+     * known whether another member has the data.
+     */
+    public void retireSelf(Now now, String reason) {
+        retireSelf(now, reason, Optional.empty());
+    }
+
+    private void retireSelf(Now now, String reason, Optional<ReplicaId> donor) {
+        if (!isRetired() || donor.isPresent()) {
+            succession.begin(reason, donor);
+            retire(now, self);
+        }
+    }
+
+    /**
+     * Returns the node from which {@link #join} would take a snapshot, and changes nothing.
+     *
+     * @param force whether to accept one that {@linkplain Standing.Conflict#undoesRemovals undoes removals}
+     * @throws IllegalStateException if there is none; the message includes the remedy
+     */
+    public ReplicaId donorIn(ClusterId cluster, boolean force) {
+        return succession.chooseDonor(own(), standing().conflicts(), cluster, force);
+    }
+
+    /**
+     * Ends a {@linkplain Standing.Conflict conflict} at an operator's request, by retiring this replica in order to join
+     * the other side. If the donor disappears before it has offered a snapshot, the node stays on its own side.
+     *
+     * @param donor see {@link #donorIn}
+     */
+    public void join(Now now, ReplicaId donor) {
+        retireSelf(now, "an operator has told this node to join " + donor.fullName(), Optional.of(donor));
+    }
+
+    /** Lets this node start a cluster if its peers are empty too. See {@link Founding} for the grace period. */
+    public void allowFounding(long graceMillis) {
+        founding = Optional.of(new Founding(self, links, graceMillis));
+    }
+
+    /** Returns the problems with this node's membership that may need an operator. */
+    public Standing standing() {
+        Party own = own();
+        if (own.isRetired()) {
+            return new Standing(Obstacle.RETIRED, succession.awaited(own), succession.conflicts(own, false));
+        }
+        if (previousIncarnations.filter(PreviousIncarnations::isRefused).isPresent()) {
+            return new Standing(Obstacle.NAME_TAKEN, List.of(), List.of());
+        }
+        boolean lacksDonor = (founding.isEmpty() || !own.cluster().isNone())
+                && IntStream.range(0, own.shards().size())
+                        .anyMatch(shard -> own.shards().get(shard).awaitsFirstSnapshot()
+                                && links.up().stream()
+                                        .allMatch(link ->
+                                                link.peerReports.view(shard).awaitsFirstSnapshot()));
+        List<ReplicaId> awaited = own.members().active().stream()
+                .filter(member ->
+                        lacksDonor && !member.equals(self) && !links.peers().contains(member))
+                .toList();
+        return new Standing(
+                lacksDonor ? Obstacle.NO_DONOR : Obstacle.NONE, awaited, succession.conflicts(own, lacksDonor));
     }
 
     /**

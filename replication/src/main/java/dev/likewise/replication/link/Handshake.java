@@ -7,7 +7,6 @@ import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.RefusalFrame;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /** Checks the Hello of a peer. */
 final class Handshake {
@@ -74,25 +73,35 @@ final class Handshake {
         return Optional.empty();
     }
 
-    /**
-     * Whether a node has replaced its disk and started a cluster of its own, although it belongs to the cluster of
-     * another node. It knows no other name, while the other node knows an earlier incarnation of its name. Neither
-     * condition can change until the two merge their member tables, so both nodes reach the same verdict (ADR 0047).
-     */
-    static boolean startedAlone(ReplicaId node, MemberTable itsMembers, ReplicaId other, MemberTable otherMembers) {
-        Predicate<ReplicaId> sameName = replica -> replica.fullName().equals(node.fullName());
-        return itsMembers.asMap().keySet().stream().allMatch(sameName)
-                && !sameName.test(other)
-                && otherMembers.asMap().keySet().stream()
-                        .anyMatch(replica -> sameName.test(replica) && !replica.equals(node));
-    }
-
-    /** Refuses a link on which one side has {@link #startedAlone}. */
-    static Refused alone(ReplicaId node) {
+    /** Refuses a node of another cluster with the same name. */
+    static Refused stranger(Party own, Party peer) {
         return new Refused(
                 RefusalFrame.Code.CLUSTER,
-                node + " has bootstrapped alone, although its cluster exists, and re-bootstraps to join it;"
-                        + " replace --bootstrap with --peer on that node");
+                own.id().fullName() + " is in cluster " + own.cluster() + " but "
+                        + peer.id().fullName() + " is in cluster " + peer.cluster()
+                        + "; correct --peer, or see 'likewise status' for how to merge them");
+    }
+
+    static Refused diverged(Party own, Party peer) {
+        return new Refused(
+                RefusalFrame.Code.DIVERGED,
+                own.id().fullName() + " and " + peer.id().fullName() + " of cluster " + own.cluster()
+                        + " have each gone on without the other; see 'likewise status' for how to merge them");
+    }
+
+    /** Refuses an older copy, whose deltas could bring back what a purged tombstone has removed. */
+    static Refused outdated(Party older, Party current) {
+        return new Refused(
+                RefusalFrame.Code.RETIRED,
+                current.id() + " has purged tombstones that " + older.id()
+                        + " does not have, so the latter re-bootstraps");
+    }
+
+    static Refused nameTaken(Party own, Party peer) {
+        return new Refused(
+                RefusalFrame.Code.NAME_TAKEN,
+                peer.id().fullName() + " is still running in cluster " + own.cluster()
+                        + "; to replace it, stop it and restart the new node; to add a node, use another name and an empty directory");
     }
 
     /** Returns the reason for refusing a node that runs on a copy of this disk. */

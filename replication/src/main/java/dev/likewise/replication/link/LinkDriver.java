@@ -33,12 +33,18 @@ public interface LinkDriver {
     /** Reports an event to operators. */
     void reportEvent(LinkEvent event);
 
+    /** Stops this replica, which is retired, and restarts the node as a new one. Called at most once. */
+    void replaceWith(Successor successor);
+
     /**
-     * Reports that another node runs as this replica on a copy of its disk, so both nodes must re-bootstrap.
+     * How a node continues after its replica is retired.
      *
-     * @param reason a message for operators
+     * @param reason why it was retired, for operators
+     * @param members the first member table of the new replica
+     * @param keepsStore whether the store is the last copy. Otherwise it is quarantined, and the node joins with an empty
+     *     one.
      */
-    void diskCopyDetected(String reason);
+    record Successor(String reason, MemberTable members, boolean keepsStore) {}
 
     /**
      * A link event, for operators.

@@ -1,5 +1,6 @@
 package dev.likewise.replication.link;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.Reports.ReportedState;
 import dev.likewise.replication.proto.Frame;
@@ -70,6 +71,11 @@ final class Links {
         return open.values();
     }
 
+    /** The links that are up. */
+    Collection<Link> up() {
+        return up.values();
+    }
+
     /** The peers whose link is up. */
     Set<ReplicaId> peers() {
         return up.keySet();
@@ -82,8 +88,13 @@ final class Links {
         final boolean dialled;
         final Reports.Reader peerReports;
         final Pings pings = new Pings();
+
+        /** The peer whose offer of a snapshot a retired node awaits on this connection. */
+        Optional<Party> donor = Optional.empty();
+
         private final Reports.Writer reports = new Reports.Writer();
         private ReplicaId peer;
+        private ClusterId announcedCluster = ClusterId.NONE;
         private long lastReceivedTicks;
         private long lastReportTicks;
 
@@ -104,6 +115,11 @@ final class Links {
             peer = id;
         }
 
+        /** The other side, as of its last report. */
+        Party party(ReplicaId replica) {
+            return new Party(replica, peerReports.members(), peerReports.views());
+        }
+
         void markActivity(long ticks) {
             lastReceivedTicks = ticks;
         }
@@ -113,7 +129,7 @@ final class Links {
         }
 
         /** Builds the first frame of the handshake. */
-        Frame hello(Now now, GossipSettings settings, ReplicaId self, long run, ReportedState known) {
+        Frame hello(Now now, GossipSettings settings, ReplicaId self, long run, boolean replaces, ReportedState known) {
             return Frame.newBuilder()
                     .setHello(HelloFrame.newBuilder()
                             .setProtocol(Handshake.PROTOCOL)
@@ -122,9 +138,16 @@ final class Links {
                             .setSpread(settings.placement().spread())
                             .setReplica(self.toString())
                             .setRun(run)
+                            .setDialedAddress(dialled ? address : "")
+                            .setReplaces(replaces)
                             .putAllDeclarations(settings.declarations())
                             .setReport(report(now, known)))
                     .build();
+        }
+
+        /** The cluster in this side's last report. */
+        ClusterId announcedCluster() {
+            return announcedCluster;
         }
 
         boolean isReportDue(Now now, long heartbeatMillis) {
@@ -142,6 +165,7 @@ final class Links {
 
         private ReportFrame.Builder report(Now now, ReportedState known) {
             lastReportTicks = now.ticks();
+            announcedCluster = known.members().cluster();
             ReportFrame.Builder report = reports.next(now, known).setSeen(peerReports.number());
             return peerReports.number() == 0
                     ? report

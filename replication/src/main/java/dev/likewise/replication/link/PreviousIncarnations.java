@@ -2,18 +2,17 @@ package dev.likewise.replication.link;
 
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.replica.PeerView;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Finds the previous incarnations of a node that started with an empty disk, which are the members with the same region
- * and node name that do not respond. A member that does respond is another node that was given the same name by
- * mistake, and is left alone.
+ * Finds the previous incarnations of a node that started empty or from a backup, which are the members with the same
+ * region and node name that do not respond. While such a member is running, its peers do not admit this node.
  *
  * <p>A live node that is retired by mistake re-bootstraps and recovers its writes. The decision is made once per empty disk
  * and is not repeated after a re-bootstrap, so two nodes cannot retire each other indefinitely. See ADR 0022.
@@ -33,6 +32,11 @@ final class PreviousIncarnations {
 
     private boolean done;
 
+    /** The tick since which peers have refused this node because of its name. */
+    private OptionalLong refusedSince = OptionalLong.empty();
+
+    private boolean gaveUp;
+
     /**
      * @param waitMillis how long a member with the same name has to respond
      */
@@ -41,6 +45,25 @@ final class PreviousIncarnations {
         this.links = links;
         this.waitMillis = waitMillis;
         this.whenDone = whenDone;
+    }
+
+    boolean isPending() {
+        return !done;
+    }
+
+    /** Records that a peer has a link to a member with this node's name. A link to a dead one times out. */
+    void nameTaken(long ticks) {
+        refusedSince = OptionalLong.of(refusedSince.orElse(ticks));
+        gaveUp |= previous == null && ticks - refusedSince.getAsLong() > 2 * waitMillis;
+    }
+
+    boolean isRefused() {
+        return previous == null && refusedSince.isPresent();
+    }
+
+    /** Whether this node must stop trying, because it would otherwise take over when that member next restarts. */
+    boolean hasGivenUp() {
+        return gaveUp;
     }
 
     /** Returns the replicas to retire now. */
@@ -56,12 +79,15 @@ final class PreviousIncarnations {
     }
 
     private List<ReplicaId> decide(long ticks, MemberTable members) {
-        responded.addAll(links.peers());
+        links.up().stream().filter(link -> link.peerReports.number() > 1).forEach(link -> responded.add(link.peer()));
         // An empty peer may not know the previous incarnations, and a candidate may hold the only copy of the data.
-        if (!anyLink(link -> link.peerReports.views().stream().noneMatch(PeerView::awaitsFirstSnapshot))) {
+        // A peer that has sent only its Hello may still refuse this node.
+        if (!anyLink(
+                link -> link.peerReports.number() > 1 && link.party(link.peer()).isComplete())) {
             silentSince.clear();
             return List.of();
         }
+        refusedSince = OptionalLong.empty();
         List<ReplicaId> silent = members.otherIncarnations(self).stream()
                 .filter(candidate -> !responded.contains(candidate))
                 .toList();
@@ -74,6 +100,6 @@ final class PreviousIncarnations {
     }
 
     private boolean anyLink(Predicate<Links.Link> test) {
-        return links.open().stream().filter(links::isUp).anyMatch(test);
+        return links.up().stream().anyMatch(test);
     }
 }

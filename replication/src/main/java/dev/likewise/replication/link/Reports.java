@@ -2,6 +2,7 @@ package dev.likewise.replication.link;
 
 import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.CellState;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
@@ -9,7 +10,6 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.link.Gossip.CellReport;
-import dev.likewise.replication.proto.MemberEntry;
 import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.proto.ShardReport;
 import dev.likewise.replication.replica.Now;
@@ -99,6 +99,9 @@ final class Reports {
                     report.addMembers(Frames.entry(replica, member));
                 }
             });
+            if (!members.cluster().equals(seen.members().cluster())) {
+                report.setClusterId(members.cluster().value());
+            }
             if (!members.cell().equals(seen.members().cell())) {
                 report.setCell(CellFrames.bytes(Canonical.CELL_STATE, members.cell()));
             }
@@ -155,7 +158,8 @@ final class Reports {
      */
     static final class Reader {
         private final List<PeerView> views;
-        private final Set<ReplicaId> retired = new TreeSet<>();
+        private MemberTable members = MemberTable.EMPTY;
+        private Set<ReplicaId> retired = Set.of();
         private boolean allPeersContacted;
         private boolean retiring;
         private long number;
@@ -207,8 +211,10 @@ final class Reports {
         private boolean applyMembership(ReportFrame report) {
             boolean more = report.getAllPeersContacted() && !allPeersContacted;
             allPeersContacted |= report.getAllPeersContacted();
-            for (MemberEntry entry : report.getMembersList()) {
-                more |= entry.getRetired() && retired.add(ReplicaId.parse(entry.getReplica()));
+            if (report.getMembersCount() > 0 || report.getClusterId() != 0) {
+                members = Frames.merge(members, report.getMembersList()).with(new ClusterId(report.getClusterId()));
+                more |= !members.retired().equals(retired);
+                retired = members.retired();
             }
             if (more) {
                 views.replaceAll(known -> known.withMembership(retired, allPeersContacted));
@@ -242,6 +248,15 @@ final class Reports {
                 vector = vector.with(entry.getKey(), entry.getValue());
             }
             return vector;
+        }
+
+        /** The peer's member table. */
+        MemberTable members() {
+            return members.with(cell.state());
+        }
+
+        ClusterId cluster() {
+            return members.cluster();
         }
 
         PeerView view(int shard) {

@@ -195,6 +195,11 @@ public final class Region {
                 .toList();
     }
 
+    /** Whether this node is accepting writes. */
+    public boolean isServing() {
+        return host.isServing();
+    }
+
     // Calls from the node.
 
     /**

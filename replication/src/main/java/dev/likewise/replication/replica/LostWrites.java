@@ -103,6 +103,10 @@ public final class LostWrites {
     private final Deque<Log> logs = new ArrayDeque<>();
     private final List<UnverifiedRange> unverified = new ArrayList<>();
     private final Set<ReplicaId> inconclusiveOrigins = new HashSet<>();
+
+    /** The origins of which the cluster has nothing, so that their writes are unreplicated although their logs are trimmed. */
+    private final Set<ReplicaId> foreignOrigins = new HashSet<>();
+
     private Optional<RegisterKey> lastRegister = Optional.empty();
     private boolean registersRemain = true;
 
@@ -122,6 +126,10 @@ public final class LostWrites {
     private void addLog(ReplicaId origin, long received, long last) {
         long first = old.logExtent(origin).firstSeq();
         long trimmed = first == 0 ? last : first - 1;
+        if (received == 0 && trimmed > 0) {
+            foreignOrigins.add(origin);
+            return;
+        }
         if (trimmed > received) {
             unverified.add(new UnverifiedRange(origin, received + 1, trimmed));
         }
@@ -166,6 +174,9 @@ public final class LostWrites {
                         || (write.present() && hasTrimmedLog(register.stamp().replica()))) {
                     lost.add(write);
                     inconclusiveOrigins.add(register.stamp().replica());
+                }
+                if (foreignOrigins.contains(register.stamp().replica())) {
+                    lost.add(new LostWrite(key, register, Finding.UNREPLICATED));
                 }
             } else if (isRecoveredAs(register, current)) {
                 lost.add(new LostWrite(key, register, Finding.RECOVERED));
@@ -236,9 +247,20 @@ public final class LostWrites {
             if (surviving.get(i).register().stamp().equals(register.stamp())
                     && (overridden || hasMoved.test(keys.get(i)) || isInconclusive(register, current, horizon))) {
                 undecided.add(writes.get(i));
+            } else if (surviving.get(i).isNone() && removes(writes.get(i), current)) {
+                // The old store has purged this tombstone on its own, so only the log still has it.
+                undecided.add(new LostWrite(keys.get(i), register, Finding.NEWER));
             }
         }
         return undecided;
+    }
+
+    /** The end of an erasure does not count, because the cluster has to complete that by itself. */
+    private static boolean removes(LostWrite write, LwwRegister held) {
+        return !write.present()
+                && held.present()
+                && write.register().winsOver(held)
+                && !write.key().subject().relation().isSafeToRevive();
     }
 
     /** Returns the deltas that could not be read and whose origin has inconclusive writes. Call it at the end. */

@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -42,7 +41,7 @@ public final class Replica implements Stepper {
     private final ShardReader store;
     private final Rules rules;
     private final boolean bootstrap;
-    private final long bootstrapGraceMillis;
+
     private final int batchRows;
 
     private final HybridClock clock;
@@ -73,9 +72,6 @@ public final class Replica implements Stepper {
 
     /** Whether the shard has no data and waits for its first snapshot. */
     private boolean joining;
-
-    /** The tick since which this bootstrap node has seen only members without data. */
-    private OptionalLong emptySince = OptionalLong.empty();
 
     /**
      * Loads the replica from its store.
@@ -111,7 +107,7 @@ public final class Replica implements Stepper {
         state = store.state();
         joining = beginning != StartMode.INITIALIZED && state.applied().equals(VersionVector.EMPTY);
         bootstrap = beginning == StartMode.BOOTSTRAP;
-        bootstrapGraceMillis = settings.relayGraceMillis();
+
         batchRows = settings.snapshots().chunkRows();
         clock = new HybridClock(settings.maxClockDriftMicros(), state.clock());
         log = new DeltaLog(self, settings.deltaBytes(), clock, state.applied().of(self));
@@ -305,7 +301,7 @@ public final class Replica implements Stepper {
             if (donors.exist(step)) {
                 donors.forJoining(step).ifPresent(donor -> sink.request(step, donor));
             } else {
-                joining = !bootstrap || !mayBootstrap(step.now);
+                joining = !bootstrap || !mayBootstrap();
             }
         }
     }
@@ -314,10 +310,9 @@ public final class Replica implements Stepper {
      * Whether this bootstrap node may start without a snapshot. All members must be empty and have met all their
      * configured peers, because a peer that nobody has met may have data, or may purge without them (ADR 0047).
      *
-     * <p>Empty siblings are weak evidence, because a region can lose all its disks at once. Other regions that are not
-     * configured as peers are therefore given the grace period to connect.
+     * <p>The founder must be among them. Otherwise the cluster has had data, and must not start empty under its old id.
      */
-    private boolean mayBootstrap(Now now) {
+    private boolean mayBootstrap() {
         List<ReplicaId> others =
                 members.active().stream().filter(member -> !member.equals(self)).toList();
         List<PeerView> views = others.stream()
@@ -325,16 +320,11 @@ public final class Replica implements Stepper {
                 .toList();
         boolean allAreEmpty = views.size() == others.size() && views.stream().allMatch(PeerView::awaitsFirstSnapshot);
         boolean allHaveMetAll = allPeersContacted && views.stream().allMatch(PeerView::allPeersContacted);
-        if (!rules.isNewCluster(allAreEmpty, allHaveMetAll)
-                || rules.hasHadData(!members.cell().isNone())) {
-            emptySince = OptionalLong.empty();
-            return false;
-        }
-        if (emptySince.isEmpty()) {
-            emptySince = OptionalLong.of(now.ticks());
-        }
-        boolean onlySiblings = !others.isEmpty() && others.stream().allMatch(self::isSiblingOf);
-        return !onlySiblings || now.ticks() - emptySince.getAsLong() >= bootstrapGraceMillis;
+        boolean founderIsGone =
+                members.founderOf(members.cluster()).filter(members::isActive).isEmpty();
+        return !members.cluster().isNone()
+                && rules.isNewCluster(allAreEmpty, allHaveMetAll)
+                && !rules.hasHadData(founderIsGone);
     }
 
     private Optional<Commit> buildCommit(StepState step) {

@@ -280,9 +280,9 @@ class Rules {
 
     // Cells
 
-    /** Whether a cluster of empty members must not bootstrap. Gateways would take it for the cell that it was. */
-    boolean hasHadData(boolean isCell) {
-        return isCell;
+    /** Whether a cluster of empty members must not bootstrap. Gateways and consumers would trust its old id. */
+    boolean hasHadData(boolean founderIsGone) {
+        return founderIsGone;
     }
 
     /** Whether a local write is applied. After a cutover, nobody would take it to the cell that owns its user. */

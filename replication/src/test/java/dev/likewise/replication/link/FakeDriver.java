@@ -22,7 +22,7 @@ final class FakeDriver implements LinkDriver {
     final List<Long> closed = new ArrayList<>();
     final List<MemberTable> members = new ArrayList<>();
     final List<LinkEvent> notes = new ArrayList<>();
-    final List<String> copied = new ArrayList<>();
+    final List<Successor> successors = new ArrayList<>();
 
     @Override
     public void dial(long link, String address) {
@@ -50,8 +50,8 @@ final class FakeDriver implements LinkDriver {
     }
 
     @Override
-    public void diskCopyDetected(String reason) {
-        copied.add(reason);
+    public void replaceWith(Successor successor) {
+        successors.add(successor);
     }
 
     @Override

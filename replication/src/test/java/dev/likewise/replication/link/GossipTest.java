@@ -91,18 +91,18 @@ class GossipTest {
                 .setHello(helloOf(a.id).setRun(99).setReport(report(1)))
                 .build());
 
-        assertThat(a.driver.copied).hasSize(1);
+        assertThat(a.gossip.members().isRetired(a.id)).isTrue();
         assertThat(a.driver.lastWritten().getRefusal().getCode()).isEqualTo(RefusalFrame.Code.COPY);
     }
 
     @Test
-    void copyRefusalQuarantinesThisNode() {
+    void refusalAloneRetiresNobody() {
         connect();
         receive(Frame.newBuilder()
                 .setRefusal(RefusalFrame.newBuilder().setCode(RefusalFrame.Code.COPY))
                 .build());
 
-        assertThat(a.driver.copied).hasSize(1);
+        assertThat(a.gossip.members().retired()).isEmpty();
     }
 
     /** It has dialled itself. */
@@ -114,7 +114,7 @@ class GossipTest {
                 .setHello(helloOf(a.id).setRun(run).setReport(report(1)))
                 .build());
 
-        assertThat(a.driver.copied).isEmpty();
+        assertThat(a.gossip.members().retired()).isEmpty();
         assertThat(a.driver.lastWritten().getRefusal().getCode()).isEqualTo(RefusalFrame.Code.SELF);
     }
 

@@ -110,18 +110,6 @@ class PreviousIncarnationsTest {
     }
 
     @Test
-    void nodeThatBootstrappedAloneRetiresItselfAndLearnsTheMembers() {
-        node = TestNode.of("a");
-        link(PEER, false);
-
-        assertThat(retiredAfterSeconds(1)).containsExactly(node.id);
-        assertThat(node.driver.members.get(node.driver.members.size() - 1).active())
-                .contains(SIBLING);
-        assertThat(node.gossip.status()).noneMatch(Gossip.LinkStatus::up);
-    }
-
-    /** A single-node cluster that was restored from a backup, and the first node that is added to it. */
-    @Test
     void nodeThatIsAloneAcceptsAnEmptyPeerThatKnowsItsPreviousIncarnation() {
         node = nodeKnowing(PREVIOUS);
         link(PEER, true);

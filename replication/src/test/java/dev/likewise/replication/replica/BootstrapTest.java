@@ -17,7 +17,6 @@ class BootstrapTest {
     private static final ReplicaId B = TestReplica.id("b");
     private static final ReplicaId C = TestReplica.id("c");
     private static final ReplicaId SIBLING = ReplicaId.of(A.region(), "other", "1");
-    private static final long GRACE = ReplicaSettings.STANDARD.relayGraceMillis();
 
     private final TestReplica bootstrapNode = TestReplica.bootstrapNode(A, ReplicaSettings.STANDARD);
 
@@ -31,7 +30,7 @@ class BootstrapTest {
     }
 
     private static Input.MembersUpdate members(ReplicaId... active) {
-        MemberTable table = MemberTable.EMPTY.with(A, ClusterMember.UNKNOWN);
+        MemberTable table = MemberTable.EMPTY.foundedBy(A);
         for (ReplicaId member : active) {
             table = table.with(member, ClusterMember.UNKNOWN);
         }
@@ -130,16 +129,10 @@ class BootstrapTest {
     }
 
     @Test
-    void siblingsWaitForOtherRegionsForTheGracePeriod() {
+    void clusterThatHasLostItsFounderDoesNotStartEmpty() {
+        MemberTable table = MemberTable.EMPTY.foundedBy(B).withRetired(B).with(A, ClusterMember.UNKNOWN);
         bootstrapNode.step(
-                Steps.at(1),
-                members(SIBLING),
-                new Input.PeerUp(SIBLING, emptyAndConnected()),
-                new Input.AllPeersContacted(),
-                new Input.Tick());
-        bootstrapNode.step(Steps.at(GRACE), new Input.Tick());
+                Steps.at(1), new Input.MembersUpdate(table), new Input.AllPeersContacted(), new Input.Tick());
         assertThat(bootstrapNode.view().pending()).isTrue();
-        bootstrapNode.step(Steps.at(GRACE + 1), new Input.Tick());
-        assertThat(bootstrapNode.view().pending()).isFalse();
     }
 }

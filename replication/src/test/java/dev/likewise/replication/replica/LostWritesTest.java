@@ -156,16 +156,25 @@ class LostWritesTest {
     @Test
     void trimmedDeltasAreUnverifiedOnlyIfTheirOriginHasInconclusiveWrites() {
         threeLikes();
+        replicate(1);
         old.draft().trim(old.id, 2).commit();
         LostWrites conclusive = lost();
-        assertThat(findings(conclusive)).hasSize(3);
+        assertThat(findings(conclusive)).hasSize(2);
         assertThat(conclusive.unverified()).isEmpty();
 
         purge();
         LostWrites lost = lost();
-        assertThat(findings(lost))
-                .containsExactly("u INCONCLUSIVE", "v INCONCLUSIVE", "w INCONCLUSIVE", "w UNREPLICATED");
-        assertThat(lost.unverified()).containsExactly(new LostWrites.UnverifiedRange(old.id, 1, 2));
+        assertThat(findings(lost)).containsExactly("v INCONCLUSIVE", "w INCONCLUSIVE", "w UNREPLICATED");
+        assertThat(lost.unverified()).containsExactly(new LostWrites.UnverifiedRange(old.id, 2, 2));
+    }
+
+    @Test
+    void writesOfAnotherClusterAreUnreplicatedAlthoughItsLogIsTrimmed() {
+        threeLikes();
+        old.draft().trim(old.id, 2).commit();
+        purge();
+
+        assertThat(findings(lost())).contains("u UNREPLICATED", "v UNREPLICATED", "w UNREPLICATED");
     }
 
     // ---- reapplying ----
@@ -340,7 +349,7 @@ class LostWritesTest {
 
         old.draft().trim(old.id, 1).commit();
 
-        assertThat(findings(lost())).containsExactly("c INCONCLUSIVE");
+        assertThat(findings(lost())).containsExactly("c UNREPLICATED");
     }
 
     @Test

@@ -414,7 +414,7 @@ public enum BrokenRule {
     }),
     CELL_BOOTSTRAPS_AGAIN(new Rules() {
         @Override
-        boolean hasHadData(boolean isCell) {
+        boolean hasHadData(boolean founderIsGone) {
             return false;
         }
     }),

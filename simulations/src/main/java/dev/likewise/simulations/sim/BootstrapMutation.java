@@ -1,47 +1,104 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.CellState;
-import dev.likewise.crdt.ClusterMember;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.Gossip;
+import dev.likewise.replication.link.LinkDriver.Successor;
+import dev.likewise.replication.link.Standing;
 import dev.likewise.replication.proto.Frame;
-import dev.likewise.replication.proto.MemberEntry;
-import dev.likewise.replication.proto.ReportFrame;
+import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.wire.Frames;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** Mutations of how a node with an empty or quarantined store returns to its cluster. */
+/** Mutations of how a node recognizes its cluster, gives up its store, and returns. */
 enum BootstrapMutation implements Mutation {
-    /** The handshake does not recognize a node that has bootstrapped alone, so its cluster admits it. */
-    LONE_NODE_ADMITTED(Detector.scenario("peerless-node-restarts-empty")) {
+    /** A node trusts every peer that has its cluster's name. */
+    CLUSTER_ID_IGNORED(Detector.scenario("staging-node-dials-production")) {
         @Override
-        public Frame received(Frame frame, ReplicaId self) {
-            if (!frame.hasHello()) {
-                return frame;
-            }
-            Frame.Builder broken = frame.toBuilder();
-            ReportFrame.Builder report = broken.getHelloBuilder().getReportBuilder();
-            List<MemberEntry> otherNames = report.getMembersList().stream()
-                    .filter(member -> !member.getReplica().startsWith(self.fullName()))
-                    .toList();
-            report.clearMembers().addAllMembers(otherNames).addMembers(Frames.entry(self, ClusterMember.UNKNOWN));
-            return broken.build();
+        public Frame received(Frame frame, SimProcess at) {
+            return frame.hasReport()
+                    ? frame.toBuilder()
+                            .setReport(frame.getReport().toBuilder().clearClusterId())
+                            .build()
+                    : withHello(
+                            frame,
+                            hello -> hello.getReportBuilder()
+                                    .setClusterId(at.members().cluster().value()));
+        }
+    },
+    /** A restored copy keeps the identity of its cluster, whose members obey when it says that they are retired. */
+    RESTORE_KEEPS_CLUSTER_ID(Detector.scenario("stranger-dials-an-empty-node")) {
+        @Override
+        public MemberTable restoredMembers(MemberTable backup, ReplicaId self) {
+            return backup.active().stream().reduce(backup, MemberTable::withRetired, MemberTable::merge);
+        }
+    },
+    /** A restored node is admitted although the member that it replaces is running. */
+    RUNNING_NODE_REPLACED(Detector.scenario("replacement-of-a-running-node")) {
+        @Override
+        public Frame sent(Frame frame, Gossip gossip) {
+            return withHello(frame, HelloFrame.Builder::clearReplaces);
+        }
+    },
+    /** A node that has bootstrapped alone does not notice that its cluster is looking for it. */
+    LONE_NODE_STAYS_ALONE(Detector.scenario("peerless-node-restarts-empty")) {
+        @Override
+        public Frame sent(Frame frame, Gossip gossip) {
+            return withHello(frame, HelloFrame.Builder::clearDialedAddress);
+        }
+    },
+    /** A node obeys a peer that has retired it, without asking whether that peer has the removals that it has purged. */
+    OLDER_COPY_OBEYED(Detector.scenario("older-copy-retires-the-others")) {
+        @Override
+        public Frame received(Frame frame, SimProcess at) {
+            boolean retires = Frames.merge(
+                            MemberTable.EMPTY, frame.getHello().getReport().getMembersList())
+                    .isRetired(at.node.id);
+            return !retires
+                    ? frame
+                    : withHello(
+                            frame,
+                            hello -> hello.getReportBuilder()
+                                    .getShardsBuilderList()
+                                    .forEach(shard -> shard.clearApplied()
+                                            .addAllApplied(Frames.positions(
+                                                    at.view(shard.getShard()).applied()))));
+        }
+    },
+    /** A retired node quarantines its store although no member has offered a snapshot. */
+    LAST_COPY_GIVEN_UP(Detector.scenario("all-nodes-distrust-their-disks")) {
+        @Override
+        public Successor successor(Successor correct) {
+            return new Successor(correct.reason(), correct.members(), false);
+        }
+    },
+    /** Health ignores the nodes that are not members. */
+    DIVERGENCE_UNREPORTED(Detector.scenario("regions-retire-each-other")) {
+        @Override
+        public Standing standing(Standing correct) {
+            return new Standing(correct.obstacle(), correct.awaited(), List.of());
+        }
+    },
+    /** Health takes every initial sync for progress. */
+    DEADLOCK_UNREPORTED(Detector.scenario("every-node-is-joining")) {
+        @Override
+        public Standing standing(Standing correct) {
+            return new Standing(Standing.Obstacle.NONE, List.of(), correct.conflicts());
         }
     },
     /** A node tells a stranger that it has met all its peers, so the stranger may start a cluster without being known. */
     HELLO_CLAIMS_ALL_MET(Detector.scenario("handshake-interrupted-during-bootstrap")) {
         @Override
         public Frame sent(Frame frame, Gossip gossip) {
-            if (!frame.hasHello()) {
-                return frame;
-            }
-            Frame.Builder broken = frame.toBuilder();
-            broken.getHelloBuilder()
-                    .getReportBuilder()
-                    .setAllPeersContacted(gossip.stability().unmetPeers().isEmpty());
-            return broken.build();
+            return withHello(
+                    frame,
+                    hello -> hello.getReportBuilder()
+                            .setAllPeersContacted(
+                                    gossip.stability().unmetPeers().isEmpty()));
         }
     },
     /** The taps in a quarantined store are not recovered. */
@@ -61,5 +118,13 @@ enum BootstrapMutation implements Mutation {
     @Override
     public Detector detector() {
         return detector;
+    }
+
+    private static Frame withHello(Frame frame, Consumer<HelloFrame.Builder> change) {
+        Frame.Builder broken = frame.toBuilder();
+        if (frame.hasHello()) {
+            change.accept(broken.getHelloBuilder());
+        }
+        return broken.build();
     }
 }

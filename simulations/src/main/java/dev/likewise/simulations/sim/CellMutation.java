@@ -11,7 +11,6 @@ import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.stability.Stability;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,16 +22,6 @@ enum CellMutation implements Mutation {
         @Override
         public CellState cellOfPeer(CellState correct, MemberTable own) {
             return own.cell().isNone() ? correct : own.cell();
-        }
-    },
-    /** A node that has bootstrapped by itself becomes part of any cell that it meets. */
-    HISTORY_IGNORED(Detector.scenario("peerless-node-meets-a-joining-member")) {
-        @Override
-        public CellState cellOfPeer(CellState correct, MemberTable own) {
-            CellAssignment first = correct.map().entries().get(0);
-            return own.cell().isNone()
-                    ? correct.with(CellMap.even(Map.of(first.name(), first.urls()), cell -> own.active()))
-                    : correct;
         }
     },
     /** A new node does not notice that the cell which it joins is splitting. */

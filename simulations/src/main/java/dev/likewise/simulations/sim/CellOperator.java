@@ -7,6 +7,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.replication.cells.Split;
+import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.simulations.sim.Counters.Counter;
 import dev.likewise.simulations.sim.SimNode.DiskImage;
@@ -239,7 +240,14 @@ final class CellOperator {
             invariants.replacedCell();
             node.restoreAsOnlyMember(backup);
         } else {
-            node.restore(backup);
+            node.restore(
+                    backup,
+                    machinesOf(cell).stream()
+                            .filter(other ->
+                                    !other.isAbsent() && !stateOf(other).isNone() && !other.isJoining())
+                            .map(SimNode::cluster)
+                            .findFirst()
+                            .orElse(backup.cluster()));
         }
         restart(node, cell, onlyMember ? List.of() : machinesOf(cell));
     }
@@ -272,15 +280,15 @@ final class CellOperator {
     }
 
     /** Re-bootstraps a node, as it does by itself in production. */
-    void quarantined(SimProcess process, String reason) {
+    void replace(SimProcess process, Successor successor) {
         SimNode node = process.node;
         world.time.afterMillis(random.between(0, 20), () -> {
             if (node.process() == process) {
                 world.counters.increment(Counter.REBOOTSTRAPS);
-                world.trace.log(node.index, () -> "is quarantined: " + reason);
-                invariants.quarantined(node, reason);
+                world.trace.log(node.index, () -> "is replaced: " + successor.reason());
+                invariants.quarantined(node, successor.reason());
                 node.crash();
-                node.rebootstrap();
+                node.rebootstrap(successor);
                 world.time.afterMillis(random.between(1, 500), node::boot);
             }
         });

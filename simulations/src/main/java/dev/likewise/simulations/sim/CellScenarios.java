@@ -347,8 +347,7 @@ final class CellScenarios {
         restore("b", backup);
         cluster.await(
                 "the node learns of the split", WAIT_MILLIS, () -> state("b").hasMissedCutover());
-        cluster.require("the gateway reports the outage", !gateway.isHealthy());
-
+        cluster.await("the gateway reports the outage", WAIT_MILLIS, () -> !gateway.isHealthy());
         cluster.require("the node accepts the recovery", cells.recover(first("b")));
         awaitQuietCount();
     }

@@ -136,7 +136,7 @@ final class Cluster {
     void restore(int node, SimNode.DiskImage backup) {
         SimNode restored = world.node(node);
         restored.crash(restored.store().unsynced(), true);
-        disasterInvariants().destroy(() -> restored.restore(backup));
+        disasterInvariants().destroy(() -> restored.restore(backup, restored.cluster()));
         restored.boot();
     }
 

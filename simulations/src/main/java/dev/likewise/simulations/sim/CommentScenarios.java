@@ -57,7 +57,7 @@ final class CommentScenarios {
                     CommentScenarios::recoveredDeletion),
             Scenario.ofDisasters(
                     "edit-on-a-disk-from-before-the-purge",
-                    "a known limit: an old disk accepts an edit of a purged comment, which reappears until it is removed again",
+                    "an old disk accepts an edit of a purged comment, which must not reappear",
                     Scenarios.purged(3),
                     CommentScenarios::editOnOldDisk));
 
@@ -159,8 +159,6 @@ final class CommentScenarios {
         cluster.healLinks();
         cluster.run(5_000);
         cluster.require("the node has re-bootstrapped", cluster.counter(Counter.REBOOTSTRAPS) == 1);
-        requireCounts(cluster, COMMENT.subject(), CommentStatus.VISIBLE.kind(), 1);
-        act(cluster, 0, Verb.REMOVE, COMMENT);
         cluster.converge();
         requireCounts(cluster, COMMENT.subject(), CommentStatus.VISIBLE.kind(), 0);
     }

@@ -66,6 +66,8 @@ final class Counters {
         ROLLED_BACK("disks_rolled_back"),
         RESTORED("disks_restored"),
         COPIED("disks_copied"),
+        STRANGERS("strangers_started"),
+        INTERVENTIONS("operator_interventions"),
         RETIRED("replicas_retired"),
         LOST_AFTER_RESPONSE("disks_lost_after_response"),
         LOST_WHILE_REBOOTSTRAPPING("disks_lost_while_rebootstrapping"),

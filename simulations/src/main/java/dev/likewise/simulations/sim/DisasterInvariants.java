@@ -3,6 +3,7 @@ package dev.likewise.simulations.sim;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
@@ -63,6 +64,7 @@ final class DisasterInvariants implements World.Checker {
     private final Map<ReplicaId, Set<ReplicaId>> donors = new HashMap<>();
 
     private long commits;
+    private boolean lostDisks;
 
     DisasterInvariants(World world, Workload workload) {
         this.world = world;
@@ -92,7 +94,7 @@ final class DisasterInvariants implements World.Checker {
 
     @Override
     public void committed(SimNode node, StepOutcome outcome) {
-        outcome.commit().ifPresent(commit -> {
+        outcome.commit().filter(any -> !node.isStranger()).ifPresent(commit -> {
             int shard = commit.shard();
             commits++;
             commit.deltas()
@@ -132,9 +134,23 @@ final class DisasterInvariants implements World.Checker {
         }
     }
 
+    @Override
+    public void membersChanged(SimNode node, MemberTable table) {
+        if (!node.isStranger()) {
+            table.retired().stream().filter(retired -> !retired.equals(node.id)).forEach(world.dismissed::add);
+        }
+        if (table.isRetired(node.id) && !isSuspect(node)) {
+            throw new InvariantViolation(
+                    "a member with an intact disk never has to re-bootstrap",
+                    node,
+                    InvariantViolation.ANY,
+                    "it retires itself");
+        }
+    }
+
     /** Whether a node may differ from what the members believe that it has. */
     boolean isSuspect(SimNode node) {
-        return node.hasStartedAlone() || hasSuspectData(node.id);
+        return node.isInAccidentalCluster() || hasSuspectData(node.id);
     }
 
     /** A replica inherits the gaps of its donors, and of theirs. */
@@ -151,10 +167,7 @@ final class DisasterInvariants implements World.Checker {
 
     /** Whether a replica's data, and a snapshot of it, may lack what the cluster has purged. */
     private boolean isSuspect(ReplicaId replica) {
-        return world.duplicated.contains(replica)
-                || world.nodes.stream()
-                        .anyMatch(node -> node.process() != null
-                                && node.process().members().isRetired(replica));
+        return world.duplicated.contains(replica) || world.dismissed.contains(replica);
     }
 
     @Override
@@ -162,9 +175,9 @@ final class DisasterInvariants implements World.Checker {
         world.counters.add(Counter.DIGESTS, frame.getDigest().getBucketsCount() > 0 ? 1 : 0);
     }
 
-    /** A node that has bootstrapped alone is a cluster of its own, so its purge destroys the only copy of an unlike. */
+    /** A purge in a cluster that was bootstrapped by accident may destroy the only copy of an unlike. */
     private void recordPurge(SimNode node, RegisterWrite write) {
-        if (node.isAlone()) {
+        if (node.isInAccidentalCluster()) {
             lostKeys.add(write.key());
         } else {
             purged.merge(write.key(), write.before().register(), DisasterInvariants::newer);
@@ -186,6 +199,7 @@ final class DisasterInvariants implements World.Checker {
     void destroy(Runnable destruction) {
         Map<RegisterKey, StoredRegister> before = newest();
         destruction.run();
+        lostDisks = true;
         losses.replaceAll((attempt, disks) -> disks + 1);
         Map<RegisterKey, StoredRegister> after = newest();
         before.forEach((key, stored) -> {
@@ -195,6 +209,21 @@ final class DisasterInvariants implements World.Checker {
                 lostKeys.add(key);
             }
         });
+    }
+
+    boolean hasLostDisks() {
+        return lostDisks;
+    }
+
+    /** Notes that an operator has forced a node to join, although some member still has what the node has removed. */
+    void giveUpPurges(SimNode node) {
+        List<RegisterKey> keys = purged.keySet().stream()
+                .filter(key ->
+                        node.store().shard(world.shardOf(key)).register(key).isNone())
+                .filter(newest()::containsKey)
+                .toList();
+        lostKeys.addAll(keys);
+        keys.forEach(purged::remove);
     }
 
     /** Whether a remaining node has held this tombstone, and may have purged it. */

@@ -1,7 +1,7 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Loses, rolls back, restores and copies disks, and retires replicas. A quarantined node re-bootstraps as a new
@@ -26,9 +25,8 @@ final class Disasters {
     private static final int LOST_THEN_PERCENT = 40;
     private static final int LOST_AFTER_RESPONSE_PERCENT = 30;
     private static final int LOST_WHILE_REBOOTSTRAPPING_PERCENT = 20;
-    private static final int PEERLESS_PERCENT = 40;
+
     private static final int ISOLATED_MAX_MILLIS = 3_000;
-    private static final int OPERATOR_PATIENCE_MILLIS = 10_000;
 
     /** The kinds of disasters. */
     enum Kind {
@@ -48,7 +46,13 @@ final class Disasters {
         /** Starts a copy of the disk on another machine. */
         COPY,
         /** Partitions two nodes from the rest, destroys the disk of one, and retires the other while it is running. */
-        LOSE_AND_RETIRE
+        LOSE_AND_RETIRE,
+        /** Starts a second cluster with the same names and peers. */
+        STAGING,
+        /** Starts a restored backup beside the cluster. */
+        RESTORE_TEST,
+        /** Retires random replicas through random nodes, while the earlier retirements are still taking effect. */
+        RETIRE_CARELESSLY
     }
 
     private static final List<Kind> KINDS = List.of(Kind.values());
@@ -75,6 +79,7 @@ final class Disasters {
         }
     }
 
+    final Strangers strangers;
     private final World world;
     private final Plan plan;
     private final DisasterInvariants invariants;
@@ -102,6 +107,7 @@ final class Disasters {
         this.plan = plan;
         this.invariants = invariants;
         this.random = random;
+        this.strangers = new Strangers(world, random);
     }
 
     void start() {
@@ -147,7 +153,7 @@ final class Disasters {
         }
     }
 
-    private List<SimNode> members() {
+    List<SimNode> members() {
         return world.nodes.stream()
                 .filter(node -> !node.isAbsent() && node.hasBooted())
                 .toList();
@@ -189,6 +195,12 @@ final class Disasters {
             case RESTORE -> saved(node).ifPresent(disk -> restore(node, disk));
             case COPY -> spare().ifPresent(spare -> copy(node, spare));
             case LOSE_AND_RETIRE -> loseAndRetire(node);
+            case STAGING -> afterMillis(500, ISOLATED_MAX_MILLIS, strangers.staging(node)::destroy);
+            case RESTORE_TEST ->
+                saved(node)
+                        .ifPresent(disk ->
+                                afterMillis(500, ISOLATED_MAX_MILLIS, strangers.restoredCopy(node, disk)::destroy));
+            case RETIRE_CARELESSLY -> retireCarelessly(random.between(2, 4));
         }
     }
 
@@ -209,14 +221,28 @@ final class Disasters {
         others.forEach(other -> world.network.partitions.heal(node.index, other.index));
     }
 
-    /** Requires two other members, so that one of them can serve a snapshot to the retired node. */
     private void retire(SimNode node) {
-        List<SimNode> others = othersThan(node);
-        if (others.size() > 1) {
+        world.counters.increment(Counter.RETIRED);
+        random.pick(othersThan(node)).process().retire(node.id);
+        awaitingQuarantine.add(node.id);
+    }
+
+    private void retireCarelessly(int times) {
+        SimNode at = random.pick(members());
+        ReplicaId replica = random.pick(members()).id;
+        if (at.process() != null
+                && !at.id.equals(replica)
+                && at.process().members().isActive(at.id)
+                && at.process().members().isActive(replica)) {
             world.counters.increment(Counter.RETIRED);
-            random.pick(others).process().retire(node.id);
-            awaitingQuarantine.add(node.id);
+            world.trace.log(at.index, () -> "OPERATOR: retires " + replica);
+            at.process().retire(replica);
         }
+        afterMillis(0, 500, () -> {
+            if (times > 1 && !stopped) {
+                retireCarelessly(times - 1);
+            }
+        });
     }
 
     private void lose(SimNode node) {
@@ -249,23 +275,11 @@ final class Disasters {
                 returning--;
                 // A copied disk may have taken the machine in the meantime.
                 if (node.isAbsent()) {
-                    node.provision(startMode(knownToAll));
+                    node.provision(random.pick(List.of(StartMode.values())));
                     node.boot();
                 }
             });
         }
-    }
-
-    /**
-     * Chooses how an empty node starts. One without peers cannot be recognized if the cluster does not know its name,
-     * or if a new node joins it first; these are known limitations.
-     */
-    private StartMode startMode(boolean knownToAll) {
-        boolean noneWillJoin = returning == 0
-                && world.nodes.stream().allMatch(node -> node.isAbsent() || (node.hasBooted() && !node.isJoining()));
-        return knownToAll && noneWillJoin && random.chance(PEERLESS_PERCENT)
-                ? StartMode.INITIALIZED
-                : random.pick(List.of(StartMode.JOINING, StartMode.BOOTSTRAP));
     }
 
     /** Sometimes destroys a node's disk right after an event, such as a response that promised a second copy. */
@@ -314,7 +328,9 @@ final class Disasters {
     /** Retires the lost replicas, and retries until every member has learned of the retirement. */
     private void retireLost() {
         members().stream()
-                .filter(node -> isHealthy(node) && !node.process().members().isRetired(node.id))
+                .filter(node -> isHealthy(node)
+                        && !node.process().members().isRetired(node.id)
+                        && !node.isInAccidentalCluster())
                 .findFirst()
                 .ifPresent(node -> lost.forEach(id -> node.process().retire(id)));
         // All members are required, because any one of them may be lost next.
@@ -386,7 +402,7 @@ final class Disasters {
         world.counters.increment(Counter.RESTORED);
         ReplicaId gone = node.id;
         node.crash(node.store().unsynced(), true);
-        invariants.destroy(() -> node.restore(disk));
+        invariants.destroy(() -> node.restore(disk, node.cluster()));
         if (!gone.equals(disk.id())) {
             lost.add(gone);
             afterMillis(1, 1_000, this::retireLost);
@@ -409,14 +425,15 @@ final class Disasters {
     }
 
     /** Re-bootstraps the node of a process that has detected that its replica must be quarantined. */
-    void quarantined(SimProcess process, String reason) {
+    void replace(SimProcess process, Successor successor) {
         SimNode node = process.node;
         afterMillis(0, 20, () -> {
             if (node.process() == process) {
                 world.counters.increment(Counter.REBOOTSTRAPS);
-                world.trace.log(node.index, () -> "is quarantined: " + reason);
+                world.trace.log(node.index, () -> "is replaced: " + successor.reason());
                 node.crash();
-                node.rebootstrap();
+                node.rebootstrap(successor);
+                world.identity.replaced(node, successor, invariants.hasLostDisks());
                 afterMillis(1, 500, node::boot);
                 if (!plan.equals(Plan.NOTHING) && random.chance(LOST_WHILE_REBOOTSTRAPPING_PERCENT)) {
                     ReplicaId next = node.id;
@@ -453,58 +470,7 @@ final class Disasters {
         if (world.erasing) {
             removeDeadPeers();
         }
-        world.time.afterMillis(OPERATOR_PATIENCE_MILLIS, this::addMissingPeers);
-        world.time.afterMillis(OPERATOR_PATIENCE_MILLIS, this::restoreIfAllAreJoining);
-    }
-
-    /**
-     * A node that has restarted empty and without peers can only be found by the others. If it also has an address that
-     * none of them knows, the operator has to give it a peer.
-     */
-    private void addMissingPeers() {
-        for (SimNode node : members()) {
-            if (node.process() != null
-                    && node.isAlone()
-                    && othersThan(node).stream().noneMatch(other -> other.knowsAddressOf(node))) {
-                world.trace.log(node.index, () -> "OPERATOR: adds peers, because no member knows " + node.address());
-                node.addPeers();
-                node.stop();
-                node.boot();
-            }
-        }
-    }
-
-    /**
-     * Follows the runbook "Every node is joining". If the last node with a shard is lost while the others re-bootstrap,
-     * nobody can provide a snapshot, and the operator has to restore a quarantined store as the only member.
-     */
-    private void restoreIfAllAreJoining() {
-        List<SimNode> members = members();
-        if (IntStream.range(0, world.shards())
-                .anyMatch(shard -> members.stream().allMatch(node -> awaitsFirstSnapshot(node, shard)))) {
-            members.stream()
-                    .filter(node -> !node.quarantinedStores().isEmpty())
-                    .findFirst()
-                    .ifPresent(this::restoreAsOnlyMember);
-        }
-        world.time.afterMillis(OPERATOR_PATIENCE_MILLIS, this::restoreIfAllAreJoining);
-    }
-
-    private static boolean awaitsFirstSnapshot(SimNode node, int shard) {
-        return node.process() != null
-                && node.process().isJoining()
-                && node.process().view(shard).pending()
-                && node.process().view(shard).applied().equals(VersionVector.EMPTY);
-    }
-
-    private void restoreAsOnlyMember(SimNode node) {
-        SimNode.DiskImage quarantined = node.quarantinedStores().getFirst();
-        world.trace.log(node.index, () -> "is restored as the only member from the store of " + quarantined.id());
-        lost.add(node.id);
-        node.crash();
-        invariants.destroy(() -> node.restoreAsOnlyMember(quarantined));
-        node.boot();
-        retireLost();
+        new OnCallOperator(world, invariants).start();
     }
 
     /**

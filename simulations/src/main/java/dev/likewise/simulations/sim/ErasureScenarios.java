@@ -30,7 +30,7 @@ final class ErasureScenarios {
     /** Many times longer than an erasure takes if nothing holds it up. */
     private static final long WAIT_MILLIS = 10_000;
 
-    private static final Erasure USER = new Erasure(ErasureKind.USER, "ann");
+    static final Erasure USER = new Erasure(ErasureKind.USER, "ann");
     private static final Erasure POST = new Erasure(ErasureKind.POST, "p");
 
     static final List<Scenario> ALL = List.of(

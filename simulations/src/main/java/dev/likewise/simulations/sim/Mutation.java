@@ -15,6 +15,8 @@ import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.ChangeBatch;
 import dev.likewise.replication.link.Gossip;
+import dev.likewise.replication.link.LinkDriver.Successor;
+import dev.likewise.replication.link.Standing;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.region.Region;
@@ -248,8 +250,22 @@ interface Mutation {
     }
 
     /** Returns a received frame, as the links of a node see it. */
-    default Frame received(Frame frame, ReplicaId self) {
+    default Frame received(Frame frame, SimProcess at) {
         return frame;
+    }
+
+    /** Returns the member table of a backup that is restored as the only member. */
+    default MemberTable restoredMembers(MemberTable backup, ReplicaId self) {
+        return backup.foundedBy(self);
+    }
+
+    default Successor successor(Successor correct) {
+        return correct;
+    }
+
+    /** Returns what a node's health says about its membership. */
+    default Standing standing(Standing correct) {
+        return correct;
     }
 
     /** Returns the cell state in a peer's report, as a node with the given table sees it. */

@@ -208,6 +208,7 @@ final class RestoreScenarios {
         cluster.unlike(0, "x");
         cluster.await("node 0 purges on its own", LIMIT_MILLIS, () -> cluster.counter(Counter.PURGES) == 1);
         cluster.converge();
+        cluster.require("no operator is needed", cluster.counter(Counter.INTERVENTIONS) == 0);
         cluster.require("only node 0 re-bootstraps", cluster.counter(Counter.REBOOTSTRAPS) == 1);
         cluster.requireCounts(2);
     }

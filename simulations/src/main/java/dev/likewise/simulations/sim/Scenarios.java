@@ -157,6 +157,7 @@ final class Scenarios {
                     PURGES,
                     FORKS,
                     RestoreScenarios.ALL,
+                    IdentityScenarios.ALL,
                     AntiEntropyScenarios.ALL,
                     FeedScenarios.ALL,
                     ErasureScenarios.ALL,
@@ -705,7 +706,7 @@ final class Scenarios {
     }
 
     /** Returns a plan that trims logs every {@code trimMillis} and purges tombstones after 200 ms. */
-    private static Plan trimmedAndPurged(int nodes, long trimMillis) {
+    static Plan trimmedAndPurged(int nodes, long trimMillis) {
         return with(Plan.faultFree(nodes), new RetentionSettings(0, 0, 0, 0, trimMillis), PURGED, ROW_BY_ROW);
     }
 

@@ -1,10 +1,12 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.cells.CellIdentity;
+import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
 import dev.likewise.replication.replica.Replica.StartMode;
@@ -37,6 +39,9 @@ final class SimNode {
     /** Whether the node started with an empty disk and has not yet retired its previous incarnations. */
     boolean retiresPreviousIncarnations;
 
+    /** Counts the {@link Strangers} from 1; 0 for any other node. */
+    long strangerNumber;
+
     private StartMode startMode;
 
     private final World world;
@@ -49,12 +54,16 @@ final class SimNode {
     private boolean absent;
     private boolean peerless;
     private boolean peersAdded;
-    private ReplicaId provisionedAs;
+
     private final Deque<DiskImage> quarantinedStores = new ArrayDeque<>();
     private int incarnation = 1;
 
     /** A backup, or the quarantined store of a previous incarnation. */
-    record DiskImage(ReplicaId id, MemoryNodeStore store) {}
+    record DiskImage(ReplicaId id, MemoryNodeStore store) {
+        ClusterId cluster() {
+            return store.members().cluster();
+        }
+    }
 
     SimNode(World world, int index, List<String> peers, StartMode startMode, SeededRandom random) {
         this.world = world;
@@ -76,6 +85,9 @@ final class SimNode {
 
     /** The address that the node announces. */
     String address() {
+        if (isStranger()) {
+            return "stranger:7000";
+        }
         return moves == 0 ? addressOf(index) : "m" + index + ":" + (7_000 + moves);
     }
 
@@ -121,9 +133,7 @@ final class SimNode {
     /** Starts a process, unless one is running or the machine is absent. */
     void boot() {
         if (process == null && !absent) {
-            if (world.losesDisks() && store.members().isRetired(id)) {
-                rebootstrap();
-            }
+
             if (!fitsCellSetting()) {
                 return;
             }
@@ -228,17 +238,15 @@ final class SimNode {
         retiresPreviousIncarnations = true;
         peerless = mode == StartMode.INITIALIZED;
         peersAdded = false;
-        provisionedAs = id;
+
+        if (peerless) {
+            store.saveMembers(MemberTable.EMPTY.foundedBy(id));
+        }
     }
 
     /** Whether the node has restarted empty without peers, and has not rejoined its cluster. */
     boolean isAlone() {
         return peerless && !isJoining() && store.members().asMap().size() <= 1;
-    }
-
-    /** Whether this incarnation began empty and without peers, whether or not a member has reached it since. */
-    boolean hasStartedAlone() {
-        return peerless && id.equals(provisionedAs);
     }
 
     /** Returns the addresses in the node's {@code peer} setting. */
@@ -263,7 +271,9 @@ final class SimNode {
     /** Provisions a machine with the given disk. */
     void provisionWith(MemoryNodeStore disk, ReplicaId owner) {
         absent = false;
-        world.duplicated.add(owner);
+        if (!isStranger()) {
+            world.duplicated.add(owner);
+        }
         store = disk;
         id = owner;
         retiresPreviousIncarnations = false;
@@ -276,22 +286,35 @@ final class SimNode {
         return new DiskImage(id, store.copy());
     }
 
-    /** Replaces the disk with a copy of a backup, and re-bootstraps. No process may be running. */
-    void restore(DiskImage backup) {
+    /** Runs {@code likewise restore --join}. No process may be running. */
+    void restore(DiskImage backup, ClusterId cluster) {
         provisionWith(backup.store().copy(), backup.id());
-        rebootstrap();
+        rebootstrap(new Successor("restored", store.members().toJoin(cluster, id), false));
+        retiresPreviousIncarnations = true;
     }
 
-    /** Replaces the disk with a store, whose other members are retired, and keeps its data. No process may be running. */
+    /** Runs {@code likewise restore --only-member}. No process may be running. */
     void restoreAsOnlyMember(DiskImage backup) {
-        MemoryNodeStore disk = backup.store().copy();
-        MemberTable members = disk.members();
-        for (ReplicaId member : disk.members().active()) {
-            members = members.with(member, members.get(member).asRetired());
-        }
-        disk.saveMembers(members);
         quarantinedStores.clear();
-        restore(new DiskImage(backup.id(), disk));
+        provisionWith(backup.store().copy(), backup.id());
+        begin(store, id, StartMode.INITIALIZED);
+        store.saveMembers(world.mutation.restoredMembers(store.members(), id));
+    }
+
+    boolean isStranger() {
+        return strangerNumber > 0;
+    }
+
+    /** Whether the node is in a cluster that was bootstrapped after the first one, without any of its data. */
+    boolean isInAccidentalCluster() {
+        return !cluster().isNone()
+                && store.members().asMap().keySet().stream()
+                        .allMatch(member -> member.incarnation().contains("x"))
+                && !cluster().equals(ClusterId.foundedBy(world.plan.regions().idOf(0)));
+    }
+
+    ClusterId cluster() {
+        return store.members().cluster();
     }
 
     /** Returns the quarantined stores whose taps have not been recovered yet, oldest first. */
@@ -299,12 +322,13 @@ final class SimNode {
         return quarantinedStores;
     }
 
-    /** Quarantines the store and begins a new incarnation. No process may be running. */
-    void rebootstrap() {
-        MemberTable members = store.members().with(id, store.members().get(id).asRetired());
-        if (members.active().isEmpty()) {
+    /** Begins a new incarnation. No process may be running. */
+    void rebootstrap(Successor successor) {
+        MemberTable members = successor.members();
+        retiresPreviousIncarnations |= !members.cluster().equals(cluster());
+        if (successor.keepsStore()) {
             boolean duplicated = world.duplicated.contains(id);
-            begin(store.reopen(), id, StartMode.INITIALIZED);
+            begin(store.reopen(), id, startMode);
             if (duplicated) {
                 // An old disk stays old under a new id.
                 world.duplicated.add(id);
@@ -320,7 +344,8 @@ final class SimNode {
     private void begin(MemoryNodeStore with, ReplicaId old, StartMode mode) {
         incarnation++;
         ReplicaId named = world.cells == null ? old : world.plan.regions().idOf(index);
-        id = ReplicaId.of(named.region(), named.node(), index + "x" + incarnation);
+        id = ReplicaId.of(
+                named.region(), named.node(), index + "x" + incarnation + (isStranger() ? "s" + strangerNumber : ""));
         store = with;
         startMode = mode;
     }

@@ -1,6 +1,7 @@
 package dev.likewise.simulations.sim;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
@@ -13,9 +14,11 @@ import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
+import dev.likewise.replication.link.Standing;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.replica.StepOutcome.WriteResult.WriteResultKind;
@@ -42,7 +45,7 @@ final class SimProcess implements LinkDriver {
     final SimEraser eraser;
     final SimCell cell;
     private final World world;
-    private final Gossip gossip;
+    final Gossip gossip;
     private final List<ShardView> views = new ArrayList<>();
     private final NavigableMap<Long, SimNetwork.Endpoint> ends = new TreeMap<>();
     final StepScheduler steps;
@@ -82,12 +85,16 @@ final class SimProcess implements LinkDriver {
     }
 
     void start() {
+        world.identity.started(this);
+        if (node.beginning() == StartMode.BOOTSTRAP) {
+            gossip.allowFounding(world.plan.replicas().relayGraceMillis());
+        }
         if (node.retiresPreviousIncarnations) {
             gossip.retirePreviousIncarnations(() -> node.retiresPreviousIncarnations = false);
         }
         tickLinks();
         tickShards();
-        if (world.erasing) {
+        if (world.erasing && !node.isStranger()) {
             eraser.start();
         }
     }
@@ -184,7 +191,7 @@ final class SimProcess implements LinkDriver {
         run(() -> {
             world.counters.increment(Counter.FRAMES);
             world.trace.digest(Arrays.hashCode(bytes));
-            Frame frame = cell.received(world.mutation.received(parse(bytes), node.id));
+            Frame frame = cell.received(world.mutation.received(parse(bytes), this));
             world.counters.add(Counter.DELTAS_RECEIVED, frame.getDeltas().getDeltasCount());
             gossip.received(node.clock.now(), link, frame);
         });
@@ -231,12 +238,14 @@ final class SimProcess implements LinkDriver {
 
     @Override
     public void deliver(int shard, Input input) {
+        world.identity.delivered(this, shard, input);
         world.mutation.delivered(this, shard, input);
         steps.writerOf(shard).put(shard, input);
     }
 
     @Override
     public void membersChanged(MemberTable table) {
+        world.checker.membersChanged(node, table);
         members = table;
         if (storeHealthy) {
             saveMembers();
@@ -249,9 +258,7 @@ final class SimProcess implements LinkDriver {
         if (world.cells != null) {
             world.cells.invariants.stored(node, members);
         }
-        if (members.isRetired(node.id)) {
-            quarantine("it is retired");
-        }
+
         for (int shard = 0; shard < views.size(); shard++) {
             deliver(shard, new Input.MembersUpdate(members));
         }
@@ -267,8 +274,12 @@ final class SimProcess implements LinkDriver {
     }
 
     @Override
-    public void diskCopyDetected(String reason) {
-        quarantine(reason);
+    public void replaceWith(Successor successor) {
+        if (world.disasters != null) {
+            world.disasters.replace(this, world.mutation.successor(successor));
+        } else if (world.cells != null) {
+            world.cells.replace(this, successor);
+        }
     }
 
     // ---- taps ----
@@ -363,25 +374,38 @@ final class SimProcess implements LinkDriver {
     void handleFault(StepOutcome.ReplicaFault fault) {
         if (fault.kind() == StepOutcome.ReplicaFault.ReplicaFaultKind.FORKED && !members.isRetired(fault.origin())) {
             world.counters.increment(Counter.FORKS);
-            retire(fault.origin());
+            run(() -> gossip.retire(node.clock.now(), fault.origin()));
         }
         if (fault.kind().requiresQuarantine()) {
-            quarantine(fault.toString());
+            run(() -> gossip.retireSelf(node.clock.now(), fault.toString()));
         }
     }
 
-    /** Quarantines this replica, because its disk can no longer be trusted. */
-    private void quarantine(String reason) {
-        if (world.disasters != null) {
-            world.disasters.quarantined(this, reason);
-        } else if (world.cells != null) {
-            world.cells.quarantined(this, reason);
-        }
-    }
-
-    /** Retires a replica, as an operator does. */
+    /** Runs {@code likewise cluster retire}, which the node may refuse. */
     void retire(ReplicaId replica) {
-        run(() -> gossip.retire(node.clock.now(), replica));
+        command(() -> gossip.requestRetirement(node.clock.now(), replica));
+    }
+
+    /** Runs {@code likewise cluster join}, which the node may refuse. */
+    void join(ClusterId cluster, boolean force) {
+        world.trace.log(node.index, () -> "OPERATOR: joins cluster " + cluster + (force ? " by force" : ""));
+        world.dismissed.add(node.id);
+        command(() -> gossip.join(node.clock.now(), gossip.donorIn(cluster, force)));
+    }
+
+    private void command(Runnable command) {
+        run(() -> {
+            try {
+                command.run();
+            } catch (IllegalStateException e) {
+                world.trace.log(node.index, () -> "refuses: " + e.getMessage());
+            }
+        });
+    }
+
+    /** What the node's health reports about its membership. */
+    Standing standing() {
+        return world.mutation.standing(gossip.standing());
     }
 
     /** Sends a message after a short delay, as another thread would, preserving the order of messages. */

@@ -1,5 +1,6 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -22,6 +23,9 @@ final class World {
     interface Checker {
         /** Called when a shard receives a member table. */
         default void members(SimNode node, int shard, MemberTable table) {}
+
+        /** Called before a process adopts a new member table. */
+        default void membersChanged(SimNode node, MemberTable table) {}
 
         /** Called after a replica has run a step. */
         void stepped(SimNode node, int shard, Now now, List<Input> inputs, StepOutcome outcome);
@@ -61,7 +65,11 @@ final class World {
     /** The replicas of which a second disk has been in use: an older one, or a copy. */
     final Set<ReplicaId> duplicated = new HashSet<>();
 
+    /** The replicas that another node, or an operator, has told to give up. */
+    final Set<ReplicaId> dismissed = new HashSet<>();
+
     final RegionInvariants regionInvariants = new RegionInvariants(this);
+    final IdentityInvariants identity = new IdentityInvariants(this);
     final Invariants invariants;
 
     /** {@link #invariants}, or {@link DisasterInvariants} in schedules with disasters. */
@@ -97,6 +105,11 @@ final class World {
             List<String> peers = joins ? donorsOf(random) : peersOf(index, random);
             nodes.add(new SimNode(this, index, peers, joins ? StartMode.JOINING : startMode(peers), random.split()));
         }
+        // Nodes that start at once stand for a cluster that was bootstrapped before the schedule.
+        MemberTable founded = MemberTable.EMPTY.with(ClusterId.foundedBy(node(0).id));
+        nodes.stream()
+                .filter(node -> !node.isJoining())
+                .forEach(node -> node.store().saveMembers(founded));
     }
 
     /** As in production, a bootstrap node without peers starts immediately. */

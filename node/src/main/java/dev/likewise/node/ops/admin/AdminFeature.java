@@ -42,6 +42,7 @@ public record AdminFeature(
                 RouteSpec.get("/v1/admin/members", node::members),
                 RouteSpec.get("/v1/admin/state", node::digests),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/retire", changes::retire),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/join", changes::join),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", changes::backUp),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", changes::startAudit),
                 RouteSpec.get("/v1/admin/audits/{audit}", changes::auditReport)));

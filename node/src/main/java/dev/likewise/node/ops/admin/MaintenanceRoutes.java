@@ -1,5 +1,6 @@
 package dev.likewise.node.ops.admin;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Audits;
@@ -16,6 +17,7 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -24,6 +26,9 @@ import java.util.Set;
  */
 record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups, Audits audits) {
     private static final String REPLICA = "replica";
+    private static final String CLUSTER_ID = "cluster_id";
+    private static final String FORCE = "force";
+    private static final String DRY_RUN = "dry_run";
     private static final String NAME = "name";
     private static final int RETIRE_RETRY_SECONDS = 1;
     private static final int BACKUP_RETRY_SECONDS = 30;
@@ -38,7 +43,8 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
             throw retireElsewhere(
                     "a node cannot retire itself: send the request to another node, which can confirm the retirement");
         }
-        if (view.members().isRetired(view.self())) {
+        // A retired node must be able to stop waiting for a lost member.
+        if (view.members().isRetired(view.self()) && !view.standing().awaited().contains(replica)) {
             throw retireElsewhere(
                     "this node is retired itself, so no peer would learn of the retirement: send the request to another node");
         }
@@ -48,9 +54,35 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
                         failure == null
                                 ? Response.uncached(
                                         retired.safe() ? HttpResponseStatus.OK : HttpResponseStatus.ACCEPTED, retired)
-                                : Problems.response(new ServiceException(
-                                                ErrorCode.NOT_WRITABLE, "not retired: " + failure.getMessage())
-                                        .retryAfter(RETIRE_RETRY_SECONDS))));
+                                : refusal("not retired: ", failure)));
+    }
+
+    /** {@code POST /v1/admin/join}: responds before the node re-bootstraps. */
+    void join(Request request, Responder responder) {
+        JsonFields fields = JsonFields.read(request.body());
+        fields.requireOnly(Set.of(CLUSTER_ID, FORCE, DRY_RUN));
+        retirements
+                .join(clusterId(fields.text(CLUSTER_ID)), fields.flag(FORCE, false), fields.flag(DRY_RUN, false))
+                .whenComplete((donor, failure) -> responder.respond(
+                        failure == null
+                                ? Response.uncached(HttpResponseStatus.ACCEPTED, Map.of("donor", donor))
+                                : refusal("not joined: ", failure)));
+    }
+
+    private static ClusterId clusterId(String text) {
+        try {
+            return ClusterId.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw ServiceException.field(CLUSTER_ID, e.getMessage());
+        }
+    }
+
+    private static Response refusal(String outcome, Throwable failure) {
+        return Problems.response(
+                failure instanceof ServiceException refused
+                        ? refused
+                        : new ServiceException(ErrorCode.NOT_WRITABLE, outcome + failure.getMessage())
+                                .retryAfter(RETIRE_RETRY_SECONDS));
     }
 
     private static String requiredString(Request request, String name) {

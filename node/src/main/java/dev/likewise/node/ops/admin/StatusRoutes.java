@@ -93,6 +93,9 @@ final class StatusRoutes {
                 HttpResponseStatus.OK,
                 new NodeStatus(
                         view.cluster(),
+                        view.members().cluster().isNone()
+                                ? ""
+                                : view.members().cluster().toString(),
                         cell.map().version() == 0 ? "" : cell.name(),
                         view.self().region(),
                         view.self().node(),

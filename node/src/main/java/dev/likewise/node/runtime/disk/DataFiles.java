@@ -45,7 +45,7 @@ public final class DataFiles {
     static final String VISITOR_KEY = VisitorSettings.OWN_KEY;
     private static final String JOINING = "joining";
     private static final String BOOTSTRAP_MARKER = "This node bootstraps the cluster, unless a peer already has data.";
-    private static final String PREVIOUS_INCARNATIONS = "previous-incarnations";
+    static final String PREVIOUS_INCARNATIONS = "previous-incarnations";
     private static final String BACKED_UP = "backed-up";
     private static final String RESTORING = "restoring";
 
@@ -170,6 +170,11 @@ public final class DataFiles {
     /** Returns the names of the quarantined stores whose writes are not recovered yet, oldest first. */
     List<String> unrecovered() {
         return read(UNSENT).orElse(List.of());
+    }
+
+    /** Returns the oldest quarantined store whose writes are not recovered yet, relative to this directory. */
+    public Optional<Path> oldestUnrecovered() {
+        return unrecovered().stream().findFirst().map(name -> dir.relativize(quarantineDir(name)));
     }
 
     void markUnrecovered(String name) {

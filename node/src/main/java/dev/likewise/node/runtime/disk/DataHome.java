@@ -11,6 +11,7 @@ import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.StoreIdentity;
 import dev.likewise.node.runtime.store.StoreRefusedException;
 import dev.likewise.node.security.PrivateFiles;
+import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
@@ -58,13 +59,19 @@ public final class DataHome {
                     "data: '" + config.data()
                             + "' holds an unfinished restore (expected: a completed one): run 'likewise restore' again, or use another directory");
         }
+        if (Restore.isSource(config.data())) {
+            throw DiskException.refused("data: '" + config.data()
+                    + "' is a backup or a quarantined store, and would run as a copy of its node"
+                    + " (expected: a data directory): run 'likewise restore "
+                    + config.data().toAbsolutePath() + " --data DIR' first");
+        }
         try {
             if (RocksNodeStore.exists(config.data())) {
                 // Without a store, a directory with this name was not created by this node.
                 files.removeUnfinishedBackup();
             }
             rebootstrap.finish();
-            RocksNodeStore store = RocksNodeStore.exists(config.data()) ? replaceIfRetired(reopen()) : create();
+            RocksNodeStore store = RocksNodeStore.exists(config.data()) ? reopen() : create();
             try {
                 requireOwn(store.identity().replica());
                 foundClusterIfAlone(store);
@@ -100,18 +107,6 @@ public final class DataHome {
             store.saveMembers(founded);
             files.markJoined();
         }
-    }
-
-    /** Returns the store, or the successor's store if this replica is retired. */
-    private RocksNodeStore replaceIfRetired(RocksNodeStore store) {
-        ReplicaId self = store.identity().replica();
-        if (!store.members().isRetired(self)) {
-            return store;
-        }
-        store.close();
-        Rebootstrap.begin(files, self, "this replica, " + self + ", is retired");
-        rebootstrap.finish();
-        return reopen();
     }
 
     /** Opens the existing store. */
@@ -174,8 +169,8 @@ public final class DataHome {
      * @throws UncheckedIOException if the marker cannot be written
      * @throws StoreException if the disk has no space for opening one store and creating another
      */
-    public void requestRebootstrap(ReplicaId self, String reason) {
-        Rebootstrap.begin(files, self, reason);
+    public void requestRebootstrap(ReplicaId self, Successor successor) {
+        Rebootstrap.begin(files, self, successor);
         RocksNodeStore.requireFreeSpace(config.data(), options);
     }
 

@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.config.Settings.StoreSettings;
@@ -7,24 +8,28 @@ import dev.likewise.node.runtime.engine.SystemClock;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.StoreIdentity;
 import dev.likewise.node.security.PrivateFiles;
+import dev.likewise.replication.link.LinkDriver.Successor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Replaces a replica whose disk can no longer be trusted: the node continues as a new replica, and the old one is
  * retired. The old store is quarantined and the node joins with an empty one; {@link WriteRecovery} later recovers the
- * writes that exist only in the old store. If there is no other active member to join, the new replica keeps the store.
+ * writes that exist only in the old store. If the store is the last copy, the new replica keeps it.
  *
- * <p>The file {@code rebootstrapping} holds the old replica, the reason and the name of the quarantined store. It is
- * written before the first step and deleted after the last. Every step is idempotent, so a crash in between is safe.
+ * <p>The file {@code rebootstrapping} holds the old replica, its {@link Successor} and the name of the quarantined
+ * store. It is written before the first step and deleted after the last. Every step is idempotent, so a crash in between
+ * is safe.
  */
 final class Rebootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(Rebootstrap.class);
@@ -32,6 +37,8 @@ final class Rebootstrap {
     /** The file next to a quarantined store that holds the replica and the reason. */
     static final String WHY = "why";
 
+    private static final String KEEP = "keep";
+    private static final int NAME_LINE = 4;
     private static final int RADIX = 36;
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -44,8 +51,18 @@ final class Rebootstrap {
     }
 
     /** Durably marks a replica as unusable; {@link #finish} does the rest at the next start. */
-    static void begin(DataFiles files, ReplicaId old, String reason) {
-        files.write(FILE, List.of(old.toString(), reason));
+    static void begin(DataFiles files, ReplicaId old, Successor successor) {
+        files.write(
+                FILE,
+                List.of(
+                        old.toString(),
+                        successor.reason(),
+                        successor.keepsStore() ? KEEP : "join",
+                        Base64.getEncoder().encodeToString(Canonical.MEMBER_TABLE.encode(successor.members()))));
+    }
+
+    private static MemberTable membersOf(List<String> intent) {
+        return Canonical.MEMBER_TABLE.decode(Base64.getDecoder().decode(intent.get(3)));
     }
 
     /** Returns the name of the store that is being quarantined, if any. */
@@ -55,8 +72,8 @@ final class Rebootstrap {
 
     /** The incarnation, unless that name is taken: a replica restored from a copy can be quarantined twice. */
     private static String quarantineName(List<String> intent) {
-        return intent.size() > 2
-                ? intent.get(2)
+        return intent.size() > NAME_LINE
+                ? intent.get(NAME_LINE)
                 : ReplicaId.parse(intent.get(0)).incarnation();
     }
 
@@ -75,7 +92,7 @@ final class Rebootstrap {
                 region, node, Long.toString(micros, RADIX) + Long.toString(RANDOM.nextLong() & Long.MAX_VALUE, RADIX));
     }
 
-    private static ReplicaId successor(ReplicaId old) {
+    static ReplicaId successor(ReplicaId old) {
         return newReplica(old.region(), old.node());
     }
 
@@ -88,25 +105,26 @@ final class Rebootstrap {
                 retire(old, intent.get());
             }
             if (!RocksNodeStore.exists(files.dir())) {
-                createEmptyStore(old, inProgress(files).orElseThrow());
+                createEmptyStore(old, inProgress(files).orElseThrow(), membersOf(intent.get()));
             }
             files.delete(FILE);
         }
     }
 
     private void retire(ReplicaId old, List<String> intent) {
-        boolean quarantined = false;
+        boolean quarantined = !intent.get(2).equals(KEEP);
         try (RocksNodeStore store = RocksNodeStore.open(files.dir(), options)) {
             if (!store.identity().replica().equals(old)) {
                 // An earlier attempt did everything except deleting the file.
                 return;
             }
-            MemberTable members = withoutOld(store.members(), old);
-            quarantined = !members.active().isEmpty();
             if (!quarantined) {
                 ReplicaId next = successor(old);
-                store.reassignTo(next, members);
-                LOG.warn("{} continues as {} and keeps its data, because there is no other member to join", old, next);
+                store.reassignTo(next, membersOf(intent));
+                LOG.warn(
+                        "{} continues as {} and keeps its data, because no other member has a complete copy",
+                        old,
+                        next);
             }
         }
         if (quarantined) {
@@ -114,14 +132,12 @@ final class Rebootstrap {
         }
     }
 
-    private static MemberTable withoutOld(MemberTable members, ReplicaId old) {
-        return members.with(old, members.get(old).asRetired());
-    }
-
     private void quarantine(ReplicaId old, List<String> intent) {
         String name = files.unusedQuarantineName(old.incarnation());
         // The name is durable before the move, so that a restart after a crash finds the store.
-        files.write(FILE, List.of(intent.get(0), intent.get(1), name));
+        files.write(
+                FILE,
+                Stream.concat(intent.stream().limit(NAME_LINE), Stream.of(name)).toList());
         Path quarantined = files.quarantineDir(name);
         try {
             PrivateFiles.createDirectories(quarantined);
@@ -134,12 +150,13 @@ final class Rebootstrap {
         files.sync();
     }
 
-    private void createEmptyStore(ReplicaId old, String quarantined) {
+    private void createEmptyStore(ReplicaId old, String quarantined, MemberTable members) {
         StoreIdentity identity;
-        MemberTable members;
         try (RocksNodeStore store = RocksNodeStore.open(files.quarantineDir(quarantined), options)) {
             identity = store.identity();
-            members = withoutOld(store.members(), old);
+            if (!store.members().cluster().equals(members.cluster())) {
+                files.markStartedEmpty();
+            }
         }
         ReplicaId next = successor(old);
         files.markJoining();

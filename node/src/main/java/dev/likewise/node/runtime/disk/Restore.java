@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.config.Settings.StoreSettings;
@@ -8,6 +9,7 @@ import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.StoreIdentity;
 import dev.likewise.node.runtime.store.StoreRefusedException;
 import dev.likewise.node.security.PrivateFiles;
+import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,15 +20,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
- * Restores a backup or a quarantined store into a data directory. The node that starts there re-bootstraps: it becomes
- * a new replica, joins its cluster and recovers the writes that exist only in the backup. Blocks on disk I/O and throws
+ * Restores a backup or a quarantined store into a data directory. The data either becomes a new cluster with
+ * an identity of its own, or the node joins a given cluster and recovers the writes that exist only in the backup. An
+ * older copy therefore never speaks for the cluster that it came from (ADR 0047). Blocks on disk I/O and throws
  * {@link DiskException}. Not thread-safe.
  *
  * <p>The file {@code restoring} exists from the first step to the last. It prevents nodes from starting in the
@@ -43,6 +44,8 @@ public final class Restore {
             UNFINISHED,
             "rebootstrapping",
             "rebootstrapping.new",
+            DataFiles.PREVIOUS_INCARNATIONS,
+            DataFiles.PREVIOUS_INCARNATIONS + ".new",
             DataFiles.VISITOR_KEY,
             DataFiles.VISITOR_KEY + ".new",
             LOST_AND_FOUND);
@@ -51,11 +54,13 @@ public final class Restore {
      * The source of a restore.
      *
      * @param cluster the cluster's name; empty for a quarantined store, which records it only internally
+     * @param clusterId the cluster's identity; likewise empty for a quarantined store
      * @param replica the replica that owned the store
      * @param at when the backup was made or the store was quarantined
      * @param bytes the size of the store
      */
-    public record Restorable(Optional<String> cluster, ReplicaId replica, Instant at, long bytes) {}
+    public record Restorable(
+            Optional<String> cluster, Optional<ClusterId> clusterId, ReplicaId replica, Instant at, long bytes) {}
 
     /**
      * A completed restore.
@@ -64,23 +69,20 @@ public final class Restore {
      * @param replica the replica whose backup it is; the node continues as another replica
      * @param at when the backup was made, by the clock of its node
      * @param bytes the size of the copy
-     * @param retired the members that were retired, if the node is to be the only one
+     * @param clusterId the cluster to which the node now belongs
      */
-    public record Restored(String cluster, ReplicaId replica, Instant at, long bytes, Set<ReplicaId> retired) {
-        public Restored {
-            retired = Collections.unmodifiableSet(new TreeSet<>(retired));
-        }
-    }
+    public record Restored(String cluster, ReplicaId replica, Instant at, long bytes, ClusterId clusterId) {}
 
     /** The metadata next to a store. A quarantined store records its cluster only internally. */
-    private record Source(ReplicaId replica, Optional<String> cluster, Instant at, String reason) {}
+    private record Source(
+            ReplicaId replica, Optional<String> cluster, Optional<ClusterId> clusterId, Instant at, String reason) {}
 
-    /** The cluster according to the store itself, and the members that were retired in it. */
-    record Adjusted(String cluster, Set<ReplicaId> retired) {}
+    /** The cluster according to the store itself, and the node's first member table. */
+    record Adjusted(String cluster, MemberTable members) {}
 
     private final Path backup;
     private final DataFiles data;
-    private final boolean onlyMember;
+    private final Optional<ClusterId> join;
     private final Source source;
 
     /**
@@ -88,14 +90,13 @@ public final class Restore {
      *
      * @param backup a directory created by {@code likewise backup}, or a quarantined store
      * @param data the data directory, which must be empty or missing
-     * @param onlyMember whether the rest of the cluster is lost, in which case all other members are retired and the
-     *     node keeps the data
+     * @param join the cluster to join; empty to start a new one
      * @throws DiskException if {@code backup} is not a backup or {@code data} is in use
      */
-    public Restore(Path backup, Path data, boolean onlyMember) {
+    public Restore(Path backup, Path data, Optional<ClusterId> join) {
         this.backup = backup;
         this.data = new DataFiles(data);
-        this.onlyMember = onlyMember;
+        this.join = join;
         this.source = source(backup);
         requireUnused();
     }
@@ -103,10 +104,21 @@ public final class Restore {
     /** Returns what {@link #run} would restore. */
     public Restorable preview() {
         try {
-            return new Restorable(source.cluster(), source.replica(), source.at(), Trees.bytes(backup.resolve(DB)));
+            return new Restorable(
+                    source.cluster(),
+                    source.clusterId(),
+                    source.replica(),
+                    source.at(),
+                    Trees.bytes(backup.resolve(DB)));
         } catch (IOException e) {
             throw DiskException.failed("'" + backup + "' cannot be read (" + Trees.reason(e) + "): check the disk", e);
         }
+    }
+
+    /** Whether a directory is a backup or a quarantined store, on which no node may run. */
+    static boolean isSource(Path dir) {
+        return Files.isRegularFile(dir.resolve(BackupManifest.FILE))
+                || Files.isRegularFile(dir.resolve(Rebootstrap.WHY));
     }
 
     private static Source source(Path backup) {
@@ -123,6 +135,7 @@ public final class Restore {
         Optional<Source> source = manifest.map(made -> new Source(
                         made.replica(),
                         Optional.of(made.cluster()),
+                        Optional.of(made.clusterId()),
                         made.at(),
                         "restored from a backup of " + made.at()))
                 .or(() -> quarantinedSource(backup));
@@ -142,7 +155,11 @@ public final class Restore {
         return Rebootstrap.reason(dir).map(lines -> {
             Instant at = new DataFiles(dir).writtenAt(Rebootstrap.WHY);
             return new Source(
-                    ReplicaId.parse(lines.get(0)), Optional.empty(), at, "restored after being quarantined at " + at);
+                    ReplicaId.parse(lines.get(0)),
+                    Optional.empty(),
+                    Optional.empty(),
+                    at,
+                    "restored after being quarantined at " + at);
         });
     }
 
@@ -219,7 +236,12 @@ public final class Restore {
         if (!lock.isValid()) {
             throw new IOException("the lock on " + data.restoring() + " was lost");
         }
-        return new Restored(adjusted.cluster(), source.replica(), source.at(), bytes, adjusted.retired());
+        return new Restored(
+                adjusted.cluster(),
+                source.replica(),
+                source.at(),
+                bytes,
+                adjusted.members().cluster());
     }
 
     /** Step 1: removes what an earlier attempt left. */
@@ -227,6 +249,8 @@ public final class Restore {
         Trees.remove(data.dir().resolve(DB));
         Trees.remove(data.dir().resolve(UNFINISHED));
         data.removeVisitorKey();
+        data.delete(Rebootstrap.FILE);
+        data.delete(DataFiles.PREVIOUS_INCARNATIONS);
     }
 
     /** Step 2: copies the files. */
@@ -234,20 +258,24 @@ public final class Restore {
         Path copy = data.dir().resolve(UNFINISHED);
         Trees.copy(backup.resolve(DB), copy, () -> {});
         Trees.sync(copy, () -> {});
-        new DataFiles(backup).copyVisitorKeyTo(data);
+        // A quarantined store leaves its node's key in the data directory above it.
+        new DataFiles(source.cluster().isPresent() ? backup : backup.resolve("../..")).copyVisitorKeyTo(data);
     }
 
-    /** Step 3: checks that the store matches its metadata, and retires the other members if requested. */
+    /** Step 3: checks that the store matches its metadata, and decides how the node starts. */
     Adjusted adjust() {
         try (RocksNodeStore store = RocksNodeStore.openUnfinished(data.dir(), StoreSettings.DEFAULT)) {
             StoreIdentity identity = store.identity();
             if (!identity.replica().equals(source.replica())
+                    || source.clusterId()
+                            .filter(store.members().cluster()::conflictsWith)
+                            .isPresent()
                     || !identity.cluster().equals(source.cluster().orElse(identity.cluster()))) {
                 throw DiskException.refused(
                         "'" + backup + "' is an inconsistent backup, it holds a store of " + identity.replica()
                                 + " but is labelled as a backup of " + source.replica() + ": use another one");
             }
-            return new Adjusted(identity.cluster(), onlyMember ? retireOthers(store) : Set.of());
+            return new Adjusted(identity.cluster(), join.isPresent() ? prepareJoin(store, join.get()) : found(store));
         } catch (StoreRefusedException e) {
             throw DiskException.refused("the backup cannot be read: " + e.getMessage());
         } catch (StoreException e) {
@@ -255,20 +283,22 @@ public final class Restore {
         }
     }
 
-    private Set<ReplicaId> retireOthers(RocksNodeStore store) {
-        MemberTable members = store.members();
-        Set<ReplicaId> others = new TreeSet<>(members.active());
-        others.remove(source.replica());
-        for (ReplicaId other : others) {
-            members = members.with(other, members.get(other).asRetired());
-        }
-        store.saveMembers(members);
-        return others;
+    private MemberTable found(RocksNodeStore store) {
+        ReplicaId founder = Rebootstrap.successor(source.replica());
+        MemberTable members = store.members().foundedBy(founder);
+        store.reassignTo(founder, members);
+        return members;
     }
 
-    /** Step 4: marks the node for re-bootstrap and moves the store into place. */
+    private MemberTable prepareJoin(RocksNodeStore store, ClusterId cluster) {
+        MemberTable members = store.members().toJoin(cluster, source.replica());
+        data.markStartedEmpty();
+        Rebootstrap.begin(data, source.replica(), new Successor(source.reason(), members, false));
+        return members;
+    }
+
+    /** Step 4: moves the store into place. */
     void finish() throws IOException {
-        Rebootstrap.begin(data, source.replica(), source.reason());
         Path dir = data.dir();
         Files.move(dir.resolve(UNFINISHED), dir.resolve(DB), StandardCopyOption.ATOMIC_MOVE);
         data.sync();

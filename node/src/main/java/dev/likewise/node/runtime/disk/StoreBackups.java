@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Backups;
 import dev.likewise.node.api.Backups.BackupException;
@@ -220,7 +221,12 @@ public final class StoreBackups implements Backups, AutoCloseable {
         long bytes = Trees.bytes(dir.resolve(UNFINISHED));
         Files.move(dir.resolve(UNFINISHED), dir.resolve(DB), StandardCopyOption.ATOMIC_MOVE);
         files.copyVisitorKeyTo(new DataFiles(dir));
-        new BackupManifest(source.identity().cluster(), source.identity().replica(), at).write(dir);
+        new BackupManifest(
+                        source.identity().cluster(),
+                        source.members().cluster(),
+                        source.identity().replica(),
+                        at)
+                .write(dir);
         return new Backup(source.identity().replica(), at, bytes, name.text(), dir);
     }
 
@@ -288,8 +294,9 @@ public final class StoreBackups implements Backups, AutoCloseable {
      * @param replica the replica that owned the store
      * @param at when the backup started, by that node's clock
      */
-    record BackupManifest(String cluster, ReplicaId replica, Instant at) {
-        private static final String FILE = "backup";
+    record BackupManifest(String cluster, ClusterId clusterId, ReplicaId replica, Instant at) {
+        static final String FILE = "backup";
+        private static final String CLUSTER_ID = "cluster-id";
         private static final String TITLE = "likewise backup 1";
         private static final String CLUSTER = "cluster";
         private static final String REPLICA = "replica";
@@ -298,7 +305,14 @@ public final class StoreBackups implements Backups, AutoCloseable {
         /** Writes the manifest durably; throws {@link java.io.UncheckedIOException}. */
         void write(Path dir) {
             new DataFiles(dir)
-                    .write(FILE, List.of(TITLE, CLUSTER + " " + cluster, REPLICA + " " + replica, AT + " " + at));
+                    .write(
+                            FILE,
+                            List.of(
+                                    TITLE,
+                                    CLUSTER + " " + cluster,
+                                    CLUSTER_ID + " " + clusterId,
+                                    REPLICA + " " + replica,
+                                    AT + " " + at));
         }
 
         /**
@@ -322,12 +336,15 @@ public final class StoreBackups implements Backups, AutoCloseable {
                     values.put(line.substring(0, blank), line.substring(blank + 1));
                 }
             }
-            if (!values.keySet().containsAll(List.of(CLUSTER, REPLICA, AT))) {
+            if (!values.keySet().containsAll(List.of(CLUSTER, CLUSTER_ID, REPLICA, AT))) {
                 throw new IllegalArgumentException("its file '" + FILE + "' is incomplete");
             }
             try {
                 return new BackupManifest(
-                        values.get(CLUSTER), ReplicaId.parse(values.get(REPLICA)), Instant.parse(values.get(AT)));
+                        values.get(CLUSTER),
+                        ClusterId.parse(values.get(CLUSTER_ID)),
+                        ReplicaId.parse(values.get(REPLICA)),
+                        Instant.parse(values.get(AT)));
             } catch (DateTimeParseException e) {
                 throw new IllegalArgumentException("its file '" + FILE + "' has an invalid timestamp", e);
             }

@@ -19,14 +19,14 @@ public final class Availability {
         CLOCK_WRONG,
         STARTING,
         JOINING,
-        BEHIND,
+
         MISSED_CUTOVER,
         CATCHING_UP
     }
 
     /** The causes that also reject reads. */
-    private static final Set<Cause> FOR_READS = EnumSet.of(
-            Cause.STOPPING, Cause.STARTING, Cause.JOINING, Cause.BEHIND, Cause.MISSED_CUTOVER, Cause.CATCHING_UP);
+    private static final Set<Cause> FOR_READS =
+            EnumSet.of(Cause.STOPPING, Cause.STARTING, Cause.JOINING, Cause.MISSED_CUTOVER, Cause.CATCHING_UP);
 
     private final Map<Cause, String> messages = new EnumMap<>(Cause.class);
     private volatile Optional<String> forWrites = Optional.empty();

@@ -158,6 +158,7 @@ public final class Engine {
                 availability.allow(Availability.Cause.JOINING);
             });
         }
+        quarantineIfRetired();
         pauses.start(pauseWorker);
         writers.forEach(writer -> writerWorker.runCritical(() -> runWriter(writer)));
         Generation first = recovery.current();
@@ -191,7 +192,7 @@ public final class Engine {
      * Rejects all further writes, because this replica must not continue and the node has to re-bootstrap. Only the
      * first call has an effect.
      */
-    public void quarantine(String reason) {
+    private void quarantine(String reason) {
         if (quarantine.compareAndSet(null, reason)) {
             availability.refuse(Availability.Cause.REBOOTSTRAPPING, "re-bootstrapping: " + reason);
             listener.quarantined(reason);
@@ -233,7 +234,11 @@ public final class Engine {
     private void onMembersSaved() {
         MemberTable saved = recovery.members();
         listener.membersSaved(saved, groupCommit.watch());
-        if (saved.isRetired(self)) {
+        quarantineIfRetired();
+    }
+
+    private void quarantineIfRetired() {
+        if (recovery.members().isRetired(self)) {
             // A retired replica must not accept writes, because its peers would reject its deltas.
             quarantine("this replica, " + self + ", is retired");
         }

@@ -144,8 +144,8 @@ final class LinkTable implements LinkDriver {
     }
 
     @Override
-    public void diskCopyDetected(String reason) {
-        inbox.diskCopyDetected(reason);
+    public void replaceWith(Successor successor) {
+        inbox.replaceWith(successor);
     }
 
     // Calls from connections.

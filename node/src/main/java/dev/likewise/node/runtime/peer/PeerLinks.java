@@ -1,10 +1,13 @@
 package dev.likewise.node.runtime.peer;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.api.Retirements;
 import dev.likewise.node.api.Retirements.Retired;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.runtime.peer.LinkFaults.Directory;
 import dev.likewise.node.security.TlsKeyPair.CertificateValidity;
 import dev.likewise.node.security.WatchedFiles.FileIssue;
@@ -13,6 +16,7 @@ import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.Gossip.LinkStatus;
 import dev.likewise.replication.link.LinkDriver;
+import dev.likewise.replication.link.Standing;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.stability.Stability;
@@ -34,6 +38,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +79,7 @@ public final class PeerLinks implements Retirements {
     private final Supplier<String> health;
     private volatile Map<ReplicaId, String> healthOfPeers = Map.of();
     private volatile Stability stability;
+    private volatile Standing standing = Standing.GOOD;
     private volatile long droppedFrames;
     /** Released once this node's clock has been compared with those of all reachable peers. */
     private final CountDownLatch clockCompared = new CountDownLatch(1);
@@ -218,6 +224,7 @@ public final class PeerLinks implements Retirements {
         status = board.map(gossip.status(), now.ticks());
         healthOfPeers = gossip.healthOfPeers();
         stability = gossip.stability();
+        standing = gossip.standing();
         checkClock();
         droppedFrames = table.droppedFrames();
         if (status.stream().allMatch(PeerLinks::isCompared)) {
@@ -275,12 +282,35 @@ public final class PeerLinks implements Retirements {
 
     @Override
     public CompletableFuture<Retired> retire(ReplicaId replica) {
-        CompletableFuture<Retired> response = new CompletableFuture<>();
-        boolean taken = onLoop(() -> {
+        return command(response -> {
             Now now = clock.get();
-            gossip.retire(now, replica);
+            gossip.requestRetirement(now, replica);
             retirements.add(new PendingRetirement(replica, response, now.ticks() + RETIREMENT_WAIT_MILLIS));
             completeRetirements(now.ticks());
+        });
+    }
+
+    @Override
+    public CompletableFuture<ReplicaId> join(ClusterId cluster, boolean force, boolean dryRun) {
+        return command(response -> {
+            ReplicaId donor = gossip.donorIn(cluster, force);
+            // The response comes first, because the node is about to restart its servers.
+            response.complete(donor);
+            if (!dryRun) {
+                gossip.join(clock.get(), donor);
+            }
+        });
+    }
+
+    /** Runs an operator's command on the event loop. */
+    private <T> CompletableFuture<T> command(Consumer<CompletableFuture<T>> command) {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        boolean taken = onLoop(() -> {
+            try {
+                command.accept(response);
+            } catch (IllegalStateException refused) {
+                response.completeExceptionally(new ServiceException(ErrorCode.CONFLICT, refused.getMessage()));
+            }
         });
         if (!taken) {
             response.completeExceptionally(new IllegalStateException("the node is shutting down"));
@@ -303,6 +333,11 @@ public final class PeerLinks implements Retirements {
                 all.remove();
             }
         }
+    }
+
+    /** See {@link Gossip#retireSelf}. Does not wait for the result. */
+    public void retireSelf(String reason) {
+        onLoop(() -> gossip.retireSelf(clock.get(), reason));
     }
 
     /** Retires a replica whose log has forked. Does not wait for the result. */
@@ -338,6 +373,11 @@ public final class PeerLinks implements Retirements {
     /** Returns the current state of this node, with the reports of its peers as of at most four ticks ago. */
     public Stability stability() {
         return stability.with(node.members().get(), node.views().get());
+    }
+
+    /** See {@link Gossip#standing}; as of at most four ticks ago. */
+    public Standing standing() {
+        return standing;
     }
 
     /** Frames dropped since the start because peers did not read; not those that faults dropped. */

@@ -3,6 +3,7 @@ package dev.likewise.node.runtime.peer;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
+import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.replica.Input;
 import java.util.Optional;
 
@@ -23,8 +24,8 @@ public interface ShardInbox {
     /** Called when a link comes up, goes down or is refused. Must not block. */
     void linkEvent(LinkEvent event);
 
-    /** Another node runs as this replica; see {@link LinkDriver#diskCopyDetected}. Must not block. */
-    default void diskCopyDetected(String reason) {}
+    /** See {@link LinkDriver#replaceWith}. Must not block. */
+    default void replaceWith(Successor successor) {}
 
     /**
      * A dial failed. Called after every attempt. Must not block.

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.Node;
 import dev.likewise.node.Node.StartException;
@@ -26,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -59,6 +61,13 @@ class BackupTest {
 
     private Path data(String region) {
         return dir.resolve(region);
+    }
+
+    private Restore replacing(String backup, String region) {
+        return new Restore(
+                dir.resolve(backup),
+                data(region),
+                StoreBackups.BackupManifest.read(dir.resolve(backup)).map(StoreBackups.BackupManifest::clusterId));
     }
 
     private static List<String> names(Path directory) throws IOException {
@@ -101,7 +110,7 @@ class BackupTest {
             likes(eu, 300, 320);
             cluster.stop("eu");
             Trees.remove(data("eu"));
-            Restored restored = new Restore(dir.resolve("backup"), data("eu"), false).run();
+            Restored restored = replacing("backup", "eu").run();
             Node again = cluster.start(cluster.config("eu"));
 
             assertThat(backup.replica()).isEqualTo(old);
@@ -157,7 +166,7 @@ class BackupTest {
             traffic.join();
             cluster.stop("us");
             Trees.remove(data("us"));
-            new Restore(dir.resolve("backup"), data("us"), true).run();
+            new Restore(dir.resolve("backup"), data("us"), Optional.empty()).run();
             Node again = cluster.start(cluster.config("us"));
 
             assertThat(failed).isFalse();
@@ -188,12 +197,13 @@ class BackupTest {
         }
         Trees.remove(data("us"));
         Trees.remove(data("eu"));
-        Restored restored = new Restore(dir.resolve("backup"), data("eu"), true).run();
-        assertThat(restored.retired()).containsExactly(gone);
+        Restored restored = new Restore(dir.resolve("backup"), data("eu"), Optional.empty()).run();
+
         try (TestCluster cluster = new TestCluster(dir)) {
             Node again = cluster.start(cluster.config("eu"));
 
             assertThat(again.view().self()).isNotEqualTo(old);
+            assertThat(again.view().members().cluster()).isEqualTo(restored.clusterId());
             assertThat(again.view().members().retired()).containsExactlyInAnyOrder(gone, old);
             awaitTotals(200, again);
             likes(again, 150, 250);
@@ -229,8 +239,10 @@ class BackupTest {
     @Test
     void clusterIsRestoredFromItsRegionsBackups() throws Exception {
         backUpDuringAPartitionAndLoseAllDisks();
-        new Restore(dir.resolve("backup-us"), data("us"), true).run();
-        new Restore(dir.resolve("backup-eu"), data("eu"), false).run();
+        ClusterId founded = new Restore(dir.resolve("backup-us"), data("us"), Optional.empty())
+                .run()
+                .clusterId();
+        new Restore(dir.resolve("backup-eu"), data("eu"), Optional.of(founded)).run();
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.start(cluster.config("us"));
             awaitTotals(140, us);
@@ -255,7 +267,7 @@ class BackupTest {
             backUp(eu, "backup");
         }
         Trees.remove(data("eu"));
-        new Restore(dir.resolve("backup"), data("eu"), false).run();
+        replacing("backup", "eu").run();
         try (TestCluster cluster = new TestCluster(dir)) {
             Node again = cluster.start(cluster.config("eu"));
 
@@ -275,8 +287,8 @@ class BackupTest {
     @Test
     void restoringAQuarantinedStoreResolvesMutualWaiting() throws Exception {
         backUpDuringAPartitionAndLoseAllDisks();
-        new Restore(dir.resolve("backup-us"), data("us"), false).run();
-        new Restore(dir.resolve("backup-eu"), data("eu"), false).run();
+        replacing("backup-us", "us").run();
+        replacing("backup-eu", "eu").run();
         try (TestCluster cluster = new TestCluster(dir)) {
             assertThat(cluster.start(cluster.config("us")).writes().refusal()).isPresent();
             assertThat(cluster.start(cluster.config("eu")).writes().refusal()).isPresent();
@@ -284,7 +296,7 @@ class BackupTest {
         QuarantinedStore quarantined = QuarantinedStore.all(data("us")).get(0);
         Path old = Files.move(data("us"), dir.resolve("old-us"));
         Path store = old.resolve("quarantined").resolve(quarantined.incarnation());
-        Restore.Restored restored = new Restore(store, data("us"), true).run();
+        Restore.Restored restored = new Restore(store, data("us"), Optional.empty()).run();
         assertThat(quarantined.replica())
                 .hasValueSatisfying(replica -> assertThat(replica.toString())
                         .isEqualTo(restored.replica().toString()));
@@ -293,6 +305,11 @@ class BackupTest {
             awaitTotals(140, us);
             Node eu = cluster.start(cluster.config("eu"));
 
+            await().until(() -> !eu.view().standing().conflicts().isEmpty());
+            eu.retirements()
+                    .join(restored.clusterId(), false, false)
+                    .toCompletableFuture()
+                    .get();
             awaitTotals(180, us, eu);
             cluster.awaitConverged();
         }
@@ -315,8 +332,8 @@ class BackupTest {
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining("run 'likewise restore' again");
 
-            new Restore(dir.resolve("backup"), data("us"), false).run();
-            assertThat(names(data("us"))).containsExactly("db", "rebootstrapping");
+            new Restore(dir.resolve("backup"), data("us"), Optional.empty()).run();
+            assertThat(names(data("us"))).containsExactly("db");
             Node again = cluster.start(config);
             assertThat(again.view().self()).isNotEqualTo(old);
             awaitTotals(50, again);
@@ -325,7 +342,7 @@ class BackupTest {
 
     private void crashAfter(int steps) throws IOException {
         Files.createDirectories(data("us"));
-        Restore restore = new Restore(dir.resolve("backup"), data("us"), true);
+        Restore restore = replacing("backup", "us");
         Files.createFile(data("us").resolve("restoring"));
         if (steps > 0) {
             restore.copy();
@@ -354,20 +371,20 @@ class BackupTest {
             Path full = Files.createDirectories(dir.resolve("full"));
             Files.writeString(full.resolve("letters"), "");
 
-            assertThatThrownBy(() -> new Restore(backup, data("us"), false).run())
+            assertThatThrownBy(() -> new Restore(backup, data("us"), Optional.empty()).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("holds a node's store: stop that node if it runs");
-            assertThatThrownBy(() -> new Restore(backup, full, false).run())
+            assertThatThrownBy(() -> new Restore(backup, full, Optional.empty()).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("is not empty, it holds 'letters': specify an empty directory");
-            assertThatThrownBy(() -> new Restore(data("us"), dir.resolve("new"), false).run())
+            assertThatThrownBy(() -> new Restore(data("us"), dir.resolve("new"), Optional.empty()).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("is not a backup (it has no file 'backup')");
-            assertThatThrownBy(() -> new Restore(dir.resolve("nowhere"), dir.resolve("new"), false).run())
+            assertThatThrownBy(() -> new Restore(dir.resolve("nowhere"), dir.resolve("new"), Optional.empty()).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("is not a backup (there is no such directory)");
             Files.writeString(backup.resolve("backup"), "something else\n");
-            assertThatThrownBy(() -> new Restore(backup, dir.resolve("new"), false).run())
+            assertThatThrownBy(() -> new Restore(backup, dir.resolve("new"), Optional.empty()).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("another version wrote it");
             assertThat(dir.resolve("new")).doesNotExist();
@@ -389,13 +406,13 @@ class BackupTest {
                             data.resolve("restoring"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                     var lock = channel.lock()) {
                 assertThat(lock.isValid()).isTrue();
-                assertThatThrownBy(() -> new Restore(backup, data, false).run())
+                assertThatThrownBy(() -> new Restore(backup, data, Optional.empty()).run())
                         .isInstanceOf(DiskException.class)
                         .hasMessageContaining("is in use by another restore");
                 assertThat(names(data)).containsExactly("restoring");
             }
-            new Restore(backup, data, false).run();
-            assertThat(names(data)).containsExactly("db", "rebootstrapping");
+            new Restore(backup, data, Optional.empty()).run();
+            assertThat(names(data)).containsExactly("db");
         }
     }
 
@@ -413,6 +430,7 @@ class BackupTest {
                     .startsWith(
                             "likewise backup 1",
                             "cluster test",
+                            "cluster-id " + us.view().members().cluster(),
                             "replica " + us.view().self());
 
             assertRefused(us, "empty", "is not empty, it holds 'backup': choose another name");

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,7 +58,7 @@ class CrossFileSystemBackupTest {
             assertThat(dir.resolve("us/backup.new")).doesNotExist();
             cluster.stop("us");
             Trees.remove(dir.resolve("us"));
-            new Restore(disk, dir.resolve("us"), false).run();
+            new Restore(disk, dir.resolve("us"), Optional.empty()).run();
 
             assertThat(count(cluster.start(cluster.config("us")), "p")).isEqualTo(2);
         }
@@ -94,12 +95,12 @@ class CrossFileSystemBackupTest {
             us.backups().backUp(new BackupName("backup")).toCompletableFuture().get();
             Path filler = Files.write(disk.resolve("filler"), new byte[(DISK_KIB - 40) << 10]);
             Path data = disk.resolve("data");
-            assertThatThrownBy(() -> new Restore(dir.resolve("backup"), data, false).run())
+            assertThatThrownBy(() -> new Restore(dir.resolve("backup"), data, Optional.empty()).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessage("'" + data
                             + "' cannot be written (no space left on device): check the disk, then restore again");
             Files.delete(filler);
-            new Restore(dir.resolve("backup"), data, false).run();
+            new Restore(dir.resolve("backup"), data, Optional.empty()).run();
 
             assertThat(data.resolve("db/CURRENT")).exists();
             assertThat(data.resolve("restoring")).doesNotExist();

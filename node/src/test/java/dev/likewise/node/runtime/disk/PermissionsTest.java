@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +50,7 @@ class PermissionsTest {
             assertPrivate(dir.resolve("backup"));
 
             Trees.remove(data);
-            new Restore(dir.resolve("backup"), data, false).run();
+            new Restore(dir.resolve("backup"), data, Optional.empty()).run();
             assertPrivate(data);
 
             cluster.start(cluster.config("us"));

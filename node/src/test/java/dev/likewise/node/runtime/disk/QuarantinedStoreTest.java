@@ -3,8 +3,10 @@ package dev.likewise.node.runtime.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.runtime.disk.QuarantinedStore.RecoveryState;
+import dev.likewise.replication.link.LinkDriver.Successor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +70,10 @@ class QuarantinedStoreTest {
     @Test
     void storeBeingQuarantinedIsPendingRecovery() throws IOException {
         quarantined("0a", "restored");
-        Rebootstrap.begin(new DataFiles(data), ReplicaId.parse("eu/eu-1/0a"), "restored");
+        Rebootstrap.begin(
+                new DataFiles(data),
+                ReplicaId.parse("eu/eu-1/0a"),
+                new Successor("restored", MemberTable.EMPTY, false));
 
         assertThat(QuarantinedStore.all(data).get(0).recovery()).isEqualTo(RecoveryState.NOT_YET);
         assertThatThrownBy(() -> QuarantinedStore.remove(data, "0a")).isInstanceOf(DiskException.class);

@@ -131,7 +131,7 @@ class StoreBackupsTest {
         assertThat(failure.reason()).isEqualTo(Reason.FAILED);
         assertThat(failure).hasMessageContaining("the store is closed");
         assertThat(dir.resolve("backup")).doesNotExist();
-        assertThatThrownBy(() -> new Restore(dir.resolve("backup"), dir.resolve("again"), false).run())
+        assertThatThrownBy(() -> new Restore(dir.resolve("backup"), dir.resolve("again"), Optional.empty()).run())
                 .isInstanceOf(DiskException.class);
     }
 

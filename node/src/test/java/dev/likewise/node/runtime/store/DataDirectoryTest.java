@@ -104,7 +104,7 @@ class DataDirectoryTest {
             batch.put(Family.META);
             database.write(batch);
         }
-        refused(() -> StoreFiles.open(dir), "another version", "format 1, expected 3", "run that version");
+        refused(() -> StoreFiles.open(dir), "another version", "format 1, expected 4", "run that version");
     }
 
     @Test

@@ -1,0 +1,169 @@
+package dev.likewise.replication.link;
+
+import dev.likewise.crdt.ClusterId;
+import dev.likewise.crdt.LogPosition;
+import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.replica.PeerView;
+import dev.likewise.replication.replica.ShardView;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * One of the two nodes in a handshake, as its Hello describes it. The methods compare two parties without merging
+ * anything (ADR 0047).
+ *
+ * @param members its table, which includes its own entry
+ * @param shards its shards, by number
+ */
+record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
+    /** Orders stores by how much would be lost with them. Purges come first, because they cannot be recovered. */
+    static final Comparator<Party> BY_PROGRESS = Comparator.comparing(Party::isComplete)
+            .thenComparingLong(party -> party.sum(PeerView::purged))
+            .thenComparingLong(party -> party.sum(PeerView::applied))
+            .thenComparing(Party::id);
+
+    static Party local(ReplicaId self, MemberTable members, List<ShardView> views) {
+        return new Party(
+                self,
+                members,
+                views.stream()
+                        .map(view -> new PeerView(
+                                view.applied(), view.purged(), view.includedUntil(), view.pending(), Set.of(), false))
+                        .toList());
+    }
+
+    ClusterId cluster() {
+        return members.cluster();
+    }
+
+    /** The node's {@code cell} setting. */
+    String cell() {
+        return members.get(id).cell();
+    }
+
+    /** Whether its initial sync is over. */
+    boolean isComplete() {
+        return shards.stream().noneMatch(PeerView::awaitsFirstSnapshot);
+    }
+
+    /** Whether it has accepted its own retirement, and is looking for a donor. */
+    boolean isRetired() {
+        return members.isRetired(id);
+    }
+
+    private long sum(Function<PeerView, VersionVector> vector) {
+        return shards.stream()
+                .flatMap(shard -> vector.apply(shard).asMap().values().stream())
+                .mapToLong(LogPosition::seq)
+                .sum();
+    }
+
+    boolean isStrangerTo(Party other) {
+        return cluster().conflictsWith(other.cluster());
+    }
+
+    private boolean sharesDataWith(Party other) {
+        return !isStrangerTo(other)
+                || IntStream.range(0, shards.size())
+                        .anyMatch(shard -> !Collections.disjoint(
+                                shards.get(shard).applied().asMap().keySet(),
+                                other.shards.get(shard).applied().asMap().keySet()));
+    }
+
+    private boolean isRestoredFrom(Party other) {
+        return members.founderOf(other.cluster()).isPresent();
+    }
+
+    /**
+     * Whether this node has purged tombstones that the other never received. The other may then still have the removed
+     * writes, which would return if this node took its snapshot.
+     */
+    boolean hasPurgedBeyond(Party other) {
+        return isComplete()
+                && other.isComplete()
+                && sharesDataWith(other)
+                && IntStream.range(0, shards.size())
+                        .anyMatch(shard -> !other.shards
+                                .get(shard)
+                                .applied()
+                                .covers(shards.get(shard).purged()));
+    }
+
+    /** Whether each of two members has gone on without the other, so that neither can be told to start over. */
+    boolean hasDivergedFrom(Party other) {
+        return isComplete() && other.isComplete() && isAheadOf(other) && other.isAheadOf(this);
+    }
+
+    private boolean isAheadOf(Party other) {
+        // A member that is unknown to a peer can be purged past only if that peer has retired its donor, or else has
+        // forgotten it in a rollback.
+        boolean isForgotten = other.hasPurgedBeyond(this)
+                && !other.members.asMap().containsKey(id)
+                && members.retired().containsAll(other.members.retired());
+        return members.isRetired(other.id) || hasPurgedBeyond(other) || isForgotten;
+    }
+
+    /** Whether this node has a complete and current copy of the users that the other is to hold. */
+    boolean canDonateTo(Party other) {
+        return isComplete()
+                && !isRetired()
+                && !members.cell().isElsewhere(other.cell())
+                && (isStrangerTo(other)
+                        || other.members.cell().held().encloses(members.cell().held()));
+    }
+
+    /** Returns the other's earlier incarnations in this node's table that have announced an address. */
+    Stream<ReplicaId> namesakesAt(String address, Party other) {
+        return members.asMap().keySet().stream()
+                .filter(member -> !member.equals(other.id)
+                        && member.fullName().equals(other.id.fullName())
+                        && members.get(member).gossip().contains(address));
+    }
+
+    /**
+     * Whether this node has founded a cluster only because it lost its disk and had no peer to ask. It has always been
+     * alone, and the other has reached it by dialing a member of the same name. Once that member is retired, the
+     * machine may have been reused on purpose, so the node must also be empty.
+     */
+    boolean hasLostItsDiskIn(Party other, String dialedAddress) {
+        return members.asMap().keySet().stream()
+                        .allMatch(member -> member.fullName().equals(id.fullName()))
+                && members.cell().isNone()
+                && !isRestoredFrom(other)
+                && !other.isRestoredFrom(this)
+                && other.namesakesAt(dialedAddress, this)
+                        .anyMatch(member -> other.members.isActive(member) || sum(PeerView::applied) == 0);
+    }
+
+    /** Whether to advise an operator that this side of a conflict joins the other. Never true of both sides. */
+    boolean shouldJoin(Party other) {
+        if (!other.canDonateTo(this) || !isComplete()) {
+            return other.canDonateTo(this);
+        }
+        if (isStrangerTo(other)) {
+            return isRestoredFrom(other) != other.isRestoredFrom(this)
+                    ? isRestoredFrom(other)
+                    : isReinstalledIn(other) && !other.isReinstalledIn(this);
+        }
+        if (hasPurgedBeyond(other) != other.hasPurgedBeyond(this)) {
+            return other.hasPurgedBeyond(this);
+        }
+        // The smaller side, so that the advice stays the same while its nodes move one by one.
+        return Comparator.<Set<ReplicaId>>comparingInt(Set::size)
+                        .thenComparing(Object::toString)
+                        .compare(members.active(), other.members.active())
+                < 0;
+    }
+
+    private boolean isReinstalledIn(Party other) {
+        return members.get(id).gossip().stream()
+                .anyMatch(address -> other.namesakesAt(address, this).findAny().isPresent());
+    }
+}

@@ -1,0 +1,49 @@
+package dev.likewise.replication.link;
+
+import dev.likewise.crdt.ClusterId;
+import dev.likewise.crdt.ReplicaId;
+import java.util.List;
+
+/**
+ * The problems with a node's place in its cluster that may not end without an operator. Immutable.
+ *
+ * @param obstacle what keeps the node itself from being a full member
+ * @param awaited the unreachable members that could remove the obstacle by providing a snapshot
+ * @param conflicts the nodes of other clusters, or of a diverged part of this one, that it has met recently
+ */
+public record Standing(Obstacle obstacle, List<ReplicaId> awaited, List<Conflict> conflicts) {
+    /** No problem. */
+    public static final Standing GOOD = new Standing(Obstacle.NONE, List.of(), List.of());
+
+    public enum Obstacle {
+        NONE,
+        /** The node is joining, and no connected member has the data. */
+        NO_DONOR,
+        /** The node is retired, and keeps its store until it knows whether that is the last copy. */
+        RETIRED,
+        /** The node is to replace a member that is still running. */
+        NAME_TAKEN
+    }
+
+    /**
+     * A node with which this one exchanges no data until one of the two joins the other.
+     *
+     * @param address the dialed address, or the remote address of an accepted connection
+     * @param cluster the peer's cluster, which is this node's own if the two have diverged
+     * @param dialed whether this node expects a member of its own cluster at the address
+     * @param shouldJoin whether this node is evidently the one that should give up its store
+     * @param undoesRemovals whether doing so can bring back likes and erased data that only this side has removed
+     */
+    public record Conflict(
+            ReplicaId peer,
+            String address,
+            ClusterId cluster,
+            boolean dialed,
+            boolean shouldJoin,
+            boolean undoesRemovals) {}
+
+    public Standing {
+        awaited = List.copyOf(awaited);
+        conflicts = List.copyOf(conflicts);
+    }
+}

@@ -1,0 +1,192 @@
+package dev.likewise.simulations.sim;
+
+import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.feature.erasure.Erasure;
+import dev.likewise.replication.link.Standing.Obstacle;
+import dev.likewise.replication.replica.Replica.StartMode;
+import dev.likewise.simulations.sim.Counters.Counter;
+import java.util.List;
+import java.util.function.BiFunction;
+
+/** Scenarios in which a cluster meets a stranger or an older copy of itself, or could give up its last copy. */
+final class IdentityScenarios {
+    private static final long LIMIT_MILLIS = 20_000;
+
+    static final List<Scenario> ALL = List.of(
+            Scenario.ofDisasters(
+                    "staging-node-dials-production",
+                    "a second cluster with the same names, which has purged too, is given production's peers",
+                    Scenarios.purged(2),
+                    cluster -> beside(cluster, (strangers, backup) -> strangers.staging(cluster.world.node(0)))),
+            Scenario.ofDisasters(
+                    "restored-copy-beside-production",
+                    "a backup is restored as the only member, with production's settings",
+                    Scenarios.purged(2),
+                    cluster -> beside(
+                            cluster, (strangers, backup) -> strangers.restoredCopy(cluster.world.node(0), backup))),
+            Scenario.ofDisasters(
+                    "replacement-of-a-running-node",
+                    "a backup is restored in order to join, although its node is running",
+                    Scenarios.purged(2),
+                    cluster -> beside(
+                            cluster, (strangers, backup) -> strangers.replacement(cluster.world.node(0), backup))),
+            Scenario.ofDisasters(
+                    "stranger-dials-an-empty-node",
+                    "a restored copy reaches a node that has lost its disk before its own cluster does",
+                    Scenarios.purged(2),
+                    IdentityScenarios::strangerDialsEmptyNode),
+            Scenario.ofDisasters(
+                    "region-reinstalled-during-a-partition",
+                    "two siblings that list only each other start a new cluster, and purge",
+                    Scenarios.purged(3).with(Plan.Regions.of(2)),
+                    IdentityScenarios::reinstalledRegion),
+            Scenario.ofDisasters(
+                    "regions-retire-each-other",
+                    "both sides of a partition retire the other, and purge an unlike of their own",
+                    Scenarios.purged(2),
+                    IdentityScenarios::mutualRetirement),
+            Scenario.ofDisasters(
+                    "older-copy-retires-the-others",
+                    "a node is rolled back to before an unlike and an erasure, and retires its peer",
+                    Scenarios.trimmedAndPurged(2, 100),
+                    IdentityScenarios::olderCopy),
+            Scenario.ofDisasters(
+                    "all-nodes-distrust-their-disks",
+                    "every member retires itself at the same moment",
+                    Scenarios.purged(3),
+                    IdentityScenarios::allRetire),
+            Scenario.ofDisasters(
+                    "joining-node-retires-its-donor",
+                    "an operator retires the only complete member through a node that is still joining",
+                    Scenarios.purged(2),
+                    IdentityScenarios::joinerRetiresDonor));
+
+    private IdentityScenarios() {}
+
+    private static void likeEverywhere(Cluster cluster, String... users) {
+        List.of(users).forEach(user -> cluster.like(0, user));
+        cluster.await(
+                "all nodes have the likes",
+                LIMIT_MILLIS,
+                () -> cluster.counts().stream().allMatch(count -> count == users.length));
+    }
+
+    private static void unlikeAndPurge(Cluster cluster, int node, String user) {
+        cluster.unlike(node, user);
+        cluster.run(100);
+        cluster.await(
+                "the unlike is purged",
+                LIMIT_MILLIS,
+                () -> cluster.register(node, user).isNone());
+    }
+
+    private static void beside(Cluster cluster, BiFunction<Strangers, SimNode.DiskImage, SimNode> start) {
+        likeEverywhere(cluster, "stays", "x");
+        SimNode.DiskImage backup = cluster.backUp(0);
+        unlikeAndPurge(cluster, 0, "x");
+        MemberTable before = cluster.world.node(1).process().members();
+        SimNode stranger = start.apply(cluster.world.disasters.strangers, backup);
+        cluster.run(LIMIT_MILLIS);
+        cluster.require(
+                "the stranger has met the cluster",
+                stranger.process().standing().conflicts().size() == 2
+                        || stranger.process().standing().obstacle() == Obstacle.NAME_TAKEN);
+        cluster.crash(0);
+        cluster.run(LIMIT_MILLIS);
+        cluster.converge();
+        cluster.require(
+                "the members are unchanged",
+                cluster.world.nodes.stream()
+                        .allMatch(node -> node.process().members().equals(before)));
+        cluster.requireCounts(1);
+    }
+
+    private static void strangerDialsEmptyNode(Cluster cluster) {
+        likeEverywhere(cluster, "x");
+        cluster.world.disasters.strangers.restoredCopy(cluster.world.node(0), cluster.backUp(0));
+        cluster.crash(0);
+        cluster.restartEmpty(1, StartMode.JOINING);
+        cluster.run(LIMIT_MILLIS);
+        convergeUnattended(cluster, 1);
+    }
+
+    private static void reinstalledRegion(Cluster cluster) {
+        likeEverywhere(cluster, "a", "b");
+        ReplicaId survivor = cluster.world.node(1).id;
+        cluster.isolate(1);
+        List.of(0, 2).forEach(cluster::lose);
+        for (int sibling : List.of(0, 2)) {
+            cluster.world.node(sibling).peers = List.of(SimNode.addressOf(0), SimNode.addressOf(2));
+            cluster.restartEmpty(sibling, StartMode.BOOTSTRAP);
+        }
+        cluster.run(LIMIT_MILLIS);
+        cluster.like(0, "new");
+        unlikeAndPurge(cluster, 0, "x");
+        cluster.converge();
+        cluster.require("the survivor keeps its store", cluster.world.node(1).id.equals(survivor));
+        cluster.requireCounts(3);
+    }
+
+    private static void mutualRetirement(Cluster cluster) {
+        likeEverywhere(cluster, "stays", "x0", "x1");
+        cluster.isolate(0);
+        for (int node : List.of(0, 1)) {
+            cluster.retire(node, cluster.world.node(1 - node).id);
+            unlikeAndPurge(cluster, node, "x" + node);
+        }
+        List.of(0, 1).forEach(node -> cluster.like(node, "new" + node));
+        cluster.converge();
+        cluster.requireCounts(3);
+    }
+
+    private static void olderCopy(Cluster cluster) {
+        Erasure erasure = ErasureScenarios.USER;
+        new FeatureWorkload(cluster.world).like(cluster.world.node(1), "other", erasure.id());
+        // Node 0 writes nothing, so its own log does not reveal the rollback.
+        List.of("stays", "x").forEach(user -> cluster.like(1, user));
+        cluster.run(2_000);
+        SimNode.DiskImage disk = cluster.backUp(0);
+        cluster.world.node(1).process().eraser.request(erasure);
+        cluster.await("the erasure completes", LIMIT_MILLIS, () -> cluster.world.erasures.isCompleted(erasure));
+        unlikeAndPurge(cluster, 1, "x");
+        cluster.run(2_000);
+        cluster.isolate(0);
+        cluster.rollBack(0, disk.store());
+        cluster.retire(0, cluster.world.node(1).id);
+        cluster.converge();
+        cluster.requireCounts(1);
+    }
+
+    private static void allRetire(Cluster cluster) {
+        likeEverywhere(cluster, "x");
+        for (SimNode node : cluster.world.nodes) {
+            cluster.isolate(node.index);
+            cluster.like(node.index, "only at " + node.index);
+            cluster.run(200);
+            cluster.world.dismissed.add(node.id);
+            node.process().gossip.retireSelf(node.clock.now(), "its disk is suspect");
+        }
+        convergeUnattended(cluster, 4);
+    }
+
+    private static void joinerRetiresDonor(Cluster cluster) {
+        likeEverywhere(cluster, "x");
+        ReplicaId donor = cluster.world.node(0).id;
+        cluster.world.network.partitions.stall(0, 1, 0);
+        cluster.restartEmpty(1, StartMode.JOINING);
+        cluster.await(
+                "the new node knows its donor",
+                LIMIT_MILLIS,
+                () -> cluster.world.node(1).process().members().isActive(donor));
+        cluster.retire(1, donor);
+        convergeUnattended(cluster, 1);
+        cluster.require("the donor is still a member", cluster.world.node(0).id.equals(donor));
+    }
+
+    private static void convergeUnattended(Cluster cluster, long count) {
+        cluster.converge();
+        cluster.require("no operator is needed", cluster.counter(Counter.INTERVENTIONS) == 0);
+        cluster.requireCounts(count);
+    }
+}

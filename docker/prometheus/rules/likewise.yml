@@ -393,6 +393,16 @@ groups:
           summary: "{{ $labels.instance }} has missing or truncated store files (files: {{ $value }})"
           description: "The node may still serve requests, but its next start will fail or lose data. Do not restart the node until its peers have all its writes or you have an export. Then rebuild it."
           runbook_url: docs/how-to/operate/runbooks/disks.md#likewisestorefilesdamaged
+      - alert: LikewiseClusterConflict
+        expr: likewise_cluster_conflicts > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} refuses to replicate with another cluster, or a diverged part of its own"
+          description: "Each side has likes that the other lacks, so keep the disks of both. Separate the two, or let one side join the other."
+          runbook_url: docs/how-to/operate/runbooks/membership.md#likewiseclusterconflict
+
       - alert: LikewiseRecoveryIncomplete
         expr: likewise_incomplete_recoveries > 0
         for: 5m

@@ -105,3 +105,23 @@ tests:
               runbook_url: docs/how-to/operate/runbooks/recovery.md#likewiserecoveryincomplete
       - eval_time: 15m
         alertname: LikewiseRecoveryIncomplete
+  - name: likewise_cluster_conflicts rises and falls
+    interval: 1m
+    input_series:
+      - series: 'likewise_cluster_conflicts{instance="us-1"}'
+        values: '0 0 1x10 0x5'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: LikewiseClusterConflict
+      - eval_time: 10m
+        alertname: LikewiseClusterConflict
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              severity: 'critical'
+            exp_annotations:
+              summary: 'us-1 refuses to replicate with another cluster, or a diverged part of its own'
+              description: "Each side has likes that the other lacks, so keep the disks of both. Separate the two, or let one side join the other."
+              runbook_url: docs/how-to/operate/runbooks/membership.md#likewiseclusterconflict
+      - eval_time: 15m
+        alertname: LikewiseClusterConflict

@@ -312,7 +312,8 @@ final class NodeInstance implements AutoCloseable {
                 cell.mismatch(),
                 cell.isEmptyReplacement(),
                 dataWatch.damagedFiles(),
-                writeRecovery.incomplete());
+                writeRecovery.incomplete(),
+                view.standing());
     }
 
     private List<CertificateValidity> certificates() {

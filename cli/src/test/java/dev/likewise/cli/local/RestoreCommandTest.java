@@ -61,30 +61,37 @@ class RestoreCommandTest {
             assertThat(refused.exitCode()).isEqualTo(ExitCode.REFUSED);
             assertThat(refused.err()).contains("is not empty, it holds 'backup': choose another name");
         }
-        CommandRun asked = CommandRun.of("restore", backup.toString(), "--data", data.toString());
+        assertThat(CommandRun.of("restore", "--yes", backup.toString(), "--data", data.toString())
+                        .err())
+                .containsPattern("either --only-member, .* or --join [0-9a-f]{16}, ");
+        assertThat(CommandRun.of(node(backup)).err()).contains("is a backup or a quarantined store");
+        CommandRun asked = CommandRun.of("restore", backup.toString(), "--only-member", "--data", data.toString());
         assertThat(asked.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(asked.err()).contains("nothing was restored: confirm by typing 'yes' on a terminal, or use --yes");
-        CommandRun dry = CommandRun.of("restore", backup.toString(), "--data", data.toString(), "--dry-run");
+        CommandRun dry =
+                CommandRun.of("restore", backup.toString(), "--only-member", "--data", data.toString(), "--dry-run");
         assertThat(dry.out())
                 .startsWith("would restore " + before + " as of ")
                 .contains(" into " + data + ": ")
-                .endsWith("; its node continues as a new replica.\n");
+                .endsWith("; it starts a new cluster.\n");
         assertThat(data).doesNotExist();
-        CommandRun restored = CommandRun.of("restore", "--yes", backup.toString(), "--data", data.toString());
+        CommandRun restored =
+                CommandRun.of("restore", "--yes", backup.toString(), "--only-member", "--data", data.toString());
 
         assertThat(restored.exitCode()).as(restored.err()).isEqualTo(ExitCode.OK);
         assertThat(restored.out())
                 .startsWith("restored " + before + " of cluster c as of ")
                 .contains(" into " + data + ": ");
         assertThat(restored.err())
-                .contains("Start the node us/us-1 with this directory: it continues as a new replica");
+                .contains("Start the node us/us-1 with this directory: it is the only member of the new cluster");
         try (RunningCommand again = new RunningCommand(node(data))) {
             assertThat(again.json().text("replica")).startsWith("us/us-1/").isNotEqualTo(before);
             assertThat(CommandRun.of("count", "p1", "-q", "--url", again.json().text("http"))
                             .out())
                     .isEqualTo("1\n");
         }
-        CommandRun twice = CommandRun.of("restore", "--yes", backup.toString(), "--data", data.toString());
+        CommandRun twice =
+                CommandRun.of("restore", "--yes", backup.toString(), "--only-member", "--data", data.toString());
         assertThat(twice.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(twice.err())
                 .isEqualTo("likewise: '" + data + "' holds a node's store: stop that node if it runs and move the"
@@ -99,7 +106,7 @@ class RestoreCommandTest {
             CommandRun.of("backup", "--yes", "monday", "--admin", running.json().text("admin"));
         }
         Path backups = dir.resolve("backups");
-        String[] restore = {"restore", "monday", "--data", dir + "/again", "--dry-run"};
+        String[] restore = {"restore", "monday", "--data", dir + "/again", "--only-member", "--dry-run"};
         String[] restoreFrom = Arrays.copyOf(restore, restore.length + 2);
         restoreFrom[restore.length] = "--backup-dir";
         restoreFrom[restore.length + 1] = backups.toString();
@@ -114,7 +121,7 @@ class RestoreCommandTest {
         assertThat(CommandRun.of(restore).err())
                 .isEqualTo(
                         "likewise: 'monday' is not a backup (there is no such directory): specify a directory created by 'likewise backup'\n");
-        String[] path = {"restore", backups + "/monday", "--data", dir + "/again"};
+        String[] path = {"restore", backups + "/monday", "--data", dir + "/again", "--only-member"};
         assertThat(CommandRun.with(Map.of("LIKEWISE_BACKUP_DIR", "/elsewhere"), path)
                         .err())
                 .contains("nothing was restored: confirm by typing 'yes'");
@@ -135,7 +142,7 @@ class RestoreCommandTest {
         assertThat(run.json().text("cluster")).isEqualTo("c");
         assertThat(run.json().text("data")).isEqualTo(dir + "/again");
         assertThat(run.json().flag("only_member")).isTrue();
-        assertThat(run.json().texts("retired")).isEmpty();
+        assertThat(run.json().text("cluster_id")).matches("[0-9a-f]{16}");
         assertThat(run.json().number("bytes")).isPositive();
         assertThat(run.err())
                 .isEqualTo(

@@ -40,7 +40,12 @@ public record Standing(Obstacle obstacle, List<ReplicaId> awaited, List<Conflict
             ClusterId cluster,
             boolean dialed,
             boolean shouldJoin,
-            boolean undoesRemovals) {}
+            boolean undoesRemovals) {
+        /** Whether a node of the given cluster may be missing writes, instead of merely being dialed by mistake. */
+        public boolean concerns(ClusterId own) {
+            return dialed || shouldJoin || cluster.equals(own);
+        }
+    }
 
     public Standing {
         awaited = List.copyOf(awaited);

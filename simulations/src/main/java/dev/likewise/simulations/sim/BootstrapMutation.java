@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 /** Mutations of how a node recognizes its cluster, gives up its store, and returns. */
 enum BootstrapMutation implements Mutation {
     /** A node trusts every peer that has its cluster's name. */
-    CLUSTER_ID_IGNORED(Detector.scenario("staging-node-dials-production")) {
+    CLUSTER_ID_IGNORED(Detector.disasters()) {
         @Override
         public Frame received(Frame frame, SimProcess at) {
             return frame.hasReport()

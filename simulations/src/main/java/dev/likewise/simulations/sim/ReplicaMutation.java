@@ -37,7 +37,8 @@ enum ReplicaMutation implements Mutation {
     PURGE_BEFORE_ALL_MET(BrokenRule.PURGE_BEFORE_ALL_MET, Detector.seeds(200)),
     PURGE_BEFORE_MEMBERS_MET(
             BrokenRule.PURGE_BEFORE_MEMBERS_MET, Detector.scenario("join-before-bootstrap-nodes-connect")),
-    BOOTSTRAP_BEFORE_ALL_MET(BrokenRule.BOOTSTRAP_BEFORE_ALL_MET, Detector.scenario("two-regions-restart-empty")),
+    BOOTSTRAP_BEFORE_ALL_MET(
+            BrokenRule.BOOTSTRAP_BEFORE_ALL_MET, Detector.scenario("handshake-interrupted-after-founding")),
     OWN_LOG_TRIMMED_UNREPLICATED(BrokenRule.OWN_LOG_TRIMMED_UNREPLICATED, Detector.seeds()),
     HORIZON_IGNORED(BrokenRule.HORIZON_IGNORED, Detector.seeds(150)),
     VECTOR_ADVANCED_EARLY(BrokenRule.VECTOR_ADVANCED_EARLY, Detector.seeds()),

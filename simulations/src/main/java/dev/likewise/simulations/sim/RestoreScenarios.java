@@ -74,7 +74,14 @@ final class RestoreScenarios {
                     Scenarios.purged(3).with(Plan.Regions.of(2)),
                     Mode.DISASTERS,
                     0,
-                    RestoreScenarios::interruptedHandshake),
+                    cluster -> interruptedHandshake(cluster, false)),
+            new Scenario(
+                    "handshake-interrupted-after-founding",
+                    "a new node learns the id of a cluster that is about to start, and that never hears from it",
+                    Scenarios.purged(3).with(Plan.Regions.of(2)).with(new Plan.Driver(1_000, 5_000, 3_000, true, 64)),
+                    Mode.DISASTERS,
+                    0,
+                    cluster -> interruptedHandshake(cluster, true)),
             Scenario.ofDisasters(
                     "every-node-is-joining",
                     "the last node with data is lost while the others re-bootstrap, and one quarantined store is restored",
@@ -230,7 +237,7 @@ final class RestoreScenarios {
     }
 
     /** Nodes 0 and 2 are siblings that list only each other, so they wait for the grace period and then start. */
-    private static void interruptedHandshake(Cluster cluster) {
+    private static void interruptedHandshake(Cluster cluster, boolean afterFounding) {
         World world = cluster.world;
         world.nodes.forEach(node -> cluster.lose(node.index));
         for (SimNode node : world.nodes) {
@@ -240,6 +247,12 @@ final class RestoreScenarios {
         cluster.boot(0);
         cluster.boot(2);
         cluster.run(100);
+        if (afterFounding) {
+            cluster.await(
+                    "the siblings agree on an id",
+                    LIMIT_MILLIS,
+                    () -> !world.node(0).cluster().isNone());
+        }
         // The connections of node 1 open after 100 ms, and its Hellos would arrive after 200 ms.
         List.of(0, 2).forEach(sibling -> world.network.partitions.slow(1, sibling, 100_000));
         cluster.boot(1);

@@ -77,6 +77,11 @@ class OldDiskTest {
                 home.resolve("backups/monday").toString(),
                 "--data",
                 us.data().toString(),
+                "--join",
+                http.get(eu.adminUrl() + "/v1/admin/status")
+                        .orElseThrow()
+                        .required("cluster_id")
+                        .asText(),
                 "--yes");
         us.start(all);
         us.awaitReady();

@@ -41,6 +41,7 @@ public enum Console {
             "runbooks/keys",
             "runbooks/load",
             "runbooks/nodes",
+            "runbooks/membership",
             "runbooks/recovery",
             "runbooks/replication");
 

@@ -56,6 +56,13 @@ public enum Alert {
             SAFE,
             "Both sides keep their likes and exchange them later, or through other nodes.",
             "Start the peer, or repair the network between the two."),
+    CLUSTER_CONFLICT(
+            CRITICAL,
+            ofMinutes(1),
+            "{} refuses to replicate with another cluster, or a diverged part of its own",
+            AT_RISK,
+            "Each side has likes that the other lacks, so keep the disks of both.",
+            "Separate the two, or let one side join the other."),
     SIBLING_MISSING(
             WARNING,
             ofMinutes(5),
@@ -346,6 +353,7 @@ public enum Alert {
                 "{} has not reported its health",
                 "It has just connected, or it runs a newer version. If this persists, open its own admin port.",
                 "a-node-has-not-reported-its-health"),
+        STRANGER("{} is being dialed by another cluster", "", "another-cluster-dials-this-one"),
         DISK_REPLACED(
                 "{} has a new disk, and its previous incarnation is still a member",
                 "The counts' as_of and tombstone garbage collection wait for the previous incarnation. The new node"

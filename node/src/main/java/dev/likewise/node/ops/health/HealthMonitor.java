@@ -14,11 +14,13 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.ops.health.Alert.Notice;
 import dev.likewise.node.ops.health.HealthReport.Machine;
 import dev.likewise.node.ops.health.MetricSamples.MetricSample;
+import dev.likewise.node.runtime.disk.WriteRecovery.IncompleteRecovery;
 import dev.likewise.node.runtime.engine.Availability.Cause;
 import dev.likewise.node.security.TlsKeyPair.CertificateValidity;
 import dev.likewise.node.security.WatchedFiles.FileIssue;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
+import dev.likewise.replication.link.Standing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +88,8 @@ public final class HealthMonitor implements AutoCloseable {
             Optional<String> cellMismatch,
             boolean isEmptyReplacement,
             List<String> damagedFiles,
-            List<String> incompleteRecoveries) {
+            List<IncompleteRecovery> incompleteRecoveries,
+            Standing standing) {
         List<String> linked() {
             return HealthMonitor.linked(peers);
         }

@@ -13,6 +13,7 @@ import dev.likewise.node.ops.health.Alert.Threshold;
 import dev.likewise.node.ops.health.HealthMonitor.NodeState;
 import dev.likewise.node.ops.health.HealthReport.Machine;
 import dev.likewise.node.ops.health.MetricSamples.MetricSample;
+import dev.likewise.node.runtime.disk.WriteRecovery.IncompleteRecovery;
 import dev.likewise.node.runtime.engine.Availability.Cause;
 import dev.likewise.node.security.TlsKeyPair.CertificateValidity;
 import dev.likewise.node.security.WatchedFiles.FileIssue;
@@ -76,7 +77,15 @@ final class LocalChecks {
         issues.clear();
         warnings.clear();
         issues.addAll(workers(machine, supervisor));
-        facts.notReady().ifPresent(reason -> reportNotWritable(facts.notReadyCause(), reason));
+        StandingChecks standing = new StandingChecks(
+                machine,
+                config.data().toAbsolutePath().normalize(),
+                facts.members().cluster(),
+                facts.standing());
+        issues.addAll(standing.conflicts());
+        facts.notReady()
+                .ifPresent(reason -> standing.obstacle(reason)
+                        .ifPresentOrElse(issues::add, () -> reportNotWritable(facts.notReadyCause(), reason)));
         checkDisk();
         checkIntegrity(now);
         checkAntiEntropy();
@@ -235,10 +244,19 @@ final class LocalChecks {
             Step peers = machine.likewise("wait until no peer is behind:", "cluster peers");
             add(Alert.STORE_FILES_DAMAGED, detail, List.of(peers), node, files.size());
         }
-        for (String detail : facts.incompleteRecoveries()) {
-            Step list = machine.shell("list the quarantined stores:", Formats.program() + " salvage " + data);
-            add(Alert.RECOVERY_INCOMPLETE, detail, List.of(list), node);
-        }
+        facts.incompleteRecoveries().forEach(this::reportRecovery);
+    }
+
+    private void reportRecovery(IncompleteRecovery recovery) {
+        String salvage = Formats.program() + " salvage --data " + data;
+        List<Step> steps = new ArrayList<>(List.of(machine.shell("list the quarantined stores:", salvage)));
+        recovery.importFile().ifPresent(file -> {
+            steps.add(machine.likewise("accept these writes:", "import " + path(file) + " --force"));
+            steps.add(machine.shell(
+                    "then remove the store, if its report lists nothing else:",
+                    salvage + " --remove " + quoted(file.getParent().getFileName())));
+        });
+        add(Alert.RECOVERY_INCOMPLETE, recovery.detail(), steps, node);
     }
 
     private void checkSplit() {
@@ -308,7 +326,9 @@ final class LocalChecks {
         for (PeerStatus peer : facts.peers()) {
             boolean belongsToMember = facts.members().active().stream()
                     .anyMatch(member -> facts.members().get(member).gossip().contains(peer.address()));
-            if (peer.isIdentified() || belongsToMember) {
+            boolean isConflict = facts.standing().conflicts().stream()
+                    .anyMatch(conflict -> conflict.address().equals(peer.address()));
+            if (peer.isIdentified() || belongsToMember || isConflict) {
                 continue;
             }
             if (peer.isRefused()) {

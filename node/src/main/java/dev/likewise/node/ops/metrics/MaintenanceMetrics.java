@@ -81,6 +81,11 @@ final class MaintenanceMetrics {
                         "likewise_incomplete_recoveries",
                         "Quarantined stores whose recovery is failing or has skipped writes.")
                 .is(sources.incompleteRecoveries().getAsInt());
+        out.gauge("likewise_cluster_conflicts", "Peers that are in another cluster, or in a diverged part of this one.")
+                .is(sources.view().standing().conflicts().stream()
+                        .filter(conflict ->
+                                conflict.concerns(sources.view().members().cluster()))
+                        .count());
     }
 
     /** Writes the metrics of certificates and key files. Gateways export them too. */

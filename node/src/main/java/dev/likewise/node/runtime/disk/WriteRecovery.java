@@ -16,6 +16,7 @@ import dev.likewise.replication.store.UnreadableRowException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +58,11 @@ public final class WriteRecovery implements AutoCloseable {
         Function<LostWrites.LostWrite, Optional<LostWrites.LostWrite>> forNextBatch();
     }
 
+    /** A recovery that needs an operator, with the file of any writes that the operator can import. */
+    public record IncompleteRecovery(String detail, Optional<Path> importFile) {}
+
     /** The quarantined stores that are not fully recovered, each with the reason. */
-    private final Map<String, String> incomplete = new ConcurrentSkipListMap<>();
+    private final Map<String, IncompleteRecovery> incomplete = new ConcurrentSkipListMap<>();
 
     /**
      * @param importLines returns the line of an import file for a write in a quarantined store, if it has one
@@ -82,10 +86,10 @@ public final class WriteRecovery implements AutoCloseable {
     }
 
     /**
-     * Returns one message for each quarantined store whose recovery is failing or has skipped writes. The latter are
+     * Returns one entry for each quarantined store whose recovery is failing or has skipped writes. The latter are
      * listed until an operator removes the store. Reads the disk.
      */
-    public List<String> incomplete() {
+    public List<IncompleteRecovery> incomplete() {
         incomplete
                 .keySet()
                 .removeIf(name -> !Files.exists(home.files().quarantineDir(name))
@@ -104,7 +108,11 @@ public final class WriteRecovery implements AutoCloseable {
                 recover(name);
             } catch (IOException | RuntimeException | Error e) {
                 incomplete.put(
-                        name, "The recovery from " + home.files().quarantineDir(name) + " has failed, and is retried.");
+                        name,
+                        new IncompleteRecovery(
+                                "The recovery from " + home.files().quarantineDir(name)
+                                        + " has failed, and is retried.",
+                                Optional.empty()));
                 throw e;
             }
             incomplete.remove(name);
@@ -113,13 +121,13 @@ public final class WriteRecovery implements AutoCloseable {
             for (String name : Trees.unknownEntries(home.files().quarantineRoot(), Set.of())) {
                 WriteRecoveryReport.totals(home.files().quarantineDir(name))
                         .flatMap(WriteRecovery::omissions)
-                        .ifPresent(message -> incomplete.put(name, message));
+                        .ifPresent(omitted -> incomplete.put(name, omitted));
             }
         }
     }
 
     /** Describes what needs an operator's attention. Other withheld writes do not, because users have removed them. */
-    private static Optional<String> omissions(QuarantinedStore.RecoveryReport report) {
+    private static Optional<IncompleteRecovery> omissions(QuarantinedStore.RecoveryReport report) {
         List<String> sentences = new ArrayList<>();
         if (report.unreplicated() > 0) {
             sentences.add("Writes that never reached the cluster and are too old to recover safely: "
@@ -129,7 +137,11 @@ public final class WriteRecovery implements AutoCloseable {
             sentences.add("Skipped rows: " + report.skipped() + ", deltas that could not be compared: "
                     + report.unverifiedDeltas() + ". See " + report.file() + ".");
         }
-        return sentences.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", sentences));
+        return sentences.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new IncompleteRecovery(
+                        String.join(" ", sentences),
+                        Optional.of(report.unreplicatedFile()).filter(any -> report.unreplicated() > 0)));
     }
 
     private void recover(String name) throws InterruptedException, IOException {

@@ -17,6 +17,7 @@ import dev.likewise.node.ops.health.HealthReport.Machine;
 import dev.likewise.node.ops.health.MetricSamples.MetricSample;
 import dev.likewise.node.runtime.engine.Availability.Cause;
 import dev.likewise.node.work.Supervisor;
+import dev.likewise.replication.link.Standing;
 import dev.likewise.replication.region.Region.SiblingStatus;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -80,7 +81,8 @@ class ChecksTest {
                                 none,
                                 false,
                                 List.of(),
-                                List.of()),
+                                List.of(),
+                                Standing.GOOD),
                         Instant.EPOCH)
                 .issues();
     }

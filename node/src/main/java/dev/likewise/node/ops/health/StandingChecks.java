@@ -1,0 +1,168 @@
+package dev.likewise.node.ops.health;
+
+import static dev.likewise.node.ops.health.Formats.quoted;
+
+import dev.likewise.crdt.ClusterId;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.Health.Danger;
+import dev.likewise.node.api.Health.HealthIssue;
+import dev.likewise.node.api.Health.Level;
+import dev.likewise.node.api.Health.Step;
+import dev.likewise.node.ops.health.Alert.Notice;
+import dev.likewise.node.ops.health.HealthReport.Machine;
+import dev.likewise.node.runtime.disk.DataFiles;
+import dev.likewise.replication.link.Standing;
+import dev.likewise.replication.link.Standing.Conflict;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Explains a node's {@link Standing} to operators.
+ *
+ * @param data the absolute path of the data directory
+ * @param cluster the node's own cluster
+ */
+record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing standing) {
+    /** Returns one issue for each cluster with which the node has a conflict. */
+    List<HealthIssue> conflicts() {
+        return standing.conflicts().stream()
+                .collect(Collectors.groupingBy(
+                        conflict -> conflict.cluster().toString(), TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(this::conflict)
+                .toList();
+    }
+
+    private HealthIssue conflict(List<Conflict> all) {
+        ClusterId other = all.get(0).cluster();
+        String node = machine.node();
+        String peers = all.stream()
+                .map(conflict -> conflict.peer().fullName() + " at " + conflict.address())
+                .distinct()
+                .collect(Collectors.joining(", "));
+        String cause = other.equals(cluster)
+                ? "Cluster " + cluster + " has diverged: this node and " + peers
+                        + " have each gone on without the other."
+                : "This node is in cluster " + cluster + ", and has met " + peers + " of cluster " + other
+                        + ". If they are meant to be separate, remove the --peer that connects them.";
+        String detail = cause + " To merge the other side into this one, run 'likewise cluster join " + cluster
+                + "' on each of its nodes.";
+        List<Step> steps = all.stream()
+                .filter(Conflict::shouldJoin)
+                .min(Comparator.comparing(Conflict::undoesRemovals))
+                .map(this::joinStep)
+                .stream()
+                .toList();
+        return all.stream().anyMatch(conflict -> conflict.concerns(cluster))
+                ? Alert.CLUSTER_CONFLICT.issue(List.of(node), detail, steps, node)
+                : Notice.STRANGER.issue(node, detail, steps);
+    }
+
+    private Step joinStep(Conflict conflict) {
+        String caveat = conflict.undoesRemovals() ? " (afterward, repeat this side's recent erasures)" : "";
+        return machine.likewise(
+                "only if its data belongs on the side of " + conflict.peer().fullName() + ", move it there" + caveat
+                        + ":",
+                "cluster join " + conflict.cluster() + (conflict.undoesRemovals() ? " --force" : ""));
+    }
+
+    /** Returns why the node rejects writes, if waiting may not end that. Reads the disk. */
+    Optional<HealthIssue> obstacle(String reason) {
+        String awaited =
+                standing.awaited().stream().map(ReplicaId::fullName).distinct().collect(Collectors.joining(", "));
+        return switch (standing.obstacle()) {
+            case NONE -> Optional.empty();
+            case NO_DONOR -> Optional.of(noDonor(awaited));
+            case RETIRED ->
+                Optional.of(notWritable(
+                        "is retired, and is waiting for a member to copy from",
+                        reason,
+                        Danger.AT_RISK,
+                        "Its store may be the last complete copy, so the node keeps it.",
+                        awaited.isEmpty()
+                                ? "It continues as soon as another member accepts writes."
+                                : "Start " + awaited + ", or repair the network.",
+                        standing.awaited().stream()
+                                .map(member -> machine.likewise(
+                                        "only if the disk of " + member.fullName()
+                                                + " is permanently lost (this cannot be undone):",
+                                        "cluster retire " + member))
+                                .toList(),
+                        "a-retired-node-is-waiting"));
+            case NAME_TAKEN ->
+                Optional.of(notWritable(
+                        "cannot join, because a node with its name is running in cluster " + cluster,
+                        "",
+                        Danger.SAFE,
+                        "That cluster is not affected.",
+                        "To replace that node, stop it and restart this one. To test a backup, restore it with --only-member."
+                                + " To add a node, use another name and an empty directory.",
+                        List.of(),
+                        "two-nodes-have-the-same-name"));
+        };
+    }
+
+    private HealthIssue noDonor(String awaited) {
+        boolean canJoin = standing.conflicts().stream().anyMatch(Conflict::shouldJoin);
+        String advice;
+        if (cluster.isNone()) {
+            advice =
+                    "Give it a running --peer that has the data. To start a new cluster instead, empty its directory and add --bootstrap.";
+        } else if (canJoin) {
+            advice = "If the cluster that it has met replaces its own, join that one.";
+        } else {
+            advice = (awaited.isEmpty()
+                            ? "Give it a running --peer that has the data."
+                            : "Start " + awaited + ", or repair the network.")
+                    + " If no node has the data, waiting does not help: restore the newest quarantined store or backup"
+                    + " with --only-member, on one node only.";
+        }
+        List<Step> steps = new DataFiles(data)
+                .oldestUnrecovered()
+                .filter(any -> !canJoin)
+                .map(store -> List.of(restoreStep(store), machine.start()))
+                .orElse(List.of());
+        return notWritable(
+                "is joining, but no node that it reaches has the data",
+                "",
+                Danger.AT_RISK,
+                "The data may exist only in quarantined stores, in backups or on unreachable nodes, so keep those.",
+                advice,
+                steps,
+                "every-node-is-joining");
+    }
+
+    private Step restoreStep(Path store) {
+        Path aside = Path.of(data + "." + store.getFileName());
+        return machine.shell(
+                "only if no node has the data, stop it and run this as its user:",
+                "mv " + quoted(data) + " " + quoted(aside) + " && " + Formats.program() + " restore "
+                        + quoted(aside.resolve(store)) + " --data " + quoted(data) + " --only-member");
+    }
+
+    private HealthIssue notWritable(
+            String state,
+            String detail,
+            Danger danger,
+            String impact,
+            String advice,
+            List<Step> steps,
+            String runbook) {
+        return new HealthIssue(
+                Alert.NOT_WRITABLE.title(),
+                Level.CRITICAL,
+                List.of(machine.node()),
+                machine.node() + " " + state,
+                detail,
+                danger,
+                impact,
+                advice,
+                steps,
+                runbook);
+    }
+}

@@ -1,0 +1,310 @@
+package dev.likewise.simulations.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.simulations.chaos.Http;
+import dev.likewise.testkit.LenientSettings;
+import dev.likewise.testkit.Slow;
+import dev.likewise.testkit.Waits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An operator makes mistakes with two regions, and then runs the commands in the guides and in the nodes' health. */
+@Slow
+class OperatorMistakesTest {
+    private static final Path GUIDE = Path.of("../docs/how-to/operate/backup-restore.md");
+    private static final int TRAFFIC_MAX = 1_000_000;
+
+    private final Http http = new Http();
+    private final LikeClient client = new LikeClient();
+    private final List<NodeProcess> started = new ArrayList<>();
+    private final ExecutorService users = Executors.newSingleThreadExecutor();
+
+    @TempDir
+    Path home;
+
+    private NodeProcess us;
+    private NodeProcess eu;
+    private List<NodeProcess> both;
+    private String production;
+
+    @BeforeEach
+    void start() throws Exception {
+        us = node("us", "us", "us-1");
+        eu = node("eu", "eu", "eu-1");
+        both = List.of(us, eu);
+        both.forEach(node -> node.start(both));
+        both.forEach(NodeProcess::awaitReady);
+        production = status(us, "cluster_id");
+        tap("POST", us, 0, 100);
+        awaitHealthy(100, us, eu);
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        users.shutdownNow();
+        for (NodeProcess node : started) {
+            node.kill();
+        }
+    }
+
+    @Test
+    void restoresOnASpareNodeDoNotAffectProduction() throws Exception {
+        backUp(eu, "monday");
+        tap("DELETE", us, 0, 40);
+        tap("POST", eu, 100, 130);
+        shell("likewise erase --user u99 --yes --admin " + us.adminUrl());
+        awaitPurge(us, eu);
+        JsonNode members = admin(us, "members");
+        AtomicBoolean enough = new AtomicBoolean();
+        Future<Integer> traffic = users.submit(() -> {
+            int user = 0;
+            for (; user < TRAFFIC_MAX && !enough.get(); user++) {
+                assertThat(client.like(both.get(user % 2).url(), "busy", "v" + user))
+                        .isTrue();
+            }
+            return user;
+        });
+
+        NodeProcess spare = node("spare", "eu", "eu-1");
+        followGuide("Test a backup", spare);
+        spare.start(both);
+        awaitCount(100, spare);
+        awaitHealth(spare, "LikewiseClusterConflict", production, status(spare, "cluster_id"));
+        awaitHealth(us, "dialed by another cluster", production, status(spare, "cluster_id"));
+        assertThatThrownBy(() -> shell(
+                        "likewise cluster join " + status(spare, "cluster_id") + " --yes --admin " + us.adminUrl()))
+                .hasMessageContaining("can undo them");
+
+        spare.kill();
+        spare.loseDisk();
+        followGuide("Replace a lost node", spare);
+        spare.start(both);
+        awaitHealth(spare, "a node with its name is running in cluster " + production);
+
+        enough.set(true);
+        long likes = traffic.get();
+        awaitHealthy(89, us, eu);
+        for (NodeProcess node : both) {
+            assertThat(admin(node, "members")).isEqualTo(members);
+            await().untilAsserted(
+                            () -> assertThat(client.count(node.url(), "busy")).contains(likes));
+        }
+
+        spare.kill();
+        eu.kill();
+        spare.start(both);
+        awaitCount(89, us, spare);
+        assertThat(status(spare, "cluster_id")).isEqualTo(production);
+    }
+
+    @Test
+    void stagingNodeWithAProductionPeerStaysSeparate() throws Exception {
+        NodeProcess staging = node("staging", "eu", "eu-1");
+        staging.start(List.of());
+        staging.awaitReady();
+        tap("POST", staging, 200, 205);
+        staging.stop();
+
+        staging.start(both);
+        awaitHealth(staging, production, "remove the --peer");
+        assertThat(admin(us, "health").findValuesAsText("command"))
+                .noneMatch(command -> command.contains("cluster join"));
+        awaitCount(100, us, eu);
+
+        staging.stop();
+        staging.start(List.of());
+        awaitHealthy(5, staging);
+        awaitHealthy(100, us, eu);
+    }
+
+    @Test
+    void reinstalledRegionJoinsTheSurvivor() throws Exception {
+        eu.stop();
+        us.kill();
+        us.loseDisk();
+        NodeProcess sibling = node("sibling", "us", "us-2");
+        List<NodeProcess> region = List.of(us, sibling);
+        region.forEach(node -> node.start(region));
+        region.forEach(NodeProcess::awaitReady);
+        tap("POST", us, 100, 120);
+        tap("DELETE", us, 100, 101);
+
+        eu.start(both);
+        awaitHealth(eu, "LikewiseClusterConflict", production, status(us, "cluster_id"));
+        awaitCount(100, eu);
+        followAdvice(us, "cluster join");
+        awaitCount(119, us);
+        awaitHealth(us, "run 'likewise cluster join " + production + "' on each of its nodes");
+        await().ignoreExceptions()
+                .untilAsserted(
+                        () -> shell("likewise cluster join " + production + " --yes --admin " + sibling.adminUrl()));
+
+        awaitHealthy(119, us, sibling, eu);
+    }
+
+    @Test
+    void regionsThatHaveRetiredEachOtherAreMerged() throws Exception {
+        http.call("PUT", us.adminUrl() + "/v1/admin/links/eu-1", "{\"state\":\"partitioned\"}");
+        retire(us, eu);
+        retire(eu, us);
+        tap("POST", us, 100, 110);
+        tap("POST", eu, 110, 130);
+        tap("DELETE", us, 0, 1);
+        tap("DELETE", eu, 1, 3);
+        awaitPurge(us, eu);
+        http.call("PUT", us.adminUrl() + "/v1/admin/links/eu-1", "{}");
+
+        both.forEach(node -> awaitHealth(node, "has diverged", "Data is at risk"));
+        followAdvice(eu, "cluster join");
+        shell(advice(eu, " import "));
+        followAdvice(eu, "--remove");
+
+        awaitHealthy(127, us, eu);
+    }
+
+    @Test
+    void deadlockAfterRestoringAllNodesIsReportedAndResolved() throws Exception {
+        backUp(us, "us-1");
+        tap("POST", eu, 100, 110);
+        backUp(eu, "eu-1");
+        for (NodeProcess node : both) {
+            node.kill();
+            node.loseDisk();
+            shell("likewise restore " + home.resolve(node.name()) + " --data " + node.data() + " --yes --join "
+                    + production);
+        }
+        both.forEach(node -> node.start(both));
+
+        both.forEach(node -> awaitHealth(node, "no node that it reaches has the data", "Data is at risk"));
+        assertThatThrownBy(() -> retire(us, eu)).hasMessageContaining("is still joining");
+        String restore = advice(us, "--data " + us.data() + " --only-member");
+        us.stop();
+        shell(restore + " --yes");
+        us.start(both);
+        followAdvice(eu, "cluster join");
+
+        awaitHealthy(110, us, eu);
+    }
+
+    private NodeProcess node(String machine, String region, String name) throws IOException {
+        Path dir = Files.createDirectories(home.resolve(machine));
+        NodeProcess node = new NodeProcess(dir, dir.resolve("data"), region, name, "127.0.0.1");
+        started.add(node);
+        // A previous incarnation is retired after the link timeout.
+        return node.with(LenientSettings.forNode(
+                "--tap-age-limit=0ms", "--shards=1", "--chaos=true", "--link-timeout=15s", "--backup-dir=" + home));
+    }
+
+    private void backUp(NodeProcess node, String name) throws IOException {
+        shell("likewise backup " + name + " --yes --admin " + node.adminUrl());
+    }
+
+    private void retire(NodeProcess at, NodeProcess node) throws IOException {
+        shell("likewise cluster retire " + status(node, "replica") + " --yes --admin " + at.adminUrl());
+    }
+
+    /** Runs the restore command in a section of the guide. */
+    private void followGuide(String heading, NodeProcess node) throws IOException {
+        String line = Files.readAllLines(GUIDE).stream()
+                .dropWhile(text -> !text.equals("## " + heading))
+                .filter(text -> text.startsWith("$ likewise restore"))
+                .findFirst()
+                .orElseThrow();
+        shell(line.substring(2)
+                .replaceAll("[0-9a-f]{16}", production)
+                .replace("/var/backups", home.toString())
+                .replace("/var/lib/likewise/data", node.data().toString()));
+    }
+
+    private String advice(NodeProcess node, String words) {
+        return await().ignoreExceptions()
+                .until(
+                        () -> admin(node, "health").findValuesAsText("command").stream()
+                                .filter(command -> command.contains(words))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    /** Runs a command from the node's health, and confirms it. */
+    private void followAdvice(NodeProcess node, String words) throws IOException {
+        shell(advice(node, words) + " --yes");
+    }
+
+    private static void shell(String line) throws IOException {
+        Command.run(
+                "sh",
+                "-c",
+                "path=$1 native=$2; likewise() { \"$0\" -XX:TieredStopAtLevel=1 -cp \"$path\" \"-Djava.library.path=$native\" dev.likewise.cli.Main \"$@\"; }; "
+                        + line,
+                System.getProperty("java.home") + "/bin/java",
+                System.getProperty("java.class.path"),
+                System.getProperty("java.library.path"));
+    }
+
+    private JsonNode admin(NodeProcess node, String route) {
+        return http.getAsync(node.adminUrl() + "/v1/admin/" + route, Waits.TIMEOUT)
+                .join()
+                .orElseThrow();
+    }
+
+    private String status(NodeProcess node, String field) {
+        return admin(node, "status").required(field).asText();
+    }
+
+    private void tap(String method, NodeProcess node, int from, int to) throws InterruptedException {
+        for (int user = from; user < to; user++) {
+            assertThat(client.write(method, node.url() + "/v1/posts/p/likes", "u" + user)
+                            .isAcknowledgement())
+                    .isTrue();
+        }
+    }
+
+    private void awaitHealth(NodeProcess node, String... texts) {
+        await().ignoreExceptions()
+                .untilAsserted(
+                        () -> assertThat(admin(node, "health").toString()).contains(texts));
+    }
+
+    private void awaitCount(long count, NodeProcess... nodes) {
+        for (NodeProcess node : nodes) {
+            await().untilAsserted(
+                            () -> assertThat(client.count(node.url(), "p")).contains(count));
+        }
+    }
+
+    /** Ignores the issues that a busy machine and rejected requests cause. */
+    private void awaitHealthy(long count, NodeProcess... nodes) {
+        awaitCount(count, nodes);
+        for (NodeProcess node : nodes) {
+            await().untilAsserted(() -> assertThat(admin(node, "health").required("issues"))
+                    .allMatch(issue -> issue.path("alert").asText().matches("Likewise(LatencyHigh|ErrorBudgetFast)")));
+        }
+    }
+
+    /** A shard sweeps its tombstones once a minute. */
+    private void awaitPurge(NodeProcess... nodes) {
+        for (NodeProcess node : nodes) {
+            await().atMost(Duration.ofMinutes(3))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> admin(node, "status").at("/tombstones/purged").asLong() > 0);
+        }
+    }
+}

@@ -33,14 +33,13 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The state machine for all links of one node. Not thread-safe: the {@link LinkDriver} calls every method from one
  * thread.
  *
  * <p>It validates incoming frames and routes them to the shards, and sends the shards' messages. It also decides when
- * to dial ({@link PeerDialer}), which peers to refuse ({@link Handshake}, {@link Party}, {@link CellHandshake}),
+ * to dial ({@link PeerDialer}), which peers to refuse ({@link Handshake}, {@link MemberHandshake}),
  * which of two duplicate connections to keep ({@link Links}), when to start a cluster ({@link Founding}), and when to
  * give up the store ({@link Succession}).
  */
@@ -213,9 +212,14 @@ public final class Gossip {
         // This throws if the report is malformed, so it comes before any other change.
         link.applyReport(now, hello.getReport());
         Party peer = link.party(ReplicaId.parse(hello.getReplica()));
-        Optional<Refused> refused = own().isStrangerTo(peer)
-                ? Optional.of(meetStranger(now, link, peer, hello))
-                : checkMember(now, link, peer, hello);
+        MemberHandshake.Judgment judgment =
+                new MemberHandshake(links, succession).check(own(), peer, hello, link, now.ticks());
+        updateMembers(now, judgment.members());
+        Optional<Refused> refused = judgment.refusal();
+        if (own().isStrangerTo(peer)) {
+            // It cannot reveal an unknown member of this cluster.
+            dialer.address(link.id).ifPresent(unmet::remove);
+        }
         if (links.get(link.id).isEmpty()) {
             // This node has just retired itself, which closes all connections.
             return;
@@ -227,75 +231,6 @@ public final class Gossip {
         } else {
             refuse(now, link, refused.get(), peer.isRetired() && own().canDonateTo(peer) && region.isServing());
         }
-    }
-
-    /** A node of another cluster is believed only in what it says about itself. */
-    private Refused meetStranger(Now now, Link link, Party peer, HelloFrame hello) {
-        succession.met(peer, link, now.ticks());
-        dialer.address(link.id).ifPresent(unmet::remove);
-        if (members.table().isActive(peer.id())) {
-            // It was admitted while it was empty, and has joined the other cluster instead.
-            retire(now, peer.id());
-        }
-        if (peer.canDonateTo(own()) && own().hasLostItsDiskIn(peer, hello.getDialedAddress())) {
-            retireSelf(
-                    now,
-                    "this node has bootstrapped alone, although it belongs to cluster " + peer.cluster(),
-                    Optional.of(peer.id()));
-        }
-        return Handshake.stranger(own(), peer);
-    }
-
-    /** Checks the cell before the retirements, because each half of a split lists the other's members as retired. */
-    private Optional<Refused> checkMember(Now now, Link link, Party peer, HelloFrame hello) {
-        CellHandshake cells = compareCells(now, peer);
-        if (cells.hasPeerSettledElsewhere()) {
-            retire(now, peer);
-        }
-        if (cells.checkCells().isPresent()) {
-            return cells.checkCells();
-        }
-        succession.met(peer, link, now.ticks());
-        Party own = own();
-        if (own.isRetired()) {
-            return Optional.of(Handshake.retired(self, own.members()));
-        }
-        if (peer.isRetired()) {
-            if (peer.cluster().equals(own.cluster())) {
-                retire(now, peer);
-            }
-            return Optional.of(Handshake.retired(peer.id(), own.members()));
-        }
-        if (own.hasDivergedFrom(peer)) {
-            return Optional.of(Handshake.diverged(own, peer));
-        }
-        if (hello.getReplaces() && isNameTaken(peer)) {
-            return Optional.of(Handshake.nameTaken(own, peer));
-        }
-        if (succession.isDonor(own, peer)) {
-            if (peer.members().isRetired(self) || cells.hasMissedCutover()) {
-                retire(now, self);
-            } else if (peer.hasPurgedBeyond(own)) {
-                retireSelf(now, Handshake.outdated(own, peer).reason());
-            }
-        }
-        return cells.checkHello()
-                .or(() -> Stream.of(self, peer.id())
-                        .filter(replica -> own.members().isRetired(replica)
-                                || peer.members().isRetired(replica))
-                        .findFirst()
-                        .map(retired -> Handshake.retired(retired, own.members())))
-                .or(() -> Optional.of(peer).filter(own::hasPurgedBeyond).map(older -> Handshake.outdated(older, own)));
-    }
-
-    private boolean isNameTaken(Party newcomer) {
-        MemberTable table = members.table();
-        return !table.isActive(newcomer.id())
-                && table.otherIncarnations(newcomer.id()).stream()
-                        .filter(member -> table.get(member).cell().equals(newcomer.cell()))
-                        .anyMatch(member -> member.equals(self)
-                                ? own().isComplete()
-                                : links.peers().contains(member));
     }
 
     /** Also learns the peer's cell map. */
@@ -665,12 +600,6 @@ public final class Gossip {
         updateMembers(now, members.table().withRetired(replica));
     }
 
-    private void retire(Now now, Party peer) {
-        updateMembers(
-                now,
-                members.table().with(peer.id(), peer.members().get(peer.id()).asRetired()));
-    }
-
     /**
      * Retires a replica at an operator's request.
      *
@@ -698,12 +627,8 @@ public final class Gossip {
      * known whether another member has the data.
      */
     public void retireSelf(Now now, String reason) {
-        retireSelf(now, reason, Optional.empty());
-    }
-
-    private void retireSelf(Now now, String reason, Optional<ReplicaId> donor) {
-        if (!isRetired() || donor.isPresent()) {
-            succession.begin(reason, donor);
+        if (!isRetired()) {
+            succession.begin(reason, Optional.empty());
             retire(now, self);
         }
     }
@@ -725,7 +650,8 @@ public final class Gossip {
      * @param donor see {@link #donorIn}
      */
     public void join(Now now, ReplicaId donor) {
-        retireSelf(now, "an operator has told this node to join " + donor.fullName(), Optional.of(donor));
+        succession.begin("an operator has told this node to join " + donor.fullName(), Optional.of(donor));
+        retire(now, self);
     }
 
     /** Lets this node start a cluster if its peers are empty too. See {@link Founding} for the grace period. */

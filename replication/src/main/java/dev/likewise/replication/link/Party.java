@@ -102,12 +102,14 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
     }
 
     private boolean isAheadOf(Party other) {
-        // A member that is unknown to a peer can be purged past only if that peer has retired its donor, or else has
-        // forgotten it in a rollback.
-        boolean isForgotten = other.hasPurgedBeyond(this)
+        return members.isRetired(other.id) || hasPurgedBeyond(other) || isForgottenBy(other);
+    }
+
+    /** A peer can purge without knowing a member only if it has retired that member's donor, or was rolled back. */
+    private boolean isForgottenBy(Party other) {
+        return other.hasPurgedBeyond(this)
                 && !other.members.asMap().containsKey(id)
                 && members.retired().containsAll(other.members.retired());
-        return members.isRetired(other.id) || hasPurgedBeyond(other) || isForgotten;
     }
 
     /** Whether this node has a complete and current copy of the users that the other is to hold. */
@@ -151,6 +153,9 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
             return isRestoredFrom(other) != other.isRestoredFrom(this)
                     ? isRestoredFrom(other)
                     : isReinstalledIn(other) && !other.isReinstalledIn(this);
+        }
+        if (isForgottenBy(other) != other.isForgottenBy(this)) {
+            return other.isForgottenBy(this);
         }
         if (hasPurgedBeyond(other) != other.hasPurgedBeyond(this)) {
             return other.hasPurgedBeyond(this);

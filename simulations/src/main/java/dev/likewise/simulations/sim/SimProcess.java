@@ -383,6 +383,7 @@ final class SimProcess implements LinkDriver {
 
     /** Runs {@code likewise cluster retire}, which the node may refuse. */
     void retire(ReplicaId replica) {
+        world.dismissed.add(replica);
         command(() -> gossip.requestRetirement(node.clock.now(), replica));
     }
 

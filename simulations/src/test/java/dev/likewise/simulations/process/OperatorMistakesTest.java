@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.simulations.chaos.Http;
 import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
-import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -260,8 +259,7 @@ class OperatorMistakesTest {
     }
 
     private JsonNode admin(NodeProcess node, String route) {
-        return http.getAsync(node.adminUrl() + "/v1/admin/" + route, Waits.TIMEOUT)
-                .join()
+        return await().until(() -> http.get(node.adminUrl() + "/v1/admin/" + route), Optional::isPresent)
                 .orElseThrow();
     }
 

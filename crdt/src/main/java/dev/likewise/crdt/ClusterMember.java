@@ -12,13 +12,18 @@ import java.util.List;
  * @param http the base URLs for clients
  * @param retired whether the replica is retired, which is permanent
  * @param cell the node's {@code cell} setting; versioned together with the addresses
+ * @param synced whether the replica has completed its initial sync, which is permanent
  */
-public record ClusterMember(long addressVersion, List<String> gossip, List<String> http, boolean retired, String cell) {
+public record ClusterMember(
+        long addressVersion, List<String> gossip, List<String> http, boolean retired, String cell, boolean synced) {
     /** The default cell name. */
     public static final String MAIN_CELL = "main";
 
     /** A member of which only the id is known. */
     public static final ClusterMember UNKNOWN = new ClusterMember(0, List.of(), List.of(), false);
+
+    private static final int RETIRED = 1;
+    private static final int SYNCED = 2;
 
     private static final Comparator<List<String>> LEXICOGRAPHIC =
             (a, b) -> Arrays.compare(a.toArray(String[]::new), b.toArray(String[]::new));
@@ -31,6 +36,11 @@ public record ClusterMember(long addressVersion, List<String> gossip, List<Strin
     /** Creates a member of the {@link #MAIN_CELL}. */
     public ClusterMember(long addressVersion, List<String> gossip, List<String> http, boolean retired) {
         this(addressVersion, gossip, http, retired, MAIN_CELL);
+    }
+
+    /** Creates a member that is not known to have completed its initial sync. */
+    public ClusterMember(long addressVersion, List<String> gossip, List<String> http, boolean retired, String cell) {
+        this(addressVersion, gossip, http, retired, cell, false);
     }
 
     public ClusterMember {
@@ -46,20 +56,30 @@ public record ClusterMember(long addressVersion, List<String> gossip, List<Strin
 
     /** Returns a retired copy of this member. */
     public ClusterMember asRetired() {
-        return new ClusterMember(addressVersion, gossip, http, true, cell);
+        return new ClusterMember(addressVersion, gossip, http, true, cell, synced);
     }
 
-    /** Merges two entries. The newer addresses win, and a retirement is permanent. */
+    ClusterMember asSynced() {
+        return new ClusterMember(addressVersion, gossip, http, retired, cell, true);
+    }
+
+    /** Merges two entries. The newer addresses win, and both flags are permanent. */
     public static ClusterMember merge(ClusterMember a, ClusterMember b) {
         ClusterMember newer = BY_ADDRESS_VERSION.compare(a, b) >= 0 ? a : b;
-        return a.retired || b.retired ? newer.asRetired() : newer;
+        return new ClusterMember(
+                newer.addressVersion,
+                newer.gossip,
+                newer.http,
+                a.retired || b.retired,
+                newer.cell,
+                a.synced || b.synced);
     }
 
     void writeTo(Canonical.Output out) {
         out.unsigned(addressVersion);
         out.strings(gossip);
         out.strings(http);
-        out.unsigned(retired ? 1 : 0);
+        out.unsigned((retired ? RETIRED : 0) | (synced ? SYNCED : 0));
         out.text(cell);
     }
 
@@ -67,8 +87,8 @@ public record ClusterMember(long addressVersion, List<String> gossip, List<Strin
         long version = in.unsigned();
         List<String> gossip = in.strings();
         List<String> http = in.strings();
-        long retired = in.unsigned();
-        in.require(retired == 0 || retired == 1, "an unknown flag");
-        return new ClusterMember(version, gossip, http, retired == 1, in.text());
+        long flags = in.unsigned();
+        in.require((flags & ~(RETIRED | SYNCED)) == 0, "an unknown flag");
+        return new ClusterMember(version, gossip, http, (flags & RETIRED) != 0, in.text(), (flags & SYNCED) != 0);
     }
 }

@@ -58,6 +58,11 @@ public final class MemberTable {
         return target.equals(cluster) ? withRetired(backedUp) : EMPTY.with(target);
     }
 
+    /** Returns a copy in which a replica has completed its initial sync. */
+    public MemberTable withSynced(ReplicaId id) {
+        return with(id, get(id).asSynced());
+    }
+
     /** Returns a copy with a cell state merged in. */
     public MemberTable with(CellState state) {
         return new MemberTable(cluster, members, CellState.merge(cell, state));

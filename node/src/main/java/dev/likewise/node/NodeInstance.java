@@ -399,6 +399,9 @@ final class NodeInstance implements AutoCloseable {
                     config.peers().isEmpty() ? "the known members" : String.join(", ", config.peers()));
         }
         gossipAddress = links.start();
+        if (!joining) {
+            links.announceSynced();
+        }
 
         // Compare clocks before the first write, because bad timestamps distort conflict resolution for a long time.
         if (!links.awaitClockCompared(CLOCK_COMPARISON_MILLIS)) {
@@ -440,6 +443,7 @@ final class NodeInstance implements AutoCloseable {
         home.files().markJoined();
         joining = false;
         LOG.info("Initial sync complete");
+        links.announceSynced();
         cell.precount();
         writeRecovery.start();
     }

@@ -73,6 +73,6 @@ class LatticeInvariantsTest {
                 Arrays.compare(a.gossip().toArray(String[]::new), b.gossip().toArray(String[]::new));
         int byHttp = Arrays.compare(a.http().toArray(String[]::new), b.http().toArray(String[]::new));
         int order = byVersion != 0 ? byVersion : byGossip != 0 ? byGossip : byHttp;
-        return order >= 0 && (a.retired() || !b.retired());
+        return order >= 0 && (a.retired() || !b.retired()) && (a.synced() || !b.synced());
     }
 }

@@ -107,8 +107,13 @@ public final class Values {
                     List.of("", "a", "b", "a\nb", "eu.example:7001", "http://eu.example:8080"))
             .list(0, 2);
 
-    public static final Gen<ClusterMember> MEMBER = random ->
-            new ClusterMember(NATURAL.draw(random), ADDRESSES.draw(random), ADDRESSES.draw(random), random.chance(30));
+    public static final Gen<ClusterMember> MEMBER = random -> new ClusterMember(
+            NATURAL.draw(random),
+            ADDRESSES.draw(random),
+            ADDRESSES.draw(random),
+            random.chance(30),
+            ClusterMember.MAIN_CELL,
+            random.coin());
 
     public static final Gen<MemberTable> MEMBER_TABLE = random -> {
         MemberTable table = MemberTable.EMPTY;

@@ -356,6 +356,7 @@ public final class Frames {
                 .addAllHttp(member.http())
                 .setRetired(member.retired())
                 .setCell(member.cell())
+                .setSynced(member.synced())
                 .build();
     }
 
@@ -375,7 +376,8 @@ public final class Frames {
                             addresses(entry.getGossipList()),
                             addresses(entry.getHttpList()),
                             entry.getRetired(),
-                            entry.getCell()));
+                            entry.getCell(),
+                            entry.getSynced()));
         }
         return merged;
     }

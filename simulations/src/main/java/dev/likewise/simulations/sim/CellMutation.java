@@ -145,6 +145,13 @@ enum CellMutation implements Mutation {
             return true;
         }
     },
+    /** The key region moves to a region whose first node is still joining. */
+    KEY_REGION_COUNTS_JOINING_MEMBERS(Detector.scenario("keyed-tap-while-a-region-is-added")) {
+        @Override
+        public boolean announcesSynced(boolean correct) {
+            return true;
+        }
+    },
     /** Each half of a split leaves the other half's erasures to its first member by name, as if they had no writer. */
     ERASURE_WORKER_IN_ANY_REGION(Detector.scenario("erasure-during-a-partitioned-split")) {
         @Override

@@ -137,6 +137,10 @@ final class CellScenarios {
                     "A like is retried during a split, and one new node has not heard of the one in the key region.",
                     CellScenarios::keyedRetryDuringSplit),
             scenario(
+                    "keyed-tap-while-a-region-is-added",
+                    "The first node of a gateway's region is joining and then crashes, while keyed likes arrive.",
+                    CellScenarios::keyedTapWhileJoining),
+            scenario(
                     "erasure-during-a-partitioned-split",
                     "A post is erased during a split, while the first member of each half is unreachable.",
                     CellScenarios::erasureDuringSplit),
@@ -583,6 +587,29 @@ final class CellScenarios {
         retry(like);
 
         cluster.require("the unlike stands", gateway.count(like.key().subject()).equals(OptionalLong.of(0)));
+    }
+
+    private void keyedTapWhileJoining() {
+        simulation.install(List.of("a"));
+        SimNode old = first("a");
+        SimNode added = cells.machinesOf("a").get(1);
+        cells.lose(added);
+        cells.retireLost();
+        TapRequest like = likeAndUnlikeAt(old, likeOf(UserRange.ALL));
+        gateway.region = added.id.region();
+        stall(old, added);
+        cells.startEmpty(added, "a", List.of(old), StartMode.JOINING);
+        cluster.await(
+                "the node becomes a member",
+                WAIT_MILLIS,
+                () -> old.store().members().isActive(added.id));
+        cluster.run(2_000);
+
+        retry(like);
+        added.crash();
+        retry(like);
+
+        cluster.require("the old region replays the like both times", cluster.counter(Counter.REPLAYS) == 2);
     }
 
     /** Puts the gateway in a node's region, and returns a keyed like that the node has executed before an unlike. */

@@ -303,6 +303,11 @@ interface Mutation {
         return hasMap;
     }
 
+    /** Returns whether a node tells the other members that its initial sync is complete. */
+    default boolean announcesSynced(boolean correct) {
+        return correct;
+    }
+
     /** Returns whether a gateway may send a node a request that depends on its idempotency key. */
     default boolean isInKeyRegion(boolean correct) {
         return correct;

@@ -39,6 +39,11 @@ final class SimCell {
     }
 
     void poll() {
+        if (world.cells != null
+                && world.mutation.announcesSynced(process.acceptsWrites())
+                && !gossip.members().get(node.id).synced()) {
+            gossip.merge(node.clock.now(), gossip.members().withSynced(node.id));
+        }
         if (state().isNone()) {
             return;
         }

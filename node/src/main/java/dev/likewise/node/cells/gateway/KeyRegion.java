@@ -8,7 +8,8 @@ import java.util.List;
 /**
  * The only region of a cell to which a gateway sends a request that depends on its idempotency key, because no other
  * region has the record of an earlier attempt. It is the gateway's own region or, if the cell has no member there, the
- * cell's first region by name. It follows the membership and not the links, so an outage does not move it.
+ * cell's first region by name. It follows the membership and not the links, so an outage does not move it. A member
+ * counts only once it has completed its initial sync, which can take days.
  */
 public final class KeyRegion {
     private KeyRegion() {}
@@ -25,6 +26,7 @@ public final class KeyRegion {
         return node.region().equals(gatewayRegion)
                 || members.active().stream()
                         .filter(member -> cells.contains(members.get(member).cell()))
+                        .filter(member -> members.get(member).synced())
                         .map(ReplicaId::region)
                         .noneMatch(region -> region.equals(gatewayRegion) || region.compareTo(node.region()) < 0);
     }

@@ -412,6 +412,15 @@ public final class PeerLinks implements Retirements {
         loop.schedule(() -> guarded(work), millis, TimeUnit.MILLISECONDS);
     }
 
+    /** Tells all members that this node has completed its initial sync. Does nothing before the links have started. */
+    public void announceSynced() {
+        onLoop(() -> {
+            if (gossip != null) {
+                gossip.merge(clock.get(), gossip.members().withSynced(node.self()));
+            }
+        });
+    }
+
     /** Runs work on the event loop; false if the loop has stopped. */
     public boolean onLoop(Runnable work) {
         try {

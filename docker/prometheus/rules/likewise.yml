@@ -20,7 +20,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot be reached"
-          description: "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any. Restart the node with the same data directory, or repair its network."
+          description: "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any. If the node is running, repair its link. Otherwise start it with the same data directory."
           runbook_url: docs/how-to/operate/runbooks/nodes.md#likewisenodedown
       - alert: LikewiseRegionDown
         # The region had a node within the last day and has none now. Also works if service discovery drops the pods.
@@ -33,7 +33,7 @@ groups:
           severity: critical
         annotations:
           summary: "no node of region {{ $labels.region }} can be reached"
-          description: "The latest likes of that region may exist only on its own disks, so keep those disks. Send its clients to another region. Then restart its nodes, or repair its network."
+          description: "The latest likes of that region may exist only on its own disks, so keep those disks. First check whether the region is serving. If it is, this is a network partition: repair the links, and leave its nodes and clients alone. Otherwise send its clients to another region, and start its nodes."
           runbook_url: docs/how-to/operate/runbooks/nodes.md#likewiseregiondown
       - alert: LikewiseAllNodesDown
         # Also works if service discovery drops dead targets, such as pods, which then have no `up` series.
@@ -43,7 +43,7 @@ groups:
           severity: critical
         annotations:
           summary: "Prometheus cannot reach any node"
-          description: "Every acknowledged like is on disk. Roll back the last change that was made to all nodes. Then start the nodes, in any order."
+          description: "No likes are lost while the disks are intact. If the nodes are serving, repair the scrape. Otherwise undo the last change to all of them, and start them."
           runbook_url: docs/how-to/operate/runbooks/nodes.md#likewiseallnodesdown
       - alert: LikewiseSiblingMissing
         # Also fires in a region without taps, and for a pod that service discovery has dropped.
@@ -69,7 +69,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} acknowledges {{ $value | humanizePercentage }} of its taps before a sibling has them"
-          description: "If this disk fails now, its latest likes may be lost. Do not stop this node. Restore a sibling."
+          description: "If this disk fails now, its latest likes may be lost. Do not stop this node. Start a sibling, or repair its disk or network."
           runbook_url: docs/how-to/operate/runbooks/replication.md#likewisedurabilitydegraded
       - alert: LikewiseForwardsFailing
         # Ignores declined forwards, because a sibling that is shutting down declines some.
@@ -197,7 +197,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} is not accepting writes"
-          description: "Every acknowledged like is on disk. New writes go to a sibling or are rejected. Fix the cause that the node reports. It then resumes automatically."
+          description: "New writes go to a sibling or are rejected. Follow the runbook for the cause that the node reports."
           runbook_url: docs/how-to/operate/runbooks/nodes.md#likewisenotwritable
       - alert: LikewiseClockOffset
         # Half the default max-clock-drift.

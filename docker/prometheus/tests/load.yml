@@ -19,7 +19,7 @@ tests:
               severity: 'critical'
             exp_annotations:
               summary: 'us-1 is not accepting writes'
-              description: "Every acknowledged like is on disk. New writes go to a sibling or are rejected. Fix the cause that the node reports. It then resumes automatically."
+              description: "New writes go to a sibling or are rejected. Follow the runbook for the cause that the node reports."
               runbook_url: docs/how-to/operate/runbooks/nodes.md#likewisenotwritable
       - eval_time: 8m
         alertname: LikewiseNotWritable

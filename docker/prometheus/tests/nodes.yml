@@ -28,7 +28,7 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 cannot be reached'
-              description: "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any. Restart the node with the same data directory, or repair its network."
+              description: "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any. If the node is running, repair its link. Otherwise start it with the same data directory."
               runbook_url: docs/how-to/operate/runbooks/nodes.md#likewisenodedown
           - exp_labels:
               job: 'likewise'
@@ -36,7 +36,7 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'eu-1 cannot be reached'
-              description: "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any. Restart the node with the same data directory, or repair its network."
+              description: "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any. If the node is running, repair its link. Otherwise start it with the same data directory."
               runbook_url: docs/how-to/operate/runbooks/nodes.md#likewisenodedown
       - eval_time: 4m30s
         alertname: LikewiseAllNodesDown
@@ -45,7 +45,7 @@ tests:
               severity: 'critical'
             exp_annotations:
               summary: 'Prometheus cannot reach any node'
-              description: "Every acknowledged like is on disk. Roll back the last change that was made to all nodes. Then start the nodes, in any order."
+              description: "No likes are lost while the disks are intact. If the nodes are serving, repair the scrape. Otherwise undo the last change to all of them, and start them."
               runbook_url: docs/how-to/operate/runbooks/nodes.md#likewiseallnodesdown
   - name: one of two nodes fails in a job that also has unrelated targets
     interval: 15s
@@ -70,7 +70,7 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 cannot be reached'
-              description: "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any. Restart the node with the same data directory, or repair its network."
+              description: "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any. If the node is running, repair its link. Otherwise start it with the same data directory."
               runbook_url: docs/how-to/operate/runbooks/nodes.md#likewisenodedown
       - eval_time: 4m30s
         alertname: LikewiseAllNodesDown

@@ -24,7 +24,7 @@ tests:
               severity: 'critical'
             exp_annotations:
               summary: 'no node of region us can be reached'
-              description: "The latest likes of that region may exist only on its own disks, so keep those disks. Send its clients to another region. Then restart its nodes, or repair its network."
+              description: "The latest likes of that region may exist only on its own disks, so keep those disks. First check whether the region is serving. If it is, this is a network partition: repair the links, and leave its nodes and clients alone. Otherwise send its clients to another region, and start its nodes."
               runbook_url: docs/how-to/operate/runbooks/nodes.md#likewiseregiondown
       - eval_time: 16m
         alertname: LikewiseRegionDown
@@ -100,7 +100,7 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 acknowledges 25% of its taps before a sibling has them'
-              description: "If this disk fails now, its latest likes may be lost. Do not stop this node. Restore a sibling."
+              description: "If this disk fails now, its latest likes may be lost. Do not stop this node. Start a sibling, or repair its disk or network."
               runbook_url: docs/how-to/operate/runbooks/replication.md#likewisedurabilitydegraded
   - name: a sibling that restarts within two minutes does not fire
     interval: 1m

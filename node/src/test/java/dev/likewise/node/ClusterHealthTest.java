@@ -80,12 +80,12 @@ class ClusterHealthTest {
                             "likewise cluster peers --admin " + admin(us), "likewise status --admin " + admin(ap));
             assertThat(awaitAlerts(eu, "LikewiseLinkDown").headline()).isEqualTo("ap/ap-1 has no link to us/us-1");
 
-            String replica = ap.view().self().toString();
+            String check = "likewise status --admin " + admin(ap);
             cluster.stop("ap");
             Health down = awaitAlerts(us, "LikewiseRegionDown");
             assertThat(down.level()).isEqualTo(Level.CRITICAL);
-            assertThat(commands(down).get(0)).doesNotContain("--bootstrap");
-            assertThat(commands(down).get(1)).isEqualTo("likewise cluster retire " + replica + " --admin " + admin(us));
+            assertThat(commands(down)).hasSize(2).startsWith(check);
+            assertThat(commands(down).get(1)).contains("likewise node").doesNotContain("--bootstrap");
         }
     }
 

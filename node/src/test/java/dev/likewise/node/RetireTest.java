@@ -81,10 +81,10 @@ class RetireTest {
             await().until(() -> us.view().freshness().lagMillis().get("eu") > 3_000);
             assertThat(us.view().freshness().asOf()).isBefore(stopped);
             HealthIssue issue = us.view().health().issues().get(0);
-            assertThat(issue.detail()).contains("as_of cannot advance until eu/eu-1 is reachable or retired.");
+            assertThat(issue.detail()).contains("as_of cannot advance until eu/eu-1 is reachable.");
             assertThat(issue.steps())
                     .extracting(Step::command)
-                    .anyMatch(command -> command.contains("cluster retire " + gone));
+                    .noneMatch(command -> command.contains("cluster retire"));
 
             retire(us, gone);
             Instant retired = Instant.now();

@@ -68,9 +68,10 @@ public final class Admin {
         CRITICAL
     }
 
-    /** Whether data is safe, could be lost with one more failure, or is wrong. */
+    /** Whether data is safe, is in an unknown state, could be lost with one more failure, or is wrong. */
     public enum Danger {
         SAFE,
+        UNKNOWN,
         AT_RISK,
         DAMAGED
     }

@@ -43,7 +43,7 @@ public record GatewayStatus(
      * @param url the URL of the node's admin port
      * @param region empty if there is no connection, as is {@code node}
      * @param up whether the node is connected and serves reads for this cell
-     * @param issue why the link is down; empty if it is up
+     * @param issue why the link is down or the node rejects writes; otherwise empty
      */
     public record Link(String url, String region, String node, boolean up, String issue) {}
 
@@ -57,7 +57,20 @@ public record GatewayStatus(
      * settings.
      */
     public boolean isHealthy() {
-        return reachesAllCells() && workerFailures.isEmpty() && settingMismatches.isEmpty();
+        return reachesAllCells()
+                && readOnlyCells().isEmpty()
+                && workerFailures.isEmpty()
+                && settingMismatches.isEmpty();
+    }
+
+    /** Returns the names of the cells that serve reads, but in which no linked node accepts writes. */
+    public List<String> readOnlyCells() {
+        return cells.stream()
+                .filter(cell -> cell.share() > 0 && cell.linksUp() > 0)
+                .filter(cell ->
+                        cell.links().stream().noneMatch(link -> link.issue().isEmpty()))
+                .map(CellLinks::name)
+                .toList();
     }
 
     /** Returns the names of the cells that own users but have no working link. */

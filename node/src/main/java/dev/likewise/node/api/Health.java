@@ -9,7 +9,7 @@ import java.util.List;
  * @param seenBy the responding node, as {@code region/node}
  * @param level the level of the most severe issue
  * @param headline a one-sentence summary: that the cluster is healthy, or its most severe issue
- * @param danger the highest danger of any issue
+ * @param danger the highest danger of any issue; {@code SAFE} only if every member has reported and one serves a complete copy
  * @param data one sentence that states whether data is at risk
  * @param issues ordered by descending severity
  * @param nodes all active members, starting with those that have issues
@@ -35,6 +35,8 @@ public record Health(
     public enum Danger {
         /** Nothing is lost, and the issue does not make a loss likely. */
         SAFE,
+        /** There is no evidence either way, for example because a member cannot be reached. */
+        UNKNOWN,
         /** Nothing is lost, but one more failure could lose likes. */
         AT_RISK,
         /** Stored data is wrong. */

@@ -25,7 +25,11 @@ public record CellIdentity(ReplicaId self, MemberTable members) {
     public void checkSetting(String cell) {
         CellState state = members.cell();
         ClusterMember known = members.get(self);
-        if (state.isElsewhere(cell)) {
+        // No gateway would use the node. A restored backup may still take the name of a cell that has split off.
+        boolean isRenamed = known.addressVersion() > 0
+                && known.cell().equals(state.name())
+                && state.map().rangeOf(cell).isEmpty();
+        if (state.isElsewhere(cell) || isRenamed) {
             throw new IllegalStateException("cell: " + cell + " (expected: " + state.name() + "); this directory holds"
                     + " the data of " + state + ". To start a node of cell " + cell + ", use an empty directory and a"
                     + " --peer of that cell, or restore a backup that has its users");

@@ -47,7 +47,8 @@ public record CellNode(String cell, ReplicaId replica, MemberTable members) {
 
     /** Returns whether a gateway should send its map. A node that refuses it can then tell its operator why. */
     public boolean lacks(CellMap known) {
-        return known.entry(cell).isPresent() && !CellMap.merge(map(), known).equals(map());
+        return (known.entry(cell).isPresent() || members.cell().isNone())
+                && !CellMap.merge(map(), known).equals(map());
     }
 
     /**

@@ -212,7 +212,12 @@ final class GatewayView implements ServerView {
             return new GatewayStatus.Link(link.url(), "", "", false, issue);
         }
         ReplicaId node = link.nodeState().replica();
-        return new GatewayStatus.Link(link.url(), node.region(), node.node(), issue.isEmpty(), issue);
+        return new GatewayStatus.Link(
+                link.url(),
+                node.region(),
+                node.node(),
+                issue.isEmpty(),
+                issue.isEmpty() ? link.nodeState().status().getNotReady() : issue);
     }
 
     @Override

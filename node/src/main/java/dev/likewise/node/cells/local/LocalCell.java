@@ -210,8 +210,7 @@ public final class LocalCell implements OwnCell, AutoCloseable {
             if (mismatch().filter(e.getMessage()::equals).isEmpty()) {
                 LOG.warn("Refusing a gateway's cell map: {}", e.getMessage());
             }
-            boolean isEmptyReplacement =
-                    isFirst && !hasData && received.ancestorOf(name).isPresent();
+            boolean isEmptyReplacement = isFirst && !hasData;
             refused = Optional.of(new RefusedMap(received, e.getMessage(), isEmptyReplacement, System.nanoTime()));
             throw e;
         }

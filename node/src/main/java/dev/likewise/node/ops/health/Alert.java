@@ -3,6 +3,7 @@ package dev.likewise.node.ops.health;
 import static dev.likewise.node.api.Health.Danger.AT_RISK;
 import static dev.likewise.node.api.Health.Danger.DAMAGED;
 import static dev.likewise.node.api.Health.Danger.SAFE;
+import static dev.likewise.node.api.Health.Danger.UNKNOWN;
 import static dev.likewise.node.api.Health.Level.CRITICAL;
 import static dev.likewise.node.api.Health.Level.WARNING;
 import static java.time.Duration.ZERO;
@@ -12,6 +13,7 @@ import dev.likewise.node.api.Health.Danger;
 import dev.likewise.node.api.Health.HealthIssue;
 import dev.likewise.node.api.Health.Level;
 import dev.likewise.node.api.Health.Step;
+import dev.likewise.node.runtime.engine.Availability.Cause;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -31,24 +33,26 @@ public enum Alert {
             WARNING,
             ofMinutes(1),
             "{} cannot be reached",
-            SAFE,
+            UNKNOWN,
             "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any.",
-            "Restart the node with the same data directory, or repair its network."),
+            "If the node is running, repair its link. Otherwise start it with the same data directory."),
     REGION_DOWN(
             CRITICAL,
             ofMinutes(1),
             "no node of region {} can be reached",
             AT_RISK,
             "The latest likes of that region may exist only on its own disks, so keep those disks.",
-            "Send its clients to another region. Then restart its nodes, or repair its network."),
+            "First check whether the region is serving. If it is, this is a network partition:"
+                    + " repair the links, and leave its nodes and clients alone. Otherwise send its clients to"
+                    + " another region, and start its nodes."),
     /** Only Prometheus can detect this. */
     ALL_NODES_DOWN(
             CRITICAL,
             ofMinutes(1),
             "Prometheus cannot reach any node",
-            SAFE,
-            "Every acknowledged like is on disk.",
-            "Roll back the last change that was made to all nodes. Then start the nodes, in any order."),
+            UNKNOWN,
+            "No likes are lost while the disks are intact.",
+            "If the nodes are serving, repair the scrape. Otherwise undo the last change to all of them, and start them."),
     LINK_DOWN(
             WARNING,
             ofMinutes(2),
@@ -76,7 +80,7 @@ public enum Alert {
             "{} acknowledges {} of its taps before a sibling has them",
             AT_RISK,
             "If this disk fails now, its latest likes may be lost.",
-            "Do not stop this node. Restore a sibling."),
+            "Do not stop this node. Start a sibling, or repair its disk or network."),
     FORWARDS_FAILING(
             WARNING,
             ofMinutes(5),
@@ -88,9 +92,9 @@ public enum Alert {
             CRITICAL,
             ofMinutes(1),
             "{} is not accepting writes",
-            SAFE,
-            "Every acknowledged like is on disk. New writes go to a sibling or are rejected.",
-            "Fix the cause that the node reports. It then resumes automatically."),
+            UNKNOWN,
+            "New writes go to a sibling or are rejected.",
+            "Follow the runbook for the cause that the node reports."),
     COUNT_DRIFT(
             CRITICAL,
             ofMinutes(5),
@@ -109,7 +113,7 @@ public enum Alert {
             WARNING,
             ofMinutes(1),
             "{} has not been up to date with {} for {}",
-            SAFE,
+            UNKNOWN,
             "Its counts are missing the latest likes from that region until they arrive.",
             "Check whether a link is down or the node is overloaded."),
     SHARD_IMBALANCE(
@@ -194,14 +198,14 @@ public enum Alert {
             WARNING,
             ofMinutes(10),
             "{} has not completed a full audit for {}",
-            SAFE,
+            UNKNOWN,
             "No damage is known, but damage would go unnoticed.",
             "Start an audit. If audits take too long, raise audit-rows-per-second."),
     ANTI_ENTROPY_OVERDUE(
             WARNING,
             ofMinutes(10),
             "{} has not compared all its data with a peer for {}",
-            SAFE,
+            UNKNOWN,
             "No damage is known, but lost likes would not be restored.",
             "Check that a peer is connected and that neither node lags behind."),
     SPLIT_STUCK(
@@ -342,7 +346,7 @@ public enum Alert {
         }
     }
 
-    /** A condition that has no Prometheus rule. It is a warning, and does not put data at risk. */
+    /** A condition that has no Prometheus rule. It is a warning. */
     enum Notice {
         STARTING("{} is starting", "Wait a few seconds.", "a-node-is-not-ready"),
         CHECKS_STUCK(
@@ -361,9 +365,10 @@ public enum Alert {
                 "a-disk-is-lost"),
         DUPLICATE_NAME(
                 "two running nodes have the name {}",
-                "Stop one, retire it, and start it with another name and an empty directory.",
+                "Stop one once no peer is behind it, retire it, and start it with another name and an empty directory.",
                 "two-nodes-have-the-same-name"),
         CELL_MISMATCH("{} is refusing the cell map of a gateway", "", "a-node-does-not-have-the-data-of-its-cell"),
+        CELL_WITHOUT_USERS("{} is in a cell that has no users", "", "a-node-is-in-a-cell-without-users"),
         SCRUB_FAILED("{} still has erased ids in its files", "", "a-scrub-fails"),
         SHARED_RATE_LIMIT("{} is rate-limiting many users as one client", "", "many-users-get-429-behind-a-proxy");
 
@@ -383,14 +388,17 @@ public enum Alert {
 
         /** Creates an issue whose advice comes from the component that detected it. */
         HealthIssue issue(String node, String specificAdvice, List<Step> steps) {
+            boolean isHarmless = this == SCRUB_FAILED || this == SHARED_RATE_LIMIT || this == CELL_WITHOUT_USERS;
             return new HealthIssue(
                     "",
                     WARNING,
                     List.of(node),
                     format(summary, node),
                     "",
-                    SAFE,
-                    "No likes are affected.",
+                    isHarmless ? SAFE : UNKNOWN,
+                    isHarmless
+                            ? "No stored likes are affected."
+                            : "Whether any likes are affected is unknown, so keep its disks.",
                     specificAdvice,
                     steps,
                     runbook);
@@ -450,6 +458,51 @@ public enum Alert {
                 title(), level, nodes, format(summary, values), detail, danger, impact, advice, steps, runbook);
     }
 
+    /** Creates a {@link #NOT_WRITABLE} issue. Only some causes leave the store intact, and only some end by themselves. */
+    static HealthIssue notWritable(String node, Cause cause, String detail, List<Step> steps) {
+        Danger danger = switch (cause) {
+            case DISK_FULL, CLOCK_WRONG, STARTING, JOINING, CATCHING_UP -> SAFE;
+            default -> NOT_WRITABLE.danger;
+        };
+        String advice = switch (cause) {
+            case DISK_FULL, STORE_FAILED, CLOCK_WRONG ->
+                "Fix the cause that the node reports. It then resumes automatically.";
+            case JOINING ->
+                "Waiting helps only while it has a link to a node that is ready. Otherwise follow the runbook.";
+            case STOPPING -> "Start it again once it has stopped.";
+            case BROKEN -> WORKER_STOPPED.advice;
+            default -> NOT_WRITABLE.advice;
+        };
+        String title = NOT_WRITABLE.title();
+        return new HealthIssue(
+                title,
+                NOT_WRITABLE.level,
+                List.of(node),
+                format(NOT_WRITABLE.summary, node),
+                detail,
+                danger,
+                NOT_WRITABLE.impact,
+                advice,
+                steps,
+                title.toLowerCase(Locale.ROOT));
+    }
+
+    /** Creates the issue for a cell whose users this cluster holds, although no reachable member has its name. */
+    static HealthIssue cellNotServed(List<String> nodes, String cell) {
+        return new HealthIssue(
+                "",
+                CRITICAL,
+                nodes,
+                "no reachable node serves cell " + cell,
+                "Gateways send its users only to nodes with --cell " + cell
+                        + ", and respond with 503 if they reach none.",
+                UNKNOWN,
+                "The nodes keep the likes that they have.",
+                "Start or reconnect a node of that cell, or correct the cell setting of these nodes.",
+                List.of(),
+                Notice.CELL_WITHOUT_USERS.runbook);
+    }
+
     /** Creates the variant of {@link #NOT_WRITABLE} for a deleted data directory, which does put data at risk. */
     static HealthIssue dataDirectoryGone(String node, String detail, List<Step> steps) {
         return new HealthIssue(
@@ -460,7 +513,7 @@ public enum Alert {
                 detail,
                 AT_RISK,
                 "Likes that no other node has yet will be lost when this process exits.",
-                "Do not stop the node until its peers have all its deltas.",
+                "Do not stop the node until its peers have all its deltas or, if it reaches none, you have an export.",
                 steps,
                 "the-data-directory-is-gone");
     }

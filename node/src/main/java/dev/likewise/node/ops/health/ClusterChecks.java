@@ -1,5 +1,6 @@
 package dev.likewise.node.ops.health;
 
+import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Health;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -72,22 +75,25 @@ final class ClusterChecks {
                 checkLink(alive.get(i), other);
             }
         }
+        checkCells(alive);
         issues.sort(MOST_SEVERE_FIRST);
         List<NodeHealth> nodes = members.active().stream()
                 .map(this::row)
                 .sorted(Comparator.comparing(NodeHealth::level).reversed())
                 .toList();
+        Optional<String> doubt = missingEvidence();
         Danger danger = issues.stream()
                 .map(HealthIssue::danger)
-                .max(Comparator.naturalOrder())
-                .orElse(Danger.SAFE);
+                .reduce(
+                        doubt.isEmpty() ? Danger.SAFE : Danger.UNKNOWN,
+                        BinaryOperator.maxBy(Comparator.naturalOrder()));
         Level level = issues.isEmpty() ? Level.HEALTHY : issues.get(0).level();
         return new Health(
                 self.fullName(),
                 level,
                 headline(),
                 danger,
-                data(danger),
+                data(danger, doubt),
                 List.copyOf(issues),
                 nodes,
                 localMachine.start());
@@ -102,9 +108,34 @@ final class ClusterChecks {
                 + (more == 0 ? "" : ", and " + more + (more == 1 ? " more issue" : " more issues"));
     }
 
-    private static String data(Danger danger) {
+    /** Returns why the data cannot be called safe, even if no check has found a risk. */
+    private Optional<String> missingEvidence() {
+        List<String> silent = members.active().stream()
+                .filter(member -> !reports.containsKey(member))
+                .map(member -> (isReplaced(member) ? "another incarnation of " : "") + member.fullName())
+                .toList();
+        if (!silent.isEmpty()) {
+            return Optional.of("there is no report from " + String.join(", ", silent));
+        }
+        if (!hasServingCopy()) {
+            return Optional.of("no member is known to serve a complete copy");
+        }
+        return issues.stream()
+                .filter(issue -> issue.danger() == Danger.UNKNOWN)
+                .map(HealthIssue::summary)
+                .findFirst();
+    }
+
+    private boolean hasServingCopy() {
+        return members.active().stream()
+                .anyMatch(member ->
+                        reports.containsKey(member) && reports.get(member).serving());
+    }
+
+    private static String data(Danger danger, Optional<String> doubt) {
         return switch (danger) {
             case SAFE -> "No data is at risk.";
+            case UNKNOWN -> "Whether data is at risk is unknown: " + doubt.orElseThrow() + ".";
             case AT_RISK -> "Data is at risk: one more failure can lose likes.";
             case DAMAGED -> "Data is damaged and needs repair.";
         };
@@ -127,11 +158,8 @@ final class ClusterChecks {
         boolean served =
                 members.active().stream().anyMatch(member -> member.region().equals(region) && isAlive(member));
         if (!served) {
-            List<Step> steps = new ArrayList<>();
-            gone.forEach(member -> steps.add(start(member)));
-            gone.forEach(member -> steps.addAll(retire(member)));
             issues.add(Alert.REGION_DOWN.issue(
-                    gone.stream().map(ReplicaId::fullName).toList(), why(gone), steps, region));
+                    gone.stream().map(ReplicaId::fullName).toList(), why(gone), checkThenStart(gone), region));
             return;
         }
         for (ReplicaId member : gone) {
@@ -141,8 +169,7 @@ final class ClusterChecks {
                             : Alert.NODE_DOWN.issue(
                                     List.of(member.fullName()),
                                     why(List.of(member)),
-                                    Stream.concat(Stream.of(start(member)), retire(member).stream())
-                                            .toList(),
+                                    checkThenStart(List.of(member)),
                                     member.fullName()));
         }
     }
@@ -160,8 +187,7 @@ final class ClusterChecks {
         for (ReplicaId member : gone) {
             reason(member).ifPresent(sentences::add);
             // The member may still be accepting writes, which as_of must not claim to include.
-            sentences.add("The counts' as_of cannot advance until " + member.fullName() + " is reachable"
-                    + (isPartitioned() ? "." : " or retired."));
+            sentences.add("The counts' as_of cannot advance until " + member.fullName() + " is reachable.");
         }
         return String.join(" ", sentences);
     }
@@ -174,21 +200,53 @@ final class ClusterChecks {
                 .map(peer -> member.fullName() + " at " + peer.address() + ": " + peer.reason() + ".");
     }
 
-    /** A node that started after the member disappeared has never received the member's start command. */
-    private Step start(ReplicaId member) {
-        return machines.containsKey(member)
-                ? machines.get(member).start()
-                : localMachine.likewise(
-                        "look up the address of " + member.fullName() + " and start it there:", "cluster members");
+    /** An outage and a network partition look the same from here, so the operator must ask the members themselves. */
+    private List<Step> checkThenStart(List<ReplicaId> gone) {
+        List<Step> checks = new ArrayList<>();
+        List<Step> starts = new ArrayList<>();
+        for (ReplicaId member : gone) {
+            Machine machine = machines.get(member);
+            if (machine == null) {
+                // This node started after the member had disappeared.
+                checks.add(localMachine.likewise(
+                        "look up the address of " + member.fullName() + ", and check there whether it is running:",
+                        "cluster members"));
+            } else {
+                checks.add(machine.likewise("check whether it is running and ready:", "status"));
+                starts.add(machine.start());
+            }
+        }
+        return Stream.concat(checks.stream(), starts.stream()).toList();
     }
 
-    /**
-     * If both sides of a network partition retire each other, the cluster is split permanently. A node that may be
-     * partitioned therefore never suggests retirement.
-     */
+    /** Retirement cannot be undone, so it is suggested only for a replaced disk whose data another member has. */
     private List<Step> retire(ReplicaId member) {
         String reason = "only if the disk of " + member.fullName() + " is permanently lost (this cannot be undone):";
-        return isPartitioned() ? List.of() : List.of(localMachine.likewise(reason, "cluster retire " + member));
+        return isPartitioned() || !hasServingCopy()
+                ? List.of()
+                : List.of(localMachine.likewise(reason, "cluster retire " + member));
+    }
+
+    /** Gateways select nodes by their {@code cell} setting, so a ready node with another setting serves nobody. */
+    private void checkCells(List<ReplicaId> alive) {
+        CellState state = members.cell();
+        if (state.isNone() || state.hasMissedCutover()) {
+            return;
+        }
+        Set<String> unserved = new TreeSet<>(Set.of(state.name()));
+        state.receiver().ifPresent(receiver -> unserved.add(receiver.name()));
+        for (ReplicaId member : alive) {
+            String cell = members.get(member).cell();
+            unserved.remove(cell);
+            if (state.map().rangeOf(cell).isEmpty()) {
+                String advice = "It has --cell " + cell + " and the data of cell " + state.name()
+                        + ", so gateways do not use it. Unless you are preparing a split into " + cell
+                        + " or recovering that cell, restart it with --cell " + state.name() + ".";
+                issues.add(Notice.CELL_WITHOUT_USERS.issue(member.fullName(), advice, List.of()));
+            }
+        }
+        List<String> nodes = alive.stream().map(ReplicaId::fullName).toList();
+        unserved.forEach(cell -> issues.add(Alert.cellNotServed(nodes, cell)));
     }
 
     /** A connected peer without a report could have any issue, so the cluster must not be reported as healthy. */

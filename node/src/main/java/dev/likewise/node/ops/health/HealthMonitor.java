@@ -132,7 +132,7 @@ public final class HealthMonitor implements AutoCloseable {
         this.sources = sources;
         Machine unknown = machine("");
         HealthIssue starting = Notice.STARTING.issue(unknown.node(), List.of());
-        publish(new HealthReport(unknown, List.of(), List.of(starting)));
+        publish(new HealthReport(unknown, List.of(), List.of(starting), false));
     }
 
     /**
@@ -169,13 +169,13 @@ public final class HealthMonitor implements AutoCloseable {
         if (unit.isPresent()) {
             String name = quoted(unit.get());
             return new Step(
-                    "On " + node + ", start it and read its log:",
+                    "On " + node + ", if it is not running, start it and read its log:",
                     "sudo systemctl start " + name + "; sudo journalctl -n 20 -u " + name);
         }
         if (environment.containsKey("KUBERNETES_SERVICE_HOST") && environment.containsKey("HOSTNAME")) {
             String pod = quoted(environment.get("HOSTNAME"));
             return new Step(
-                    "In the Kubernetes namespace of " + node + ", check why the pod is not running:",
+                    "In the Kubernetes namespace of " + node + ", if the pod is not running, check why:",
                     "kubectl describe pod " + pod + "; kubectl logs --previous --tail 20 " + pod);
         }
         // A cluster is bootstrapped only once, so the command omits --bootstrap.
@@ -213,7 +213,11 @@ public final class HealthMonitor implements AutoCloseable {
         NodeState facts = sources.facts().get();
         Instant now = sources.clock().instant();
         LocalChecks.Findings findings = checks.evaluate(facts, now);
-        publish(new HealthReport(machine, facts.linked(), findings.issues()));
+        publish(new HealthReport(
+                machine,
+                facts.linked(),
+                findings.issues(),
+                sources.view().notReadable().isEmpty()));
         warnings = findings.warnings();
         if (logs) {
             warningLog.log(findings.warnings(), now);
@@ -243,7 +247,7 @@ public final class HealthMonitor implements AutoCloseable {
         // A failure of the health worker itself may be the cause.
         List<HealthIssue> issues = Stream.concat(LocalChecks.workers(machine, supervisor).stream(), Stream.of(stuck))
                 .toList();
-        HealthReport report = new HealthReport(machine, linked(sources.view().peers()), issues);
+        HealthReport report = new HealthReport(machine, linked(sources.view().peers()), issues, false);
         return new Evaluation(last.ticks(), report, report.json());
     }
 
@@ -275,7 +279,7 @@ public final class HealthMonitor implements AutoCloseable {
         List<PeerStatus> peers = view.peers();
         HealthReport own = current().report();
         Map<ReplicaId, HealthReport> reports = peerReports();
-        reports.put(view.self(), new HealthReport(own.machine(), linked(peers), own.issues()));
+        reports.put(view.self(), new HealthReport(own.machine(), linked(peers), own.issues(), own.serving()));
         Map<ReplicaId, Machine> known = new HashMap<>(machines);
         reports.forEach((replica, report) -> known.put(replica, report.machine()));
         return new ClusterChecks(view.self(), view.members(), peers, reports, known).evaluate();

@@ -15,8 +15,9 @@ import java.util.Optional;
  *
  * @param linked the replicas whose links are up
  * @param issues the issues that only this node can detect, most severe first
+ * @param serving whether the node has a complete copy of the data, and serves reads from it
  */
-record HealthReport(Machine machine, List<String> linked, List<HealthIssue> issues) {
+record HealthReport(Machine machine, List<String> linked, List<HealthIssue> issues, boolean serving) {
     /** A node drops its least severe issues to stay within this length. Peers ignore a longer report. */
     static final int CHARS_MAX = 32_768;
 
@@ -37,7 +38,7 @@ record HealthReport(Machine machine, List<String> linked, List<HealthIssue> issu
         String json = JsonText.of(this);
         return json.length() <= CHARS_MAX || issues.isEmpty()
                 ? json
-                : new HealthReport(machine, linked, issues.subList(0, issues.size() - 1)).json();
+                : new HealthReport(machine, linked, issues.subList(0, issues.size() - 1), serving).json();
     }
 
     /**

@@ -138,14 +138,14 @@ final class LocalChecks {
             case MISSED_CUTOVER -> machine.likewise("check which cells have its users:", "cells list");
             default -> machine.likewise("check which peers it is waiting for:", "cluster peers");
         };
-        add(Alert.NOT_WRITABLE, reason, List.of(step), node);
+        issues.add(Alert.notWritable(node, cause, reason, List.of(step)));
     }
 
     /** Adds no issue, because {@link ClusterChecks} knows whether the other member is running and reports it. */
     private void warnOfDuplicateName(ReplicaId other) {
         warnings.add("the member " + other + " has the same region and name as this node. If its disk is lost, run"
-                + " 'likewise cluster retire " + other + "'. If both nodes are running, stop one, retire it, and"
-                + " start it with another name and an empty directory");
+                + " 'likewise cluster retire " + other + "'. If both nodes are running, stop one once no peer is"
+                + " behind it, retire it, and start it with another name and an empty directory");
     }
 
     private Step diskSpaceStep() {

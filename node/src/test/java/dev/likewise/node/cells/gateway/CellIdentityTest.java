@@ -264,6 +264,60 @@ class CellIdentityTest {
     }
 
     @Test
+    void nodeRefusesToStartWithAnotherCellSetting() throws Exception {
+        nodes = cells.cell("a", "eu");
+        gateway = cells.gateway("eu");
+        Client.of(gateway, "a", 0).like("p");
+        NodeConfig same =
+                config("eu-1").with("admin", "127.0.0.1:" + a().adminAddress().getPort());
+        nodes.stop("eu");
+
+        assertThatThrownBy(() -> nodes.start(same.with("cell", "b"))).hasMessageContaining("cell: b (expected: a)");
+
+        nodes.start(same.with("cell", "a"));
+        await().until(() ->
+                Client.of(gateway, "a", 1).call("POST", "/v1/posts/p/likes", "").statusCode() < 300);
+        assertThat(TestCluster.count(a(), "p")).isEqualTo(2);
+    }
+
+    @Test
+    void nodeThatHasJoinedWithAnotherCellSettingIsReportedUntilItIsCorrected() throws Exception {
+        nodes = cells.cell("a", "eu");
+        gateway = cells.gateway("eu");
+        TestCluster.likes(a(), 0, LIKES);
+        Node guest = join("b-1", a());
+        await().until(() -> guest.view().health().headline().equals("eu/b-1 is in a cell that has no users"));
+        assertThat(guest.view().health().level()).isEqualTo(Health.Level.WARNING);
+
+        ReplicaId old = a().view().self();
+        nodes.stop("eu");
+        guest.retirements().retire(old);
+        await().until(() -> guest.view().health().headline().startsWith("no reachable node serves cell a"));
+        assertThat(guest.view().health().level()).isEqualTo(Health.Level.CRITICAL);
+        assertThat(guest.view().health().issues())
+                .anyMatch(issue -> issue.advice().contains("restart it with --cell a"));
+
+        nodes.stop("b-1");
+        Node corrected = nodes.start(config("b-1").with("cell", "a"));
+        await().until(() -> corrected.view().health().level() == Health.Level.HEALTHY);
+        awaitAllLikes(corrected);
+    }
+
+    @Test
+    void nodeThatRestartsEmptyWithAnUnknownCellSettingIsReported() throws Exception {
+        nodes = cells.cell("a", "eu");
+        gateway = cells.gateway("eu");
+        String admin = "127.0.0.1:" + a().adminAddress().getPort();
+        nodes.stop("eu");
+
+        Node empty = nodes.start(config("x-1").with("bootstrap", "true").with("admin", admin));
+
+        await().untilAsserted(() -> assertThat(empty.view().health().issues())
+                .anyMatch(issue -> issue.level() == Health.Level.CRITICAL
+                        && issue.advice().contains("correct this node's cell setting")));
+    }
+
+    @Test
     void gatewayBlamesOnlyTheNewNodeThatHasJoinedTheWrongCell() throws Exception {
         installAndSplit();
         Node c = join("c-1", a());

@@ -4,9 +4,12 @@ import static dev.likewise.node.cells.gateway.Client.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.ClusterMember;
 import dev.likewise.node.Gateway;
+import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.testkit.Slow;
 import java.net.URI;
@@ -57,7 +60,9 @@ class KeyedFailoverTest {
         gateway = started;
         ann = new Client(gateway.httpAddress(), "ann");
         await().until(() -> gateway.client().cells().links().all().stream()
-                .allMatch(link -> link.nodeState().members().active().size()
+                .allMatch(link -> link.nodeState().members().asMap().values().stream()
+                                .filter(ClusterMember::synced)
+                                .count()
                         == gateway.view().peers().size()));
     }
 
@@ -185,6 +190,35 @@ class KeyedFailoverTest {
 
         assertRefused(ann.call("POST", LIKES, "", KEY, "k"));
         assertExecutedIn("us", ann.ok("POST", LIKES, ""));
+    }
+
+    @Test
+    void keysStayInTheirRegionWhileTheFirstNodeOfANewRegionIsJoining() {
+        start("ap");
+        assertExecutedIn("eu", ann.ok("POST", LIKES, "", KEY, "k"));
+        // The node cannot store a snapshot by the time that us-2 introduces it to the cluster.
+        Node joining = cell.start(cell.config("ap").with("cell", "a").with("peer", "127.0.0.1:1"));
+        joining.faults().orElseThrow().putDiskFault(new DiskFault(0, true));
+        cell.start(cell.config("us", "us-2").with("cell", "a"));
+        await().until(() -> gateway.client().cells().links().all().stream()
+                .allMatch(link ->
+                        link.nodeState().members().isActive(joining.view().self())));
+
+        assertThat(ann.ok("POST", LIKES, "", KEY, "k").headers().firstValue("Idempotent-Replayed"))
+                .contains("true");
+        assertThat(gateway.status().isHealthy()).isTrue();
+    }
+
+    @Test
+    void gatewayIsUnhealthyIfNoNodeOfACellAcceptsWrites() {
+        cell = cells.cell("a", "us");
+        connect(cells.gateway("us"));
+
+        cell.get("us").faults().orElseThrow().putDiskFault(new DiskFault(0, true));
+        assertThat(ann.call("POST", LIKES, "").statusCode()).isEqualTo(503);
+
+        await().until(() ->
+                gateway.status().reachesAllCells() && !gateway.status().isHealthy());
     }
 
     @Test

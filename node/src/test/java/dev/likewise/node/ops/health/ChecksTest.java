@@ -204,7 +204,7 @@ class ChecksTest {
 
     private static HealthReport report(ReplicaId of, List<HealthIssue> issues, ReplicaId... linked) {
         return new HealthReport(
-                machine(of), Stream.of(linked).map(ReplicaId::toString).toList(), issues);
+                machine(of), Stream.of(linked).map(ReplicaId::toString).toList(), issues, true);
     }
 
     private static Health evaluate(MemberTable members, Map<ReplicaId, HealthReport> reports) {
@@ -226,9 +226,8 @@ class ChecksTest {
         assertThat(health.danger()).isEqualTo(Danger.AT_RISK);
         assertThat(health.issues().get(0).steps())
                 .extracting(Step::command)
-                .containsExactly("start us-2", "likewise cluster retire us/us-2/0b --admin url");
-        assertThat(health.issues().get(0).detail())
-                .contains("as_of cannot advance until us/us-2 is reachable or retired.");
+                .containsExactly("likewise status --admin url", "start us-2");
+        assertThat(health.issues().get(0).detail()).contains("as_of cannot advance until us/us-2 is reachable.");
     }
 
     @Test
@@ -240,7 +239,8 @@ class ChecksTest {
                 .allMatch(issue -> issue.detail().endsWith(issue.nodes().get(0) + " is reachable."));
         assertThat(health.issues().stream().flatMap(issue -> issue.steps().stream()))
                 .extracting(Step::command)
-                .containsExactly("start eu-1", "start us-2");
+                .containsExactly(
+                        "likewise status --admin url", "start eu-1", "likewise status --admin url", "start us-2");
     }
 
     @Test
@@ -269,6 +269,57 @@ class ChecksTest {
                 .contains(report(US, Collections.nCopies(3, wordy)));
         assertThat(Stream.of("", "[", "{}", "{\"machine\":7}").map(HealthReport::read))
                 .allMatch(Optional::isEmpty);
+    }
+
+    @Test
+    void unreachableRegionIsCheckedBeforeAnythingIsChanged() {
+        HealthIssue issue = evaluate(members(US, EU), Map.of(US, report(US, List.of())))
+                .issues()
+                .get(0);
+
+        assertThat(issue.advice()).startsWith("First check whether the region is serving.");
+        assertThat(issue.steps())
+                .extracting(Step::command)
+                .containsExactly("likewise status --admin url", "start eu-1");
+    }
+
+    @Test
+    void dataIsNotCalledSafeWhileOnlyOthersReachAMember() {
+        Health health = evaluate(
+                members(US, US_2, EU), Map.of(US, report(US, List.of(), US_2), US_2, report(US_2, List.of(), US, EU)));
+
+        assertThat(health.danger()).isEqualTo(Danger.UNKNOWN);
+        assertThat(health.data()).endsWith("unknown: there is no report from eu/eu-1.");
+    }
+
+    @Test
+    void dataIsCalledSafeOnlyIfAMemberServesACompleteCopy() {
+        samples.add(0, List.of());
+        List<HealthIssue> joining = own(Optional.of("joining"), Cause.JOINING, US, EU);
+        HealthReport us = new HealthReport(machine(US), List.of(EU.toString()), joining, false);
+        HealthReport eu = new HealthReport(machine(EU), List.of(US.toString()), joining, false);
+
+        assertThat(evaluate(members(US, EU), Map.of(US, us, EU, eu)).data())
+                .endsWith("no member is known to serve a complete copy.");
+        assertThat(evaluate(members(US, EU), Map.of(US, us, EU, report(EU, List.of(), US)))
+                        .data())
+                .isEqualTo("No data is at risk.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DISK_FULL, SAFE, true",
+        "STORE_FAILED, UNKNOWN, true",
+        "BROKEN, UNKNOWN, false",
+        "JOINING, SAFE, false",
+        "REBOOTSTRAPPING, UNKNOWN, false"
+    })
+    void promisesOfANodeThatRejectsWritesDependOnTheCause(Cause cause, Danger danger, boolean resumes) {
+        samples.add(0, List.of());
+        Health health = evaluate(members(US), Map.of(US, report(US, own(Optional.of("reason"), cause, US))));
+
+        assertThat(health.danger()).isEqualTo(danger);
+        assertThat(health.issues().get(0).advice().contains("automatically")).isEqualTo(resumes);
     }
 
     @Test

@@ -28,6 +28,7 @@ class RunbooksTest {
         return Stream.of(
                         Stream.of(Alert.values()).map(alert -> alert.issue(List.of(), "", List.of(), "a", "b", "c")),
                         Stream.of(Notice.values()).map(notice -> notice.issue("a", List.of())),
+                        Stream.of(Alert.cellNotServed(List.of(), "a")),
                         Stream.of(Alert.dataDirectoryGone("a", "", List.of()), Alert.cellDataMissing("a", "")))
                 .flatMap(issues -> issues);
     }
@@ -39,6 +40,9 @@ class RunbooksTest {
 
         assertThat(text.contains("**Data is at risk")).isEqualTo(issue.danger() == Danger.AT_RISK);
         assertThat(text.contains("**Data is damaged")).isEqualTo(issue.danger() == Danger.DAMAGED);
+        if (issue.danger() != Danger.SAFE) {
+            assertThat(text).doesNotContain("No data is at risk");
+        }
     }
 
     /** The console also uses the index to find the file of an anchor. */

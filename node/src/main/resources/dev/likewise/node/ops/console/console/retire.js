@@ -53,7 +53,7 @@ function confirmRetire(replica, alive, retire) {
     h("h3", { text: "Retire a replica" }),
     alive
       ? h("p", { className: "bad", text: "This replica is alive: its link to this node is up. If you retire it, it has to re-bootstrap as a new replica. Retire only replicas that will not come back." })
-      : h("p", { text: "Do this only if its disk is lost and will not come back." }),
+      : h("p", { text: "Do this only if its disk is lost and will not come back. A replica that is away may be serving behind a network partition, so check its machine first." }),
     h("p", { text: "Writes that exist only on that disk are lost. The other nodes then recompute its counter entries from their registers. This cannot be undone." }),
     h("label", { htmlFor: "retire", text: "Type its id to continue: " + replica }),
     input,

@@ -5087,6 +5087,12 @@ components:
       properties:
         post:
           type: string
+        cluster_id:
+          description: The identity of the cluster's data. Absent on a gateway, and on a node that has not met its cluster.
+          type: string
+        joining:
+          description: Present and true while the node's copy is incomplete.
+          type: boolean
         count:
           $ref: "#/components/schemas/Count"
         base_count:
@@ -5418,6 +5424,12 @@ components:
       properties:
         replica:
           type: string
+        cluster_id:
+          description: The identity of the cluster's data. Absent on a node that has not met its cluster.
+          type: string
+        joining:
+          description: Present and true while the node's copy is incomplete.
+          type: boolean
         shards:
           type: array
           items:
@@ -6109,8 +6121,8 @@ components:
       enum: [healthy, warning, critical]
     Danger:
       type: string
-      description: "`at_risk`: one more failure can lose likes. `damaged`: stored data is wrong."
-      enum: [safe, at_risk, damaged]
+      description: "`unknown`: there is no evidence either way. `at_risk`: one more failure can lose likes. `damaged`: stored data is wrong."
+      enum: [safe, unknown, at_risk, damaged]
     HealthIssue:
       type: object
       required: [alert, level, nodes, summary, detail, danger, data, advice, steps, runbook]

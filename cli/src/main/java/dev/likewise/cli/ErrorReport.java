@@ -1,19 +1,25 @@
 package dev.likewise.cli;
 
 import dev.likewise.cli.base.CommandGroup;
+import dev.likewise.cli.consumer.ConsumerCommand;
+import dev.likewise.cli.local.GatewayCommand;
+import dev.likewise.cli.local.NodeCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.node.config.EditDistance;
 import dev.likewise.node.runtime.disk.DiskException;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.rocksdb.RocksDBException;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.OverwrittenOptionException;
@@ -60,7 +66,10 @@ public final class ErrorReport {
         if (e instanceof Failure failure) {
             print(failure.getMessage());
             trace(e, debug);
-            return failure.exitCode();
+            boolean mayPass = failure.exitCode() == ExitCode.USAGE
+                    && isService(line.getCommand())
+                    && dependsOnEnvironment(failure);
+            return mayPass ? ExitCode.TEMPORARY : failure.exitCode();
         }
         if (e instanceof DiskException disk) {
             print(disk.getMessage());
@@ -70,6 +79,21 @@ public final class ErrorReport {
         print("a bug: " + e + "; please report it" + (debug ? "" : ", with what --debug adds to this command"));
         trace(e, debug);
         return ExitCode.BUG;
+    }
+
+    /** A supervisor restarts these commands after any failure but a usage error. */
+    private static boolean isService(Object command) {
+        return command instanceof NodeCommand
+                || command instanceof GatewayCommand
+                || command instanceof ConsumerCommand;
+    }
+
+    /** Whether the same settings may work later, for example once a port is free or a volume is mounted. */
+    private static boolean dependsOnEnvironment(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause instanceof IOException
+                        || cause instanceof DiskException
+                        || cause instanceof RocksDBException);
     }
 
     /** Reports an argument with characters that the locale's encoding cannot represent. */

@@ -70,7 +70,7 @@ import picocli.CommandLine.ParseResult;
         footer = {
             "",
             "Exit status: 0 success, 1 negative result, 2 usage error, 3 no node reachable, 4 request refused,"
-                    + " 70 internal error.",
+                    + " 70 internal error, 75 a service cannot start now.",
             "",
             "Examples:",
             "  likewise demo",

@@ -51,6 +51,7 @@ public final class Gateway implements AutoCloseable {
      * Opens the ports and starts connecting to the cells, without waiting for them; see {@link ServerView#notReady}.
      *
      * @throws IOException if a configured address or file cannot be used, in which case nothing is left running
+     * @throws IllegalArgumentException if no cell is configured
      */
     public static Gateway start(GatewayConfig config) throws IOException {
         return start(config, config.api(), System::nanoTime);
@@ -82,7 +83,7 @@ public final class Gateway implements AutoCloseable {
             LongSupplier nanos)
             throws IOException {
         if (config.cells().cellUrls().isEmpty()) {
-            throw new IOException(
+            throw new IllegalArgumentException(
                     "cell-url: is missing (expected: like a=http://a-eu:7080, for each node of each cell)");
         }
         Gateway gateway = new Gateway(config, settings);

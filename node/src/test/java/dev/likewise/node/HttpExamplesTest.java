@@ -39,6 +39,7 @@ class HttpExamplesTest {
         masks.put("[0-9a-f]{16}@us/us-1/[0-9a-z]+", "VERSION");
         masks.put("(us|eu)/\\1-1/[0-9a-z]+", "$1/$1-1/INCARNATION");
         masks.put("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z", "TIME");
+        masks.put("\"cluster_id\":\"[0-9a-f]{16}\"", "\"cluster_id\":\"ID\"");
         masks.put("Likewise-Session: \\S+", "Likewise-Session: TOKEN");
         masks.put("Content-Length: \\d+", "Content-Length: N");
         masks.put("Date: [^\\r\\n]+", "Date: DATE");

@@ -19,17 +19,22 @@ import java.util.TreeSet;
  * @param counterEntries by replica
  */
 public record PostVector(
-        boolean hidden, long count, long raw, long baseCount, NavigableMap<String, ReplicaEntry> counterEntries) {
+        boolean hidden,
+        long count,
+        long raw,
+        long baseCount,
+        NavigableMap<String, ReplicaEntry> counterEntries,
+        DataCopy copy) {
     static PostVector of(JsonObject json) {
         if (json.optionalFlag("hidden")) {
-            return new PostVector(true, 0, 0, 0, new TreeMap<>());
+            return new PostVector(true, 0, 0, 0, new TreeMap<>(), DataCopy.of(json));
         }
         NavigableMap<String, ReplicaEntry> entries = new TreeMap<>();
         json.objects("regions", region -> region.objects("replicas", ReplicaEntry::of))
                 .values()
                 .forEach(entries::putAll);
         long base = json.has("base_count") ? json.number("base_count") : 0;
-        return new PostVector(false, json.number("count"), json.number("raw"), base, entries);
+        return new PostVector(false, json.number("count"), json.number("raw"), base, entries, DataCopy.of(json));
     }
 
     /** Returns the sum of each region's counter entries. */

@@ -4,6 +4,7 @@ import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.base.UserOptions;
 import dev.likewise.cli.client.CallerIdentity;
+import dev.likewise.cli.client.DataCopy;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.NodeResponse;
 import dev.likewise.cli.client.PostVector;
@@ -31,7 +32,8 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise compare}. */
 @Command(
         name = "compare",
-        description = "Compares the counter entries of posts between nodes. Exits with status 1 if they differ.",
+        description = "Compares the counter entries of posts between nodes. Exits with status 1 if they differ,"
+                + " if a node is joining, or if the nodes are in different clusters.",
         footer = {
             "",
             "Examples:",
@@ -113,7 +115,15 @@ public final class CompareCommand extends ClientCommand {
     /** The names of the nodes that responded, and whether they agree on each post. */
     private record Compared(Survey<List<PostVector>> survey, List<String> nodes, Map<String, Agreement> posts) {
         boolean agree() {
-            return survey.isComplete() && differing() == 0;
+            return survey.isComplete() && differing() == 0 && objections().isEmpty();
+        }
+
+        private List<String> objections() {
+            return DataCopy.objections(
+                    nodes,
+                    survey.responses().stream()
+                            .map(response -> response.value().get(0).copy())
+                            .toList());
         }
 
         private long differing() {
@@ -134,6 +144,9 @@ public final class CompareCommand extends ClientCommand {
             posts.forEach((post, agreement) -> byPost.put(post, json(agreement)));
             json.put("posts", byPost);
             json.put("unreachable", survey.missingJson());
+            if (!objections().isEmpty()) {
+                json.put("reasons", objections());
+            }
             return json;
         }
 
@@ -172,6 +185,9 @@ public final class CompareCommand extends ClientCommand {
         }
 
         private String verdict() {
+            if (!objections().isEmpty()) {
+                return Text.printable(String.join("; ", objections()));
+            }
             String count = Text.count(posts.size(), "post");
             if (survey.isComplete()) {
                 return differing() == 0

@@ -4,6 +4,7 @@ import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.AdminClient.IsGateway;
+import dev.likewise.cli.client.DataCopy;
 import dev.likewise.cli.client.NodeResponse;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
@@ -46,10 +47,11 @@ import picocli.CommandLine.Mixin;
                 + " the node and its region: readiness, which nodes serve and are in sync, whether"
                 + " taps are on two disks, age of counts, links and audit results. With several --admin it shows one"
                 + " line per node and one per region. Exits with status 1 if a given node is not ready or"
-                + " reports a critical issue anywhere in its cluster, and with status 3 if none is reachable.",
+                + " reports a critical issue anywhere in its cluster, or if nodes of one cell have different"
+                + " cluster ids, and with status 3 if none is reachable.",
         footer = {
             "",
-            "A gateway shows its map of the cells and its links. It counts as ready if it reaches all cells.",
+            "A gateway shows its map of the cells and its links. It counts as ready if it can write to all cells.",
             "",
             "Examples:",
             "  likewise status",
@@ -174,7 +176,7 @@ public final class StatusCommand extends ClientCommand {
             output.table(table);
             status.cells().stream()
                     .flatMap(cell -> cell.links().stream())
-                    .filter(link -> !link.up())
+                    .filter(link -> !link.issue().isEmpty())
                     .forEach(link -> output.line(Text.printable(link.url() + ": " + link.issue())));
         }
         return status.isHealthy() ? ExitCode.OK : ExitCode.NO;
@@ -188,6 +190,7 @@ public final class StatusCommand extends ClientCommand {
         List<String> issues = new ArrayList<>(status.workerFailures());
         issues.addAll(status.settingMismatches());
         issues.addAll(status.budgetWarnings());
+        status.readOnlyCells().forEach(cell -> issues.add("no node of cell " + cell + " accepts writes"));
         if (!lost.isEmpty()) {
             issues.add(0, "unreachable cells: " + String.join(", ", lost));
         }
@@ -202,6 +205,7 @@ public final class StatusCommand extends ClientCommand {
         List<Health> healths = new ArrayList<>();
         Set<String> reached = new HashSet<>();
         Map<String, NodeSnapshot> regions = new LinkedHashMap<>();
+        Map<String, List<NodeResponse<NodeStatus>>> cells = new LinkedHashMap<>();
         boolean ok = true;
         for (AdminClient node : nodes) {
             try {
@@ -220,6 +224,8 @@ public final class StatusCommand extends ClientCommand {
                 json.add(seen.json());
                 regions.merge(status.region(), seen, BinaryOperator.minBy(LEAST_SAFE));
                 reached.add(status.replica());
+                cells.computeIfAbsent(status.cluster() + "/" + status.cell(), cell -> new ArrayList<>())
+                        .add(seen.response());
                 healths.add(seen.health().value());
             } catch (IsGateway e) {
                 ok &= e.status().isHealthy();
@@ -242,16 +248,24 @@ public final class StatusCommand extends ClientCommand {
         if (unreachable.size() == nodes.size()) {
             throw Unreachable.all(unreachable);
         }
+        // Different cells may have different identities, but the nodes of one cell must not.
+        List<String> objections = cells.values().stream()
+                .flatMap(cell -> DataCopy.objections(
+                        cell.stream().map(node -> node.value().replica()).toList(),
+                        cell.stream().map(node -> DataCopy.of(node.body())).toList())
+                        .stream())
+                .toList();
         if (output.isJson()) {
-            output.json(Map.of("nodes", json));
+            output.json(objections.isEmpty() ? Map.of("nodes", json) : Map.of("nodes", json, "reasons", objections));
         } else {
+            objections.forEach(objection -> output.verdict(false, Text.printable(objection)));
             printEachSide(healths, reached, output);
             output.table(table);
             regions.values()
                     .forEach(seen -> output.line(Text.printable("region " + region(seen) + " (reported by "
                             + seen.status().node() + ")")));
         }
-        return ok && unreachable.isEmpty() ? ExitCode.OK : ExitCode.NO;
+        return ok && unreachable.isEmpty() && objections.isEmpty() ? ExitCode.OK : ExitCode.NO;
     }
 
     private int one(AdminClient node, Output output) {
@@ -305,9 +319,12 @@ public final class StatusCommand extends ClientCommand {
     private static void printEachSide(List<Health> healths, Set<String> reached, Output output) {
         Set<String> covered = new HashSet<>();
         for (Health health : healths) {
-            if (!covered.contains(health.seenBy())) {
+            List<String> reporting = health.nodes().stream()
+                    .filter(NodeHealth::reporting)
+                    .map(NodeHealth::replica)
+                    .toList();
+            if (covered.addAll(reporting) || reporting.isEmpty()) {
                 print(health, reached, output);
-                health.nodes().stream().filter(NodeHealth::reporting).forEach(node -> covered.add(node.node()));
             }
         }
     }

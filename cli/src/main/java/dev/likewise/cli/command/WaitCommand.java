@@ -3,6 +3,7 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.DataCopy;
 import dev.likewise.cli.client.NodeResponse;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
@@ -27,8 +28,8 @@ import picocli.CommandLine.Option;
 /** {@code likewise cluster wait}. */
 @Command(
         name = "wait",
-        description = "Waits until all given nodes have equal digests for all shards. After --timeout"
-                + " (default: 30s) it shows the differences and exits with status 1.",
+        description = "Waits until all given nodes have joined the same cluster and have equal digests for all shards."
+                + " After --timeout (default: 30s) it shows the differences and exits with status 1.",
         footer = {
             "",
             "Examples:",
@@ -79,7 +80,8 @@ public final class WaitCommand extends ClientCommand {
      * @param shards how many shards the first node has
      * @param registers how many registers the first node has
      */
-    private record Comparison(List<String> nodes, int shards, long registers, List<Difference> differences) {
+    private record Comparison(
+            List<String> nodes, int shards, long registers, List<Difference> differences, List<String> objections) {
         /**
          * One value that is not the same on all nodes.
          *
@@ -111,11 +113,16 @@ public final class WaitCommand extends ClientCommand {
                             shards -> shards.get(shard).counterEntriesDigest());
                 }
             }
+            List<String> replicas = digests.stream().map(Digests::replica).toList();
+            List<DataCopy> copies = digests.stream()
+                    .map(node -> new DataCopy(node.clusterId(), node.joining()))
+                    .toList();
             return new Comparison(
-                    digests.stream().map(Digests::replica).toList(),
+                    replicas,
                     first.size(),
                     first.stream().mapToLong(ShardDigest::registers).sum(),
-                    differences);
+                    differences,
+                    DataCopy.objections(replicas, copies));
         }
 
         private static void compare(
@@ -131,7 +138,7 @@ public final class WaitCommand extends ClientCommand {
         }
 
         boolean isEqual() {
-            return differences.isEmpty();
+            return differences.isEmpty() && objections.isEmpty();
         }
 
         Map<String, Object> json(Duration waited) {
@@ -154,6 +161,9 @@ public final class WaitCommand extends ClientCommand {
             json.put("shards", shards);
             json.put("registers", registers);
             json.put("differences", all);
+            if (!objections.isEmpty()) {
+                json.put("reasons", objections);
+            }
             return json;
         }
 
@@ -174,7 +184,10 @@ public final class WaitCommand extends ClientCommand {
                 difference.values().forEach(value -> row.add(shortened(value)));
                 table.row(row);
             }
-            output.table(table);
+            if (!differences.isEmpty()) {
+                output.table(table);
+            }
+            objections.forEach(objection -> output.line(Text.printable(objection)));
             output.verdict(false, "not converged after " + seconds);
         }
 

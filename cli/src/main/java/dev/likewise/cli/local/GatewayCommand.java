@@ -89,7 +89,7 @@ public final class GatewayCommand extends BaseCommand {
     static Gateway start(GatewayConfig config, Optional<LocalRegions> console) {
         try {
             return console.isPresent() ? Gateway.start(config, console.get()) : Gateway.start(config);
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException e) {
             throw Failure.usage(e.getMessage(), e);
         }
     }

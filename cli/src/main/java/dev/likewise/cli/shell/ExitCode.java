@@ -13,6 +13,8 @@ public final class ExitCode {
     public static final int REFUSED = 4;
     /** A bug in this program. */
     public static final int BUG = 70;
+    /** A service cannot use a port, a file or a directory now, so its supervisor should start it again. */
+    public static final int TEMPORARY = 75;
 
     private ExitCode() {}
 }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.node.Node;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +61,7 @@ class NodeCommandTest {
         CommandRun run = CommandRun.of(
                 "node", "--cluster", "c", "--region", "us", "--name", "us-1", "--data", directory.toString());
 
-        assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.exitCode()).as("the volume may not be mounted yet").isEqualTo(ExitCode.TEMPORARY);
         assertThat(run.out()).isEmpty();
         assertThat(run.err()).contains("is empty").contains("--bootstrap").hasLineCount(1);
     }
@@ -129,6 +132,63 @@ class NodeCommandTest {
 
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
         assertThat(run.lines()).contains("admin=127.0.0.1:7080", "shards=4", "log-format=json");
+    }
+
+    @Test
+    @Slow
+    void busyPortOrLockedDirectoryEndsAServiceWithAStatusThatIsRestarted() throws IOException {
+        String node =
+                "node --cluster c --region us --name us-1 --bootstrap --admin 127.0.0.1:0 --gossip 127.0.0.1:0 --data ";
+        String first = node + directory.resolve("first") + " --http 127.0.0.1:0 --json";
+        Path file = Files.createFile(directory.resolve("file"));
+        try (RunningCommand running = new RunningCommand(first.split(" "))) {
+            String busy = running.json().text("http").replace("http://", "");
+
+            assertThat(List.of(
+                            first,
+                            node + directory.resolve("second") + " --http " + busy,
+                            node + file.resolve("data") + " --http 127.0.0.1:0",
+                            first + " --admin-token-file " + directory.resolve("not-mounted-yet"),
+                            "gateway --region us --cell-url a=http://127.0.0.1:1 --admin 127.0.0.1:0 --http " + busy,
+                            "archive --to " + directory.resolve("archive") + " --metrics " + busy,
+                            "archive --to " + file.resolve("archive")))
+                    .allSatisfy(
+                            line -> assertThat(CommandRun.of(line.split(" ")).exitCode())
+                                    .isEqualTo(ExitCode.TEMPORARY));
+        }
+        assertThat(List.of(first + " --shards 0", "gateway --region us", "archive --to x --metrics nonsense"))
+                .allSatisfy(line ->
+                        assertThat(CommandRun.of(line.split(" ")).exitCode()).isEqualTo(ExitCode.USAGE));
+    }
+
+    @Test
+    @Slow
+    void equalNodesDoNotAgreeIfTheyAreJoiningOrInDifferentClusters() {
+        assertNoAgreement("peer", "127.0.0.1:1", "joining");
+        assertNoAgreement("bootstrap", "true", "different clusters");
+    }
+
+    private void assertNoAgreement(String setting, String value, String reason) {
+        try (Node us = start("us", setting, value);
+                Node eu = start("eu", setting, value)) {
+            String urls = " --url " + NodeCommand.url(us.httpAddress()) + " --url " + NodeCommand.url(eu.httpAddress());
+            String admins =
+                    " --admin " + NodeCommand.url(us.adminAddress()) + " --admin " + NodeCommand.url(eu.adminAddress());
+            for (String line : List.of("compare p" + urls, "cluster wait --converged" + admins, "status" + admins)) {
+                CommandRun run = CommandRun.of(line.split(" "));
+
+                assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
+                assertThat(run.out()).contains(reason);
+            }
+        }
+    }
+
+    private Node start(String region, String setting, String value) {
+        return Node.start(NodeConfig.of("c", region, region + "-1", directory.resolve(region + setting))
+                .with("http", "127.0.0.1:0")
+                .with("admin", "127.0.0.1:0")
+                .with("gossip", "127.0.0.1:0")
+                .with(setting, value));
     }
 
     @Test

@@ -175,7 +175,11 @@ public interface NodeView extends ServerView {
     }
 
     /** The digests of all shards: the response of {@code /v1/admin/state}. */
-    record Digests(String replica, List<ShardDigest> shards) {}
+    record Digests(
+            String replica,
+            @Omit(when = "") String clusterId,
+            @Omit(when = "false") boolean joining,
+            List<ShardDigest> shards) {}
 
     String cluster();
 

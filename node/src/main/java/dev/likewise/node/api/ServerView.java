@@ -29,6 +29,11 @@ public interface ServerView {
      */
     boolean isJoining();
 
+    /** Returns the identity of the cluster's data; an empty string on a gateway, and on a node that has none yet. */
+    default String clusterId() {
+        return members().cluster().isNone() ? "" : members().cluster().toString();
+    }
+
     /** Returns the maximum age of a delayed tap, in milliseconds. */
     long tapAgeLimitMillis();
 

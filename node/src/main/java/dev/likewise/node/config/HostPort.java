@@ -2,6 +2,7 @@ package dev.likewise.node.config;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,7 +50,7 @@ public record HostPort(String host, int port) {
     InetSocketAddress resolve() {
         InetSocketAddress address = new InetSocketAddress(host, port);
         if (address.isUnresolved()) {
-            throw new IllegalArgumentException("unknown host");
+            throw new IllegalArgumentException("unknown host", new UnknownHostException(host));
         }
         return address;
     }

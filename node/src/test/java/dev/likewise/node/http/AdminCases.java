@@ -75,6 +75,9 @@ final class AdminCases {
                 getCase("/v1/admin/stats"),
                 getCase("/v1/admin/members"),
                 getCase("/v1/admin/state"),
+                getCase("/v1/admin/state")
+                        .named("digests during the initial sync")
+                        .after(NodeFixtures::joining),
                 getCase("/v1/admin/gateway")
                         .named("a gateway's WebSocket upgrade")
                         .with("Upgrade", "websocket")

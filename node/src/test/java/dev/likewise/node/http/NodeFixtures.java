@@ -3,6 +3,7 @@ package dev.likewise.node.http;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.Body;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
@@ -168,5 +169,10 @@ final class NodeFixtures {
         fault.setStackTrace(new StackTraceElement[0]);
         running.node.published = false;
         running.node.readFault = fault;
+    }
+
+    static void joining(RunningNode running) {
+        running.node.joining = true;
+        running.node.members = running.node.members.with(ClusterId.foundedBy(FakeNode.OTHER));
     }
 }

@@ -294,6 +294,7 @@ final class ReadCases {
                         .to("/v1/posts/p1/vector?user=u1")
                         .after(NodeFixtures::likedByThree),
                 vector.named("a vector of a post that nobody liked"),
+                vector.named("a vector during the initial sync").after(NodeFixtures::joining),
                 vector.named("a hidden vector").after(NodeFixtures::hidden),
                 vector.named("a vector for a user who hides counts")
                         .with("X-User-Id", "u1")

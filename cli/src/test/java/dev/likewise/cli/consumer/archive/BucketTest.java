@@ -42,7 +42,7 @@ class BucketTest {
                 environment,
                 ("archive --to s3://cold/likes --s3-region us-east-1 --s3-path-style --s3-endpoint " + endpoint)
                         .split(" "));
-        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.TEMPORARY);
         return run.err();
     }
 

@@ -45,7 +45,9 @@ final class InspectRoutes {
             @Omit Optional<Map<String, RegionCounts>> regions,
             @Omit(when = "0") int baseCount,
             Map<String, String> applied,
-            Map<String, Long> lagMillis) {}
+            Map<String, Long> lagMillis,
+            @Omit(when = "") String clusterId,
+            @Omit(when = "false") boolean joining) {}
 
     private record RegionCounts(long likes, long unlikes, long net, Map<ReplicaId, ReplicaCounts> replicas) {}
 
@@ -91,10 +93,20 @@ final class InspectRoutes {
     }
 
     private VectorView readVector(LikeReader reader, Subject post, String viewer, Map<String, Long> lagMillis) {
+        boolean joining = view.isJoining();
         Map<String, String> applied = view.applied(post, reader.reads());
         if (reader.isHidden(post.id(), viewer)) {
             return new VectorView(
-                    post.id(), true, Optional.empty(), Optional.empty(), Optional.empty(), 0, applied, lagMillis);
+                    post.id(),
+                    true,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    0,
+                    applied,
+                    lagMillis,
+                    view.clusterId(),
+                    joining);
         }
         PnVector entries = reader.counterEntries(post);
         return new VectorView(
@@ -105,7 +117,9 @@ final class InspectRoutes {
                 Optional.of(byRegion(entries)),
                 reader.register(RegisterKey.base(post.id())).weight(),
                 applied,
-                lagMillis);
+                lagMillis,
+                view.clusterId(),
+                joining);
     }
 
     private Map<String, RegionCounts> byRegion(PnVector entries) {

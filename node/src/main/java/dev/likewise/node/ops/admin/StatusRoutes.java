@@ -93,9 +93,7 @@ final class StatusRoutes {
                 HttpResponseStatus.OK,
                 new NodeStatus(
                         view.cluster(),
-                        view.members().cluster().isNone()
-                                ? ""
-                                : view.members().cluster().toString(),
+                        view.clusterId(),
                         cell.map().version() == 0 ? "" : cell.name(),
                         view.self().region(),
                         view.self().node(),
@@ -178,7 +176,8 @@ final class StatusRoutes {
                 () -> respond(
                         responder,
                         HttpResponseStatus.OK,
-                        new NodeView.Digests(view.self().toString(), view.digests())));
+                        new NodeView.Digests(
+                                view.self().toString(), view.clusterId(), view.isJoining(), view.digests())));
     }
 
     private record Readiness(boolean ready, List<String> reasons) {}

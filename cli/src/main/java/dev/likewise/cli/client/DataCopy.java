@@ -1,0 +1,46 @@
+package dev.likewise.cli.client;
+
+import dev.likewise.node.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The copy of the data from which a node has responded.
+ *
+ * @param clusterId empty for a gateway, and for a node that has not met its cluster
+ * @param joining whether the copy is incomplete
+ */
+public record DataCopy(String clusterId, boolean joining) {
+    public static DataCopy of(JsonObject json) {
+        return new DataCopy(json.optionalText("cluster_id").orElse(""), json.optionalFlag("joining"));
+    }
+
+    /**
+     * Returns why equal responses would not show that nodes have converged. For example, two empty nodes are equal, and
+     * so are a cluster and its restored backup.
+     *
+     * @param copies one for each node
+     */
+    public static List<String> objections(List<String> nodes, List<DataCopy> copies) {
+        List<String> objections = new ArrayList<>();
+        List<String> clusters = new ArrayList<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            if (copies.get(i).joining) {
+                objections.add(nodes.get(i) + " is still joining");
+            }
+            if (!copies.get(i).clusterId.isEmpty()) {
+                clusters.add(nodes.get(i) + " in " + copies.get(i).clusterId);
+            }
+        }
+        if (copies.stream()
+                        .map(DataCopy::clusterId)
+                        .filter(id -> !id.isEmpty())
+                        .distinct()
+                        .count()
+                > 1) {
+            objections.add("the nodes are in different clusters, which exchange no data (" + String.join(", ", clusters)
+                    + "): check their addresses, or see 'likewise cluster join --help'");
+        }
+        return objections;
+    }
+}

@@ -2991,7 +2991,7 @@ paths:
       description: >-
         Ends a conflict with another cluster, or with a diverged part of this one. The node quarantines its store, copies
         the other side's data and recovers its own writes. The response is 409 if it has met no complete node of that
-        side, or if joining would undo purged unlikes or erasures and `force` is not set.
+        side, or if joining can undo purged unlikes and `force` is not set.
       requestBody:
         required: true
         content:

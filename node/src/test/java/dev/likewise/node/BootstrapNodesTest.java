@@ -5,9 +5,9 @@ import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Faults.LinkFault;
-import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.disk.Trees;
 import dev.likewise.testkit.FreePorts;
@@ -19,7 +19,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 class BootstrapNodesTest {
     private static final int LIKES = 200;
     private static final LinkFault PARTITIONED = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
-    private static final LinkFault SLOW = new LinkFault(LinkFault.Direction.BOTH, false, 400, 0, 0, 0, 0);
 
     private final HttpClient client = HttpClient.newHttpClient();
 
@@ -109,7 +107,7 @@ class BootstrapNodesTest {
 
     /** The cluster does not know the node's name, but has its address as a peer. */
     @Test
-    void newPeerlessNodeServesNoEmptyCountOnceAPeerHasConnected() throws Exception {
+    void newPeerlessNodeJoinsAClusterThatDialsItOnlyOnRequest() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             String address = freeAddresses(1).get(0);
             NodeConfig peerless = cluster.config("us").with("bootstrap", "true").with("gossip", address);
@@ -119,18 +117,18 @@ class BootstrapNodesTest {
                     .toList());
             cluster.stop("eu");
             Node dialling = cluster.start(cluster.config("eu").with("peer", address));
-            // A delay holds the data back after the link is up. It needs a name, which a refused node provides.
-            Node refused = Node.start(peerless.with("cluster", "other"));
-            await().ignoreExceptions()
-                    .untilAsserted(() -> dialling.faults().orElseThrow().putLinkFault("us/us-1", SLOW));
-            refused.close();
-            Trees.remove(dir.resolve("us"));
 
             try (Node us = Node.start(peerless)) {
-                await().pollInterval(Duration.ofMillis(5))
-                        .until(() -> us.view().peers().stream().anyMatch(PeerStatus::isUp));
-                HttpResponse<String> served = await().pollInterval(Duration.ofMillis(5))
-                        .until(() -> read(us), response -> response.statusCode() != 503);
+                ClusterId existing = dialling.view().members().cluster();
+                await().untilAsserted(() -> assertThat(us.view().health().toString())
+                        .contains("LikewiseClusterConflict", "cluster join " + existing));
+                us.retirements()
+                        .join(existing, false, false)
+                        .toCompletableFuture()
+                        .get();
+                await().until(() -> us.view().members().cluster().equals(existing));
+                HttpResponse<String> served =
+                        await().ignoreExceptions().until(() -> read(us), response -> response.statusCode() != 503);
 
                 assertThat(served.body()).contains("\"count\":" + LIKES + ",");
                 assertThat(us.view().notReady()).isEmpty();

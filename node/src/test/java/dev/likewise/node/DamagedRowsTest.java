@@ -246,7 +246,7 @@ class DamagedRowsTest {
                 "eu",
                 shard -> {
                     Tampering.garbleRegister(dir.resolve("eu"), shard, BAD);
-                    new DataFiles(dir.resolve("eu")).write("rebootstrapping", List.of(old.toString(), "retired"));
+                    Tampering.retire(dir.resolve("eu"));
                     us.faults().orElseThrow().healLink("eu");
                 },
                 config -> config);

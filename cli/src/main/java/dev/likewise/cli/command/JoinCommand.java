@@ -33,7 +33,7 @@ public final class JoinCommand extends ClientCommand {
 
     @Option(
             names = "--force",
-            description = "Join even if that brings back likes or erased data that only this node's side has removed.")
+            description = "Join even if that can bring back likes that only this node's side has removed.")
     boolean force;
 
     @Mixin

@@ -114,9 +114,12 @@ final class AdminCases {
         ApiCase retire = ApiCase.of("a retirement", "POST", "/v1/admin/retire", "/v1/admin/retire")
                 .sendingJson("{\"replica\":\"eu/eu-1/0bb\"}");
         ApiCase join = ApiCase.of("a join", "POST", "/v1/admin/join", "/v1/admin/join")
-                .sendingJson("{\"cluster_id\":\"5f0c2a9e41d7b863\"}");
+                .sendingJson("{\"cluster_id\":\"5f0c2a9e41d7b863\",\"force\":true,\"dry_run\":true}");
         return List.of(
                 join.gives(202),
+                join.named("a join of an unknown cluster")
+                        .sendingJson("{\"cluster_id\":\"0000000000000000\"}")
+                        .refused(409, "conflict"),
                 join.named("a join during a shutdown")
                         .after(running -> running.retirements.failure = "the node is shutting down")
                         .refused(503, "not-writable"),

@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.CountingRule;
@@ -122,6 +123,7 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
     volatile RegionStatus region =
             new RegionStatus("region", List.of(new Region.SiblingStatus("us/us-2/0cc", true, true)));
     volatile MemberTable members = MemberTable.EMPTY
+            .with(ClusterId.foundedBy(SELF))
             .with(SELF, new ClusterMember(1, List.of("127.0.0.1:9080"), List.of("http://127.0.0.1:8080"), false))
             .with(OTHER, new ClusterMember(1, List.of("127.0.0.1:9081"), List.of("http://127.0.0.1:8081"), false));
 

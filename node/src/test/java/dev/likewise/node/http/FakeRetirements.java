@@ -2,7 +2,9 @@ package dev.likewise.node.http;
 
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Retirements;
+import dev.likewise.node.api.ServiceException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +28,9 @@ final class FakeRetirements implements Retirements {
 
     @Override
     public CompletableFuture<ReplicaId> join(ClusterId cluster, boolean force, boolean dryRun) {
+        if (cluster.isNone()) {
+            return CompletableFuture.failedFuture(new ServiceException(ErrorCode.CONFLICT, "no such cluster"));
+        }
         return failure == null
                 ? CompletableFuture.completedFuture(ReplicaId.parse("us/n1/a"))
                 : CompletableFuture.failedFuture(new IllegalStateException(failure));

@@ -261,7 +261,7 @@ public final class ClusterReader {
      */
     public Optional<String> awaitedBeforeExport(ClusterPosition position, Stability stability) {
         boolean isRolledBack = verifier.hasLostPosition(position) || verifier.hasLostMark(position.marks());
-        Optional<String> inTransit = isRolledBack ? Optional.empty() : inTransit(position);
+        Optional<String> inTransit = isRolledBack ? Optional.empty() : inTransit(position, stability);
         if (inTransit.isPresent()) {
             return inTransit;
         }
@@ -285,12 +285,15 @@ public final class ClusterReader {
     }
 
     /** Describes something in the position that has yet to arrive here, and will unless its origin is retired. */
-    private Optional<String> inTransit(ClusterPosition position) {
+    private Optional<String> inTransit(ClusterPosition position, Stability stability) {
         for (ReplicaId origin : known) {
             if (!members.isRetired(origin) && isAhead(position, origin)) {
                 return Optional.of("the writes of " + origin);
             }
-            if (position.isClosed(origin) && !origin.equals(self) && !retired.contains(origin)) {
+            // A retirement that no member knows was lost with a disk, or with one side of a conflict.
+            boolean mayBeRetired =
+                    members.isRetired(origin) || !stability.unreachable().isEmpty();
+            if (position.isClosed(origin) && !origin.equals(self) && !retired.contains(origin) && mayBeRetired) {
                 return Optional.of("the retirement of " + origin);
             }
         }

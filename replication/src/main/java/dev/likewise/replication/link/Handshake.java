@@ -79,7 +79,9 @@ final class Handshake {
                 RefusalFrame.Code.CLUSTER,
                 own.id().fullName() + " is in cluster " + own.cluster() + " but "
                         + peer.id().fullName() + " is in cluster " + peer.cluster()
-                        + "; correct --peer, or see 'likewise status' for how to merge them");
+                        + (own.isInAnotherCellThan(peer)
+                                ? ", and they are in different cells; correct --peer or --cell"
+                                : "; correct --peer, or see 'likewise status' for how to merge them"));
     }
 
     static Refused diverged(Party own, Party peer) {

@@ -69,6 +69,14 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
         return cluster().conflictsWith(other.cluster());
     }
 
+    boolean isInAnotherCellThan(Party other) {
+        return members.cell().isElsewhere(other.cell()) || other.members.cell().isElsewhere(cell());
+    }
+
+    private boolean isEmpty() {
+        return sum(PeerView::applied) == 0;
+    }
+
     private boolean sharesDataWith(Party other) {
         return !isStrangerTo(other)
                 || IntStream.range(0, shards.size())
@@ -116,7 +124,7 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
     boolean canDonateTo(Party other) {
         return isComplete()
                 && !isRetired()
-                && !members.cell().isElsewhere(other.cell())
+                && !isInAnotherCellThan(other)
                 && (isStrangerTo(other)
                         || other.members.cell().held().encloses(members.cell().held()));
     }
@@ -141,13 +149,16 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
                 && !isRestoredFrom(other)
                 && !other.isRestoredFrom(this)
                 && other.namesakesAt(dialedAddress, this)
-                        .anyMatch(member -> other.members.isActive(member) || sum(PeerView::applied) == 0);
+                        .anyMatch(member -> other.members.isActive(member) || isEmpty());
     }
 
     /** Whether to advise an operator that this side of a conflict joins the other. Never true of both sides. */
     boolean shouldJoin(Party other) {
         if (!other.canDonateTo(this) || !isComplete()) {
             return other.canDonateTo(this);
+        }
+        if (isStrangerTo(other) && isEmpty() != other.isEmpty()) {
+            return isEmpty();
         }
         if (isStrangerTo(other)) {
             return isRestoredFrom(other) != other.isRestoredFrom(this)

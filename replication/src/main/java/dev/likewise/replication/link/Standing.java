@@ -31,14 +31,16 @@ public record Standing(Obstacle obstacle, List<ReplicaId> awaited, List<Conflict
      * @param address the dialed address, or the remote address of an accepted connection
      * @param cluster the peer's cluster, which is this node's own if the two have diverged
      * @param dialed whether this node expects a member of its own cluster at the address
+     * @param mergeable false if the two are in different cells
      * @param shouldJoin whether this node is evidently the one that should give up its store
-     * @param undoesRemovals whether doing so can bring back likes and erased data that only this side has removed
+     * @param undoesRemovals whether doing so can bring back likes that only this side has removed
      */
     public record Conflict(
             ReplicaId peer,
             String address,
             ClusterId cluster,
             boolean dialed,
+            boolean mergeable,
             boolean shouldJoin,
             boolean undoesRemovals) {
         /** Whether a node of the given cluster may be missing writes, instead of merely being dialed by mistake. */

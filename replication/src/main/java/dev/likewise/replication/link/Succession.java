@@ -80,6 +80,7 @@ final class Succession {
                         met.address(),
                         met.peer().cluster(),
                         met.dialed(),
+                        !own.isInAnotherCellThan(met.peer()),
                         own.shouldJoin(met.peer()),
                         own.hasPurgedBeyond(met.peer())))
                 .toList();
@@ -96,11 +97,13 @@ final class Succession {
                         + " that has a complete copy of its cell's data. Check the id with 'likewise status', and give"
                         + " this node a running --peer in that cluster"));
         if (donor.undoesRemovals() && !force) {
-            throw new IllegalStateException(node + " has purged unlikes or erasures that "
-                    + donor.peer().fullName()
-                    + " of cluster " + cluster
-                    + " never received, so joining can undo them. Run 'likewise cluster join "
-                    + own.cluster() + "' on the other side instead, or add --force and repeat the erasures");
+            throw new IllegalStateException(
+                    node + " has purged unlikes that "
+                            + donor.peer().fullName()
+                            + " of cluster " + cluster
+                            + " never received, so joining can undo them. Run 'likewise cluster join "
+                            + own.cluster()
+                            + "' on the other side instead, or add --force to keep only those that are still in the change feed");
         }
         return donor.peer();
     }

@@ -169,9 +169,8 @@ public final class LostWrites {
             if (hasMoved.test(key) || isInconclusive(register, current, horizon)) {
                 LostWrite write = new LostWrite(key, register, Finding.INCONCLUSIVE);
                 // A removal has usually just been purged in the new store, or else it is found in the logs. A deleted
-                // comment must not depend on them, because its replies need it.
-                if (!write.isRemoval()
-                        || (write.present() && hasTrimmedLog(register.stamp().replica()))) {
+                // comment must not depend on them, because they may be trimmed or forked and its replies need it.
+                if (write.present()) {
                     lost.add(write);
                     inconclusiveOrigins.add(register.stamp().replica());
                 }
@@ -186,10 +185,6 @@ public final class LostWrites {
             lastRegister = Optional.of(key);
         }
         return lost;
-    }
-
-    private boolean hasTrimmedLog(ReplicaId origin) {
-        return unverified.stream().anyMatch(range -> range.origin().equals(origin));
     }
 
     /** A comment's tombstone wins by rank, so it may be older than an edit, but not than the comment itself. */

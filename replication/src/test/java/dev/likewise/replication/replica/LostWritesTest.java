@@ -349,7 +349,7 @@ class LostWritesTest {
 
         old.draft().trim(old.id, 1).commit();
 
-        assertThat(findings(lost())).containsExactly("c UNREPLICATED");
+        assertThat(findings(lost())).containsExactly("c INCONCLUSIVE", "c UNREPLICATED");
     }
 
     @Test

@@ -400,6 +400,7 @@ final class DisasterInvariants implements World.Checker {
             ShardReader store = node.store().shard(world.shardOf(key));
             LwwRegister held = store.registers(List.of(key)).get(0).register();
             boolean explained = hasSameValue(held, winner)
+                    || (!winner.result().register().present() && isRedatedDeletion(key, held))
                     || (!held.present()
                             && !ExpectedShard.beats(
                                     winner.result().register(), excused.getOrDefault(key, LwwRegister.NEVER)))
@@ -415,6 +416,13 @@ final class DisasterInvariants implements World.Checker {
                         invariant, key + " is " + EventTrace.register(held) + ", last tap: " + winner);
             }
         });
+    }
+
+    /** Recovery cannot tell whether a deleted comment was purged, and keeps its placeholder, which has no text (ADR 0046). */
+    private boolean isRedatedDeletion(RegisterKey key, LwwRegister held) {
+        return held.body().isFinal()
+                && held.stamp()
+                        .equals(excused.getOrDefault(key, LwwRegister.NEVER).stamp());
     }
 
     /** Ignores the stamp and the credits, because recovery changes them. */

@@ -42,6 +42,7 @@ final class ErasureInvariants {
     /** For each machine, the members that it knew during its last pass. */
     private final Map<SimNode, MemberTable> membersAtPass = new HashMap<>();
 
+    private final Map<Erasure, MemberTable> membersAtCompletion = new HashMap<>();
     private final Set<RegisterKey> removedByErasers = new HashSet<>();
     private final Set<RegisterKey> recovered = new HashSet<>();
 
@@ -112,6 +113,7 @@ final class ErasureInvariants {
         world.trace.log(worker.index, () -> "completes the erasure of " + erasure.id());
         world.counters.increment(Counter.ERASURES);
         completed.add(erasure);
+        membersAtCompletion.put(erasure, worker.process().members());
         for (SimNode node : world.nodes) {
             if (!node.isAbsent() && !disasters.isSuspect(node)) {
                 requireNoData("when an erasure completes, no member has data of its id", node, erasure);
@@ -155,13 +157,20 @@ final class ErasureInvariants {
                         key.subject().relation() == Relation.REPORTED_TEXT && erasure.kind() == ErasureKind.USER
                                 ? Comment.timeIn(key.subject().id())
                                 : held.stamp().time();
-                boolean isNew = recovered.contains(key) && time.compareTo(provenAt) > 0;
+                boolean isNew =
+                        (recovered.contains(key) || isFromOtherSide(erasure, held)) && time.compareTo(provenAt) > 0;
                 if (held.present() && isDataOf(erasure, key, held) && !isNew && !isOrphan(erasure, key)) {
                     throw new InvariantViolation(
                             invariant, node, world.shardOf(key), erasure.id() + ": " + describe(key, held));
                 }
             });
         }
+    }
+
+    /** Whether a write is of a replica that the erasure did not wait for, and whose side of a conflict has been kept. */
+    private boolean isFromOtherSide(Erasure erasure, LwwRegister write) {
+        MemberTable members = membersAtCompletion.get(erasure);
+        return !members.isActive(write.stamp().replica()) && world.dismissed.containsAll(members.active());
     }
 
     private boolean isDataOf(Erasure erasure, RegisterKey key, LwwRegister register) {

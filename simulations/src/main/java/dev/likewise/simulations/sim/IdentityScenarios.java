@@ -130,11 +130,16 @@ final class IdentityScenarios {
 
     private static void mutualRetirement(Cluster cluster) {
         likeEverywhere(cluster, "stays", "x0", "x1");
+        new FeatureWorkload(cluster.world).like(cluster.world.node(1), "other", ErasureScenarios.USER.id());
         cluster.isolate(0);
         for (int node : List.of(0, 1)) {
             cluster.retire(node, cluster.world.node(1 - node).id);
             unlikeAndPurge(cluster, node, "x" + node);
         }
+        // Node 0 has never had the like that it erases, and is the one that joins.
+        cluster.world.node(0).process().eraser.request(ErasureScenarios.USER);
+        cluster.await(
+                "the erasure completes", LIMIT_MILLIS, () -> cluster.world.erasures.isCompleted(ErasureScenarios.USER));
         List.of(0, 1).forEach(node -> cluster.like(node, "new" + node));
         cluster.converge();
         cluster.requireCounts(3);

@@ -266,6 +266,7 @@ final class RestoreScenarios {
                 "the siblings start",
                 LIMIT_MILLIS,
                 () -> !world.node(0).process().isJoining());
+        world.intended.add(world.node(0).cluster());
         cluster.like(0, "stays");
         raiseHorizon(cluster, 0);
         cluster.converge();

@@ -299,6 +299,7 @@ final class SimNode {
         provisionWith(backup.store().copy(), backup.id());
         begin(store, id, StartMode.INITIALIZED);
         store.saveMembers(world.mutation.restoredMembers(store.members(), id));
+        world.intended.add(cluster());
     }
 
     boolean isStranger() {
@@ -307,10 +308,7 @@ final class SimNode {
 
     /** Whether the node is in a cluster that was bootstrapped after the first one, without any of its data. */
     boolean isInAccidentalCluster() {
-        return !cluster().isNone()
-                && store.members().asMap().keySet().stream()
-                        .allMatch(member -> member.incarnation().contains("x"))
-                && !cluster().equals(ClusterId.foundedBy(world.plan.regions().idOf(0)));
+        return !cluster().isNone() && !world.intended.contains(cluster());
     }
 
     ClusterId cluster() {

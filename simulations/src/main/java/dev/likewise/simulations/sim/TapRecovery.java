@@ -22,6 +22,9 @@ final class TapRecovery {
     private int inFlight;
     private boolean failed;
 
+    /** Whether the first writes of the current store are durable. */
+    private boolean isPrepared;
+
     TapRecovery(World world, SimProcess process) {
         this.world = world;
         this.process = process;
@@ -39,9 +42,13 @@ final class TapRecovery {
     private void begin(SimNode.DiskImage quarantined) {
         failed = false;
         List<Input.LocalWrite> taps = new ArrayList<>();
-        Function<LostWrites.LostWrite, Optional<LostWrites.LostWrite>> withoutErased =
-                new ErasureRecoveryFilter(process.reads(), quarantined.store()).forNextBatch();
-        for (int shard = 0; shard < quarantined.store().shards(); shard++) {
+        ErasureRecoveryFilter screen = new ErasureRecoveryFilter(process.reads(), quarantined.store());
+        if (!isPrepared) {
+            screen.firstWrites(node.store()).forEach(write -> taps.add(new Input.LocalWrite(write)));
+            isPrepared = taps.isEmpty();
+        }
+        Function<LostWrites.LostWrite, Optional<LostWrites.LostWrite>> withoutErased = screen.forNextBatch();
+        for (int shard = 0; isPrepared && shard < quarantined.store().shards(); shard++) {
             LostWrites lost = lostTaps(quarantined, shard);
             for (Optional<List<LostWrites.LostWrite>> some = lost.next(); some.isPresent(); some = lost.next()) {
                 for (LostWrites.LostWrite tap : some.get()) {
@@ -54,7 +61,7 @@ final class TapRecovery {
         inFlight = taps.size();
         taps.forEach(process::deliver);
         if (taps.isEmpty()) {
-            node.quarantinedStores().removeFirst();
+            advance();
         }
     }
 
@@ -101,7 +108,14 @@ final class TapRecovery {
     private void ended() {
         inFlight--;
         if (inFlight == 0 && !failed) {
+            advance();
+        }
+    }
+
+    private void advance() {
+        if (isPrepared) {
             node.quarantinedStores().removeFirst();
         }
+        isPrepared = !isPrepared;
     }
 }

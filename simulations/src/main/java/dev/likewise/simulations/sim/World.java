@@ -65,6 +65,9 @@ final class World {
     /** The replicas of which a second disk has been in use: an older one, or a copy. */
     final Set<ReplicaId> duplicated = new HashSet<>();
 
+    /** The clusters that the operator has started on purpose. */
+    final Set<ClusterId> intended = new HashSet<>();
+
     /** The replicas that another node, or an operator, has told to give up. */
     final Set<ReplicaId> dismissed = new HashSet<>();
 
@@ -107,6 +110,7 @@ final class World {
         }
         // Nodes that start at once stand for a cluster that was bootstrapped before the schedule.
         MemberTable founded = MemberTable.EMPTY.with(ClusterId.foundedBy(node(0).id));
+        intended.add(founded.cluster());
         nodes.stream()
                 .filter(node -> !node.isJoining())
                 .forEach(node -> node.store().saveMembers(founded));

@@ -2,6 +2,7 @@ package dev.likewise.node.feature.erasure;
 
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
@@ -11,19 +12,77 @@ import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.node.runtime.disk.WriteRecovery;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.store.NodeStore;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardReader.PresentElement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Filters erased users and posts out of the writes that are recovered from a quarantined store.
+ * Filters erased users and posts out of the writes that are recovered from a quarantined store, and repeats the
+ * erasures that only that store has completed.
  *
  * @param reads the current store
  * @param quarantined the quarantined store
  */
 public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implements WriteRecovery.Screen {
+    private static final int PAGE = 1_000;
+
     @Override
     public Function<LostWrites.LostWrite, Optional<LostWrites.LostWrite>> forNextBatch() {
         return Erasure.anyRequested(reads) ? this::withoutErased : Optional::of;
+    }
+
+    /**
+     * Reopens each erasure that was completed without the cluster, if the cluster still has data that it covers. Only the
+     * proof remains of it, so this searches the whole store for the id.
+     */
+    @Override
+    public List<LostWrites.LostWrite> firstWrites(NodeStore current) {
+        Map<String, LwwRegister> proofs = missingProofs();
+        List<LostWrites.LostWrite> requests = new ArrayList<>();
+        for (int shard = 0; shard < current.shards() && !proofs.isEmpty(); shard++) {
+            readable(current, shard).forEachRegister((key, stored) -> {
+                LwwRegister held = stored.register();
+                for (Erasure erasure : held.present() ? Erasure.namedBy(key, held) : List.<Erasure>of()) {
+                    LwwRegister proof = proofs.get(erasure.proof());
+                    if (proof != null && held.since().compareTo(proof.stamp().time()) <= 0) {
+                        proofs.remove(erasure.proof());
+                        requests.add(new LostWrites.LostWrite(erasure.requestKey(), proof, LostWrites.Finding.NEWER));
+                    }
+                }
+            });
+        }
+        return requests;
+    }
+
+    private Map<String, LwwRegister> missingProofs() {
+        Map<String, LwwRegister> missing = new HashMap<>();
+        for (int shard = 0; shard < quarantined.shards(); shard++) {
+            List<PresentElement> page;
+            String after = "";
+            do {
+                page = readable(quarantined, shard).presentElements(Erasure.PROOFS, after, PAGE);
+                for (PresentElement proof : page) {
+                    after = proof.element();
+                    LwwRegister held = reads.registers(List.of(Erasure.proofKey(after)))
+                            .get(0)
+                            .register();
+                    if (proof.register().stamp().time().compareTo(held.stamp().time()) > 0) {
+                        missing.put(after, proof.register());
+                    }
+                }
+            } while (page.size() == PAGE);
+        }
+        return missing;
+    }
+
+    /** The stores report their unreadable rows themselves. */
+    private static ShardReader readable(NodeStore store, int shard) {
+        return store.shard(shard).skipping(row -> {});
     }
 
     /** Returns the write without erased users, or empty if none of it may be recovered. */

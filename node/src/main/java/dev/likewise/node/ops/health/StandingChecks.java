@@ -50,8 +50,10 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
                         + " have each gone on without the other."
                 : "This node is in cluster " + cluster + ", and has met " + peers + " of cluster " + other
                         + ". If they are meant to be separate, remove the --peer that connects them.";
-        String detail = cause + " To merge the other side into this one, run 'likewise cluster join " + cluster
-                + "' on each of its nodes.";
+        String detail = all.stream().noneMatch(Conflict::mergeable)
+                ? cause
+                : cause + " To merge the other side into this one, run 'likewise cluster join " + cluster
+                        + "' on each of its nodes.";
         List<Step> steps = all.stream()
                 .filter(Conflict::shouldJoin)
                 .min(Comparator.comparing(Conflict::undoesRemovals))
@@ -64,7 +66,7 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
     }
 
     private Step joinStep(Conflict conflict) {
-        String caveat = conflict.undoesRemovals() ? " (afterward, repeat this side's recent erasures)" : "";
+        String caveat = conflict.undoesRemovals() ? " (unlikes that have left its change feed are lost)" : "";
         return machine.likewise(
                 "only if its data belongs on the side of " + conflict.peer().fullName() + ", move it there" + caveat
                         + ":",

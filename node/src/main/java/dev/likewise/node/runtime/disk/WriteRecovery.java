@@ -56,6 +56,9 @@ public final class WriteRecovery implements AutoCloseable {
     public interface Screen {
         /** Returns a function that maps a write to its restorable form, or to empty. Both may read the disk. */
         Function<LostWrites.LostWrite, Optional<LostWrites.LostWrite>> forNextBatch();
+
+        /** Returns the writes that must be durable before any other is recovered. May read both stores in full. */
+        List<LostWrites.LostWrite> firstWrites(NodeStore current);
     }
 
     /** A recovery that needs an operator, with the file of any writes that the operator can import. */
@@ -148,21 +151,30 @@ public final class WriteRecovery implements AutoCloseable {
         try (RocksNodeStore old = home.openQuarantined(name);
                 WriteRecoveryReport report = WriteRecoveryReport.open(
                         home.files().quarantineDir(name), old.identity().replica(), engine.self())) {
+            Batch first = new Batch(report);
+            for (LostWrites.LostWrite write : screens.apply(old).firstWrites(engine.store())) {
+                requireStored(first.resubmit(write, Optional.empty()));
+            }
+            requireStored(first.await());
             for (int shard = 0; shard < old.shards(); shard++) {
                 LostWrites unsent = new LostWrites(
                         old.shard(shard).skipping(report::unreadable),
                         engine.store().shard(shard),
                         key -> engine.members().cell().hasMoved(key));
-                if (!resubmitAll(unsent, old, report)) {
-                    throw new StoreException(
-                            "the recovered writes or their report could not be stored: "
-                                    + engine.writes().refusal().orElse("check the disk"),
-                            null);
-                }
+                requireStored(resubmitAll(unsent, old, report));
                 report.unverified(shard, unsent.unverified());
             }
             LOG.warn("recovered writes from {}: {}", home.files().quarantineDir(name), report.finish());
             home.files().markRecovered(name);
+        }
+    }
+
+    private void requireStored(boolean stored) {
+        if (!stored) {
+            throw new StoreException(
+                    "the recovered writes or their report could not be stored: "
+                            + engine.writes().refusal().orElse("check the disk"),
+                    null);
         }
     }
 

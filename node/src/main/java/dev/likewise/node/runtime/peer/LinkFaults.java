@@ -52,6 +52,8 @@ public final class LinkFaults {
      * @throws IllegalArgumentException if it names no peer, or peers of several regions
      */
     public void put(String peer, LinkFault fault) {
+        // A partition must remain healable after the node behind it has been retired.
+        active.keySet().forEach(directory::addNode);
         List<String> nodes = directory.resolve(peer);
         synchronized (this) {
             Map<String, PeerFault> next = new HashMap<>(active);

@@ -50,7 +50,11 @@ class PermissionsTest {
             assertPrivate(dir.resolve("backup"));
 
             Trees.remove(data);
-            new Restore(dir.resolve("backup"), data, Optional.empty()).run();
+            new Restore(
+                            dir.resolve("backup"),
+                            data,
+                            Optional.of(us.view().members().cluster()))
+                    .run();
             assertPrivate(data);
 
             cluster.start(cluster.config("us"));

@@ -11,6 +11,7 @@ import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.runtime.store.Tampering;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -176,10 +177,10 @@ class RebootstrapTest {
             likes(us, 0, 100);
             ReplicaId old = us.view().self();
             cluster.stop("us");
-            new DataFiles(dir.resolve("us")).write("rebootstrapping", List.of(old.toString(), "restored"));
+            Tampering.retire(dir.resolve("us"));
             Node again = cluster.start(cluster.config("us"));
 
-            assertThat(again.view().self()).isNotEqualTo(old);
+            awaitNewIncarnation(again, old);
             assertThat(again.view().members().isRetired(old)).isTrue();
             awaitTotals(100, again);
             likes(again, 50, 120);
@@ -225,7 +226,7 @@ class RebootstrapTest {
             NodeConfig config = cluster.config("eu")
                     .with("peer", "127.0.0.1:" + us.gossipAddress().getPort());
             eu.close();
-            new DataFiles(dir.resolve("eu")).write("rebootstrapping", List.of(old.toString(), "in doubt"));
+            Tampering.retire(dir.resolve("eu"));
             Path quarantined = Files.createDirectories(
                     dir.resolve("eu").resolve("quarantined").resolve(old.incarnation()));
             Path full = Files.createSymbolicLink(quarantined.resolve("report.jsonl.new"), Path.of("/dev/full"));

@@ -7,6 +7,7 @@ import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.CounterWrite;
@@ -144,6 +145,13 @@ public final class Tampering implements AutoCloseable {
             database.sync();
         } catch (IOException e) {
             throw new AssertionError(e);
+        }
+    }
+
+    /** Marks the replica of a stopped node as retired in its own store. */
+    public static void retire(Path data) {
+        try (RocksNodeStore store = RocksNodeStore.open(data, StoreSettings.DEFAULT)) {
+            store.saveMembers(store.members().withRetired(store.identity().replica()));
         }
     }
 }

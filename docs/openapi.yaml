@@ -470,6 +470,8 @@ paths:
           $ref: "#/components/responses/Unauthorized"
         "403":
           $ref: "#/components/responses/Forbidden"
+        "409":
+          $ref: "#/components/responses/WrongCluster"
         "410":
           $ref: "#/components/responses/ChangesGone"
         "421":
@@ -507,6 +509,8 @@ paths:
           $ref: "#/components/responses/Unauthorized"
         "403":
           $ref: "#/components/responses/Forbidden"
+        "409":
+          $ref: "#/components/responses/WrongCluster"
         "410":
           $ref: "#/components/responses/ChangesGone"
         "429":
@@ -589,6 +593,7 @@ paths:
           description: >-
             Your last cursor for `/v1/changes`. A node that lacks changes before it responds with 503, because its
             export would be older than your data. If their origin is retired, it does so until no member can have them.
+            A node of another cluster responds with 409.
           schema:
             type: string
         - name: unsynced
@@ -617,6 +622,8 @@ paths:
           $ref: "#/components/responses/Unauthorized"
         "403":
           $ref: "#/components/responses/Forbidden"
+        "409":
+          $ref: "#/components/responses/WrongCluster"
         "410":
           $ref: "#/components/responses/ChangesGone"
         "421":
@@ -654,6 +661,8 @@ paths:
           $ref: "#/components/responses/Unauthorized"
         "403":
           $ref: "#/components/responses/Forbidden"
+        "409":
+          $ref: "#/components/responses/WrongCluster"
         "410":
           $ref: "#/components/responses/ChangesGone"
         "429":
@@ -3960,12 +3969,6 @@ components:
           description: The cursor for the next request.
           schema:
             type: string
-        Likewise-Replicas:
-          description: >-
-            A comma-separated hash of each replica that the cluster has ever had. Two clusters with the same name have
-            none in common.
-          schema:
-            type: string
         Likewise-More:
           required: true
           description: Whether more pages follow.
@@ -3980,6 +3983,13 @@ components:
             contentMediaType: application/x-ndjson
             contentSchema:
               $ref: "#/components/schemas/Change"
+    WrongCluster:
+      description: >-
+        `wrong-cluster`: another cluster has issued the cursor. Keep your data, and try another node or wait.
+      content:
+        application/problem+json:
+          schema:
+            $ref: "#/components/schemas/Problem"
     ChangesGone:
       description: >-
         `events-gone`: this node cannot resume from the cursor. Try another node, or start again with an export.
@@ -5595,6 +5605,7 @@ components:
             - /problems/split-refused
             - /problems/backup-running
             - /problems/backup-refused
+            - /problems/wrong-cluster
             - /problems/events-gone
             - /problems/content-too-large
             - /problems/uri-too-long

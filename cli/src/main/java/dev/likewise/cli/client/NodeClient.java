@@ -333,7 +333,6 @@ public final class NodeClient implements AutoCloseable {
      * @param more whether the next page is available now
      * @param isBehind whether the node is missing changes that precede the cursor
      * @param missingCells the cells whose changes a gateway could not read; empty if there are none
-     * @param replicas only in an export: a hash of each replica that the cluster ever had
      * @param unreadableRows only in an export: the number of rows that the node omitted from this page
      */
     public record ChangesResponse(
@@ -342,7 +341,6 @@ public final class NodeClient implements AutoCloseable {
             boolean more,
             boolean isBehind,
             String missingCells,
-            List<String> replicas,
             long unreadableRows) {
         private static ChangesResponse of(RawResponse response) {
             return new ChangesResponse(
@@ -351,9 +349,6 @@ public final class NodeClient implements AutoCloseable {
                     hasMore(response),
                     response.header("Likewise-Behind-Cursor").isPresent(),
                     response.header("Likewise-Missing-Cells").orElse(""),
-                    response.header("Likewise-Replicas")
-                            .map(all -> List.of(all.split(",")))
-                            .orElse(List.of()),
                     NodeClient.unreadableRows(response));
         }
     }

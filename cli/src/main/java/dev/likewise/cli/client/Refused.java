@@ -22,11 +22,13 @@ public final class Refused extends Failure {
 
     private final int status;
     private final long retryAfterSeconds;
+    private final boolean isWrongCluster;
 
-    private Refused(String message, int status, long retryAfterSeconds) {
+    private Refused(String message, RawResponse response) {
         super(ExitCode.REFUSED, message);
-        this.status = status;
-        this.retryAfterSeconds = retryAfterSeconds;
+        this.status = response.status();
+        this.retryAfterSeconds = retryAfter(response);
+        this.isWrongCluster = namesWrongCluster(response);
     }
 
     /** @param option the command line option for the URL */
@@ -36,15 +38,28 @@ public final class Refused extends Failure {
         // Suggest no other port or token if a comment is missing or belongs to another user.
         boolean plain = (status == 404 && !NO_ROUTE.contains(problem))
                 || (status == 403 && !isText(response) && !problem.contains("scope"));
-        String message = plain
+        String message = plain || namesWrongCluster(response)
                 ? url + ": " + problem
                 : url + " " + statusPhrase(status) + " (" + status + ": " + problem + "): "
                         + remedy(response, url, option);
-        return new Refused(message, status, retryAfter(response));
+        return new Refused(message, response);
     }
 
     public int status() {
         return status;
+    }
+
+    /** Whether a node has refused a cursor because another cluster issued it. */
+    public static boolean isWrongCluster(Failure failure) {
+        return failure instanceof Refused refused && refused.isWrongCluster;
+    }
+
+    private static boolean namesWrongCluster(RawResponse response) {
+        try {
+            return JsonObject.read(response.body()).text("type").equals("/problems/wrong-cluster");
+        } catch (JsonException e) {
+            return false;
+        }
     }
 
     @Override

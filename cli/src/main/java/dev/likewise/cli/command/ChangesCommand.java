@@ -6,6 +6,7 @@ import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.client.CallerIdentity;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.NodeClient.FeedPage;
+import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -33,7 +34,8 @@ import picocli.CommandLine.Option;
             "",
             "--follow waits for a node that restarts, and neither misses nor repeats changes. If the node no longer has"
                     + " the changes after the cursor, the command exits with status 4: ask another node, or start again"
-                    + " with 'likewise export'.",
+                    + " with 'likewise export'. If another cluster takes the node's place, --follow waits until the"
+                    + " cursor's cluster is back.",
             "",
             "Examples:",
             "  likewise changes",
@@ -72,6 +74,7 @@ public final class ChangesCommand extends ClientCommand {
     TokenOption identity;
 
     private boolean isUnavailable;
+    private boolean isWrongCluster;
 
     public ChangesCommand(Shell shell) {
         super(shell);
@@ -115,10 +118,11 @@ public final class ChangesCommand extends ClientCommand {
             }
             return next;
         } catch (Failure e) {
-            if (!follow || !e.isTemporary()) {
+            if (!follow || !(e.isTemporary() || Refused.isWrongCluster(e))) {
                 throw e;
             }
-            if (!isUnavailable) {
+            if (!isUnavailable || isWrongCluster != Refused.isWrongCluster(e)) {
+                isWrongCluster = Refused.isWrongCluster(e);
                 isUnavailable = true;
                 output.note(e.getMessage() + "; trying again");
             }

@@ -15,6 +15,12 @@ public interface FeedConsumer {
     /** Returns the last cursor that the consumer received; empty initially and while an export is in progress. */
     Optional<String> cursor();
 
+    /**
+     * Like {@link #cursor}, but retained during an export, even across restarts. It ties the consumer to its cluster,
+     * and keeps the export from being older than the consumer's state.
+     */
+    Optional<String> notBefore();
+
     /** @param changes may be empty, if only the cursor has moved */
     void changes(List<Change> changes, String cursor);
 

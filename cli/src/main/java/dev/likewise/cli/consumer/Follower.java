@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -22,6 +24,7 @@ import org.slf4j.LoggerFactory;
  * Reads a cluster's change feed and passes it to a consumer, staying with one node for as long as it responds. If the
  * consumer has no cursor, or no node can resume from it, the follower reads an export. That export must come from a
  * node that has everything the consumer has read; otherwise the consumer would retract likes until that node caught up.
+ * Nodes of other clusters refuse the cursor, and are skipped like nodes that are down.
  */
 public final class Follower {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
@@ -29,7 +32,6 @@ public final class Follower {
     /** After a 410, how long to wait for a node that is down. It may be able to resume, which avoids an export. */
     private static final Duration RETURN_WAIT = Duration.ofMinutes(1);
 
-    private static final int BAD_REQUEST = 400;
     private static final int GONE = 410;
 
     private final List<NodeClient> nodes;
@@ -44,9 +46,8 @@ public final class Follower {
     /** The number of consecutive nodes whose exports omitted unreadable rows. */
     private int incompleteExports;
 
-    private List<String> replicas = List.of();
-    /** The latest cursor of the change feed. The consumer discards its own copy when an export begins. */
-    private Optional<String> lastCursor = Optional.empty();
+    /** The refusals by other clusters since the last page, each of which is logged once. */
+    private final Set<String> wrongClusters = ConcurrentHashMap.newKeySet();
 
     private String missingCells = "";
     private boolean hasRead;
@@ -59,7 +60,7 @@ public final class Follower {
     private volatile long caughtUpNanos;
 
     /**
-     * @param nodes at least one, all of the same cluster, in order of preference
+     * @param nodes at least one, in order of preference
      * @param who is called for each request, so that a token can be replaced while the follower runs
      */
     public Follower(List<NodeClient> nodes, Supplier<CallerIdentity> who, Time time, MeterRegistry meters) {
@@ -79,6 +80,9 @@ public final class Follower {
         Gauge.builder("likewise.consumer.exporting", () -> exporting ? 1 : 0)
                 .description("1 while the consumer reads an export")
                 .register(meters);
+        Gauge.builder("likewise.consumer.wrong.cluster", () -> wrongClusters.isEmpty() ? 0 : 1)
+                .description("1 if another cluster has refused the cursor since the last page")
+                .register(meters);
         Gauge.builder("likewise.consumer.lag.seconds", () -> running ? (time.nanos() - caughtUpNanos) / 1e9 : 0)
                 .description("Time since the consumer was last caught up with its node; 0 while it is not running")
                 .register(meters);
@@ -92,6 +96,7 @@ public final class Follower {
      */
     public void run(FeedConsumer consumer) {
         running = true;
+        isNodeUpToDate = false;
         try {
             while (!isStopped()) {
                 Optional<String> cursor = consumer.cursor();
@@ -113,14 +118,9 @@ public final class Follower {
         return stopped || Thread.currentThread().isInterrupted();
     }
 
-    /** Returns whether the last page's node had everything the consumer has read. If not, its export would be stale. */
+    /** Returns whether the current node accepts the consumer's cursor, and has everything that it has read. */
     public boolean isNodeUpToDate() {
         return isNodeUpToDate;
-    }
-
-    /** Returns a hash of every replica that the cluster of the last export ever had. Different clusters share none. */
-    public List<String> replicas() {
-        return replicas;
     }
 
     /**
@@ -133,14 +133,12 @@ public final class Follower {
 
     /** Reads one page. Returns false if the consumer needs an export. */
     private boolean follow(FeedConsumer consumer, String cursor) {
-        lastCursor = Optional.of(cursor);
         Optional<ChangesResponse> read =
                 request(consumer, node -> node.changes(identity.get(), cursor, consumer.wantsEverything()));
         if (read.isEmpty()) {
             return isStopped();
         }
         ChangesResponse page = read.get();
-        lastCursor = Optional.of(page.cursor());
         isNodeUpToDate = !page.isBehind();
         if (!page.cursor().equals(cursor)) {
             consumer.changes(page.changes(), page.cursor());
@@ -172,16 +170,16 @@ public final class Follower {
     private void export(FeedConsumer consumer) {
         exporting = true;
         try {
-            Optional<ChangesResponse> read = lastCursor.isEmpty()
+            Optional<String> notBefore = consumer.notBefore();
+            Optional<ChangesResponse> read = notBefore.isEmpty()
                     ? exportPage(consumer, Optional.empty())
                     : request(
                             consumer,
-                            node -> node.exportNotBefore(identity.get(), lastCursor.get(), consumer.wantsEverything()));
+                            node -> node.exportNotBefore(identity.get(), notBefore.get(), consumer.wantsEverything()));
             // Not earlier, because a consumer must keep its cursor while no node can export.
             if (read.isPresent()) {
                 LOG.info("Reading an export from {}", nodes.get(current).url());
                 exports.increment();
-                replicas = read.get().replicas();
                 consumer.exportBegins();
             }
             while (read.isPresent()) {
@@ -241,6 +239,12 @@ public final class Follower {
                     if (e instanceof Refused refused && refused.status() == GONE) {
                         gone = e;
                     }
+                    if (Refused.isWrongCluster(e) && wrongClusters.add(e.getMessage())) {
+                        LOG.error(
+                                "{}. To switch, restart this command with a new, empty location (--to for archive,"
+                                        + " --data for notify). Until then it reads only its own cluster",
+                                e.getMessage());
+                    }
                     failure = failure == null || !e.isTemporary() ? e : failure;
                     isTemporary |= e.isTemporary();
                 }
@@ -252,7 +256,7 @@ public final class Follower {
                     return Optional.empty();
                 }
             }
-            failed(failure, isTemporary);
+            failed(failure, isTemporary || !wrongClusters.isEmpty());
             idle(consumer);
         }
         return Optional.empty();
@@ -264,21 +268,17 @@ public final class Follower {
         }
         isFailing = false;
         hasRead = true;
+        wrongClusters.clear();
     }
 
     /** At startup a rejection is a usage error. Later it indicates an expired token, which an operator will replace. */
     private void failed(Failure failure, boolean isTemporary) {
         if (!hasRead && !isTemporary) {
-            if (lastCursor.isPresent() && failure instanceof Refused refused && refused.status() == BAD_REQUEST) {
-                throw Failure.refused(
-                        "the node rejects this consumer's stored cursor, which probably belongs to another"
-                                + " cluster: check --url, or use a new location for the consumer. "
-                                + failure.getMessage());
-            }
             throw failure;
         }
         failures.increment();
-        if (!isFailing) {
+        isNodeUpToDate = false;
+        if (!isFailing && !Refused.isWrongCluster(failure)) {
             LOG.warn("No node is responding; retrying: {}", failure.getMessage());
         }
         isFailing = true;

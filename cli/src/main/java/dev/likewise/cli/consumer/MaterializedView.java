@@ -74,6 +74,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
     private static final byte OWN = 'o';
 
     private static final byte[] CURSOR = {'k'};
+    private static final byte[] CURSOR_BEFORE_EXPORT = {'b'};
     private static final byte[] EXPORT_NUMBER = {'e'};
     private static final byte[] NOTHING = {};
 
@@ -184,6 +185,15 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
     }
 
     @Override
+    public Optional<String> notBefore() {
+        Optional<String> current = cursor();
+        try (Batch batch = batch()) {
+            return current.or(() -> Optional.ofNullable(batch.read(CURSOR_BEFORE_EXPORT))
+                    .map(bytes -> new String(bytes, StandardCharsets.UTF_8)));
+        }
+    }
+
+    @Override
     public void changes(List<Change> changes, String cursor) {
         runBatch(batch -> {
             List<LikeDelta> deltas = new ArrayList<>();
@@ -217,6 +227,9 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
     @Override
     public void exportBegins() {
         runBatch(batch -> {
+            if (!batch.cursor().isEmpty()) {
+                batch.write(CURSOR_BEFORE_EXPORT, batch.read(CURSOR));
+            }
             batch.setCursor("");
             batch.write(EXPORT_NUMBER, bytes(exportNumber + 1));
             return List.of();

@@ -11,13 +11,14 @@ import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.testkit.Jvm;
+import dev.likewise.testkit.JavaProcess;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -173,14 +174,7 @@ class CellRecoveryTest {
         split();
         Node scratch = cells.cell("scratch", "us").get("us");
         String archive = dir.resolve("archive").toString();
-        String url = "http://127.0.0.1:" + gateway.httpAddress().getPort();
-        List<String> command = Jvm.command(Main.class.getName());
-        command.addAll(List.of("archive", "--to", archive, "--url", url, "--flush-every", "20ms"));
-        Process archiver = new ProcessBuilder(command)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        try {
+        try (JavaProcess archiver = archiveTo(archive)) {
             await().until(() -> holds(archive, LIKES, scratch));
 
             Node empty = replacements.start(lose("eu-b", b, "eu-b").with("bootstrap", "true"));
@@ -198,10 +192,31 @@ class CellRecoveryTest {
                             TestCells.usersOf(gateway.map(), "b").findFirst().orElseThrow(),
                             true)
                     .join();
-            await().until(() -> holds(archive, LIKES + 1, scratch));
-        } finally {
-            archiver.destroyForcibly().onExit().join();
+            await().untilAsserted(() -> assertThat(archiver.log())
+                    .contains(
+                            "cell b: the cursor belongs to cluster "
+                                    + a.view().members().cluster(),
+                            "new, empty location"));
+            assertThat(holds(archive, LIKES, scratch)).isTrue();
         }
+        try (JavaProcess archiver = archiveTo(archive + "-new")) {
+            await().failFast(archiver::checkAlive).until(() -> holds(archive + "-new", LIKES + 1, scratch));
+        }
+    }
+
+    private JavaProcess archiveTo(String archive) {
+        String url = "http://127.0.0.1:" + gateway.httpAddress().getPort();
+        return new JavaProcess(
+                Path.of(archive + ".log"),
+                Map.of(),
+                Main.class.getName(),
+                "archive",
+                "--to",
+                archive,
+                "--url",
+                url,
+                "--flush-every",
+                "20ms");
     }
 
     /** A dry run needs a node, which must not depend on the lost cell. */

@@ -63,14 +63,16 @@ class ChangesCommandTest {
         us.respondOnceWith(page("{\"e\":1}\n", "c1", false));
         us.respondOnceWith(Reply.problem(503, "the store could not be read"));
         us.respondOnceWith(Reply.problem(503, "the store could not be read"));
+        String foreign = "{\"type\":\"/problems/wrong-cluster\",\"detail\":\"another cluster\"}";
+        us.respondOnceWith(new Reply(409, "application/problem+json", foreign, Map.of()));
         us.respondOnceWith(page("", "c1", false));
         us.respondOnceWith(page("{\"e\":2}\n", "c2", false));
         us.respondOnceWith(Reply.problem(410, "this ends the test"));
         CommandRun run = changes("--follow", "--of", "counts");
         assertThat(run.lines()).containsExactly("{\"e\":1}", cursor("c1"), "{\"e\":2}", cursor("c2"));
-        assertThat(queries().subList(1, 5)).containsOnly("of=counts&after=c1");
-        assertThat(run.err().lines()).hasSize(3);
-        assertThat(run.err()).contains("trying again", "is reachable again");
+        assertThat(queries().subList(1, 6)).containsOnly("of=counts&after=c1");
+        assertThat(run.err().lines()).hasSize(4);
+        assertThat(run.err()).contains("another cluster; trying again", "is reachable again");
     }
 
     @Test

@@ -77,9 +77,6 @@ class CellsFollowerTest {
         like(b.get("us"), "b", 0, 10);
         follow();
         awaitSum(20);
-        assertThat(follower.replicas())
-                .as("replicas, by which an archive identifies its cells")
-                .hasSize(2);
         like(b.get("us"), "b", 10, 15);
         String admin = "127.0.0.1:" + b.get("us").adminAddress().getPort();
 

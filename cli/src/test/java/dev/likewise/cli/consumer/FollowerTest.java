@@ -35,6 +35,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A follower and its view, against real nodes. */
 @Slow
@@ -284,21 +286,36 @@ class FollowerTest {
         awaitSum(8);
     }
 
-    @Test
-    void aNewClusterOfTheSameNameReplacesTheLikesOfTheOldOne() throws Exception {
-        likes(cluster.bootstrap("us"), 0, 20);
-        follow(cluster.get("us"));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anotherClusterOfTheSameNameIsSkippedUntilTheOwnOneIsBack(boolean wasKilledDuringExport) throws Exception {
+        Node us = cluster.bootstrap("us");
+        likes(us, 0, 20);
+        follow(us);
         awaitSum(20);
-        tap(cluster.get("us"), "p0", "late", true).get();
-        awaitSum(21);
         stopFollowing();
-        cluster.stop("us");
+        if (wasKilledDuringExport) {
+            try (MaterializedView view = MaterializedView.open(dir.resolve("view"), (moved, batch) -> {})) {
+                view.exportBegins();
+            }
+        }
+        String port = "127.0.0.1:" + us.httpAddress().getPort();
+        try (TestCluster staging = new TestCluster(dir.resolve("staging"))) {
+            likes(staging.bootstrap("us"), 100, 103);
+            List<NodeClient> clients = List.of(client(staging.get("us")), client(us));
+            cluster.stop("us");
 
-        likes(cluster.bootstrap("eu"), 0, 3);
-        follow(cluster.get("eu"));
+            follow(clients);
+            await().until(() -> failures() > 1 || exports() > 0);
+            assertThat(meters.get("likewise.consumer.wrong.cluster").gauge().value())
+                    .isOne();
+            likes(cluster.start(cluster.config("us").with("http", port)), 20, 21);
 
-        awaitSum(3);
-        assertThat(moves).filteredOn(move -> move.cause() == DeltaCause.DROPPED).hasSize(18);
+            awaitSum(21);
+            assertThat(moves).hasSize(21);
+            assertThat(meters.get("likewise.consumer.wrong.cluster").gauge().value())
+                    .isZero();
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.feature.likes.SessionFuzzer;
 import dev.likewise.node.http.server.Cursor;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -59,11 +60,11 @@ public final class ApiFuzzer implements AutoCloseable {
             entry('u', json("PUT /v1/me/settings")),
             entry('v', body -> call(client, "POST /v1/views", body, NDJSON)),
             entry('w', this::socket),
-            entry('C', cursor("/v1/changes?after=", "changes")),
-            entry('E', cursor("/v1/export?of=everything&after=", "export of EVERYTHING")),
+            entry('C', feedCursor("/v1/changes?after=", "changes")),
+            entry('E', feedCursor("/v1/export?of=everything&after=", "export of EVERYTHING")),
             entry('L', cursor("/v1/posts/p/likers?cursor=", "likers p")),
             entry('M', cursor("/v1/me/likes?cursor=", "likes of ann")),
-            entry('N', cursor("/v1/export?of=counts&after=", "export of COUNTS")),
+            entry('N', feedCursor("/v1/export?of=counts&after=", "export of COUNTS")),
             entry('Q', cursor("/v1/moderation/queue?cursor=", "queue")),
             entry('R', cursor(comment + "/replies?cursor=", "replies " + commentId)),
             entry('T', cursor("/v1/posts/p/comments?cursor=", "top comments p")));
@@ -104,6 +105,16 @@ public final class ApiFuzzer implements AutoCloseable {
 
     private Consumer<byte[]> cursor(String target, String list) {
         return position -> call(client, "GET " + target + cursors.encode(list, position), new byte[0], JSON);
+    }
+
+    /** Leaves the cluster id zero, so that the position is parsed. */
+    private Consumer<byte[]> feedCursor(String target, String feed) {
+        return position -> {
+            byte[] cursor = ByteBuffer.allocate(Long.BYTES + position.length)
+                    .put(Long.BYTES, position)
+                    .array();
+            call(client, "GET " + target + new Cursor("feed").encode(feed, cursor), new byte[0], JSON);
+        };
     }
 
     private void session(byte[] content) {

@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.SubjectHash;
@@ -153,7 +154,7 @@ final class ReadCases {
                 "GET",
                 "/v1/export",
                 "/v1/export?of=likes&limit=3&cell=main&users=00000000-ffffffff&slice=0/1&unsynced=false&not_before="
-                        + new Cursor("test").encode("changes", ClusterPosition.START.toBytes()) + "&after="
+                        + feedCursor("changes", ClusterId.NONE, ClusterPosition.START.toBytes()) + "&after="
                         + exportCursor(0, 0, ""));
         ApiCase ranges = ApiCase.of("ranges", "GET", "/v1/changes/ranges", "/v1/changes/ranges?of=likes");
         String all = "?of=likes&users=00000000-ffffffff&slice=0/1";
@@ -161,7 +162,8 @@ final class ReadCases {
                 .sendingJson("{\"after\":\"0\"}");
         ApiCase postedExport = ApiCase.of("an export by POST", "POST", "/v1/export", "/v1/export" + all)
                 .sendingJson("{\"after\":\"" + exportCursor(0, 0, "") + "\",\"not_before\":\""
-                        + new Cursor("test").encode("changes", ClusterPosition.START.toBytes()) + "\"}");
+                        + feedCursor("changes", ClusterId.NONE, ClusterPosition.START.toBytes()) + "\"}");
+        String foreign = feedCursor("changes", new ClusterId(1), ClusterPosition.START.toBytes());
         return List.of(
                 changes.with("Last-Event-ID", "0").after(NodeFixtures::hidden).after(NodeFixtures::likedByThree),
                 followed.after(NodeFixtures::likedByThree),
@@ -217,6 +219,20 @@ final class ReadCases {
                         .named("an export by POST at a node that is behind")
                         .sendingJson("{\"not_before\":\"" + aheadCursor() + "\"}")
                         .refused(503, "not-readable"),
+                changes.named("changes of another cluster")
+                        .to("/v1/changes?after=" + foreign)
+                        .refused(409, "wrong-cluster"),
+                export.named("an export of another cluster")
+                        .to("/v1/export?not_before=" + foreign)
+                        .refused(409, "wrong-cluster"),
+                postedChanges
+                        .named("changes of another cluster by POST")
+                        .sendingJson("{\"after\":\"" + foreign + "\"}")
+                        .refused(409, "wrong-cluster"),
+                postedExport
+                        .named("an export of another cluster by POST")
+                        .sendingJson("{\"not_before\":\"" + foreign + "\"}")
+                        .refused(409, "wrong-cluster"),
                 ranges,
                 ranges.named("ranges at one cell").after(NodeFixtures::twoCells).refused(421, "misdirected"),
                 ranges.named("ranges of unknown content")
@@ -239,12 +255,22 @@ final class ReadCases {
                         .refusedFor("after"));
     }
 
+    private static String feedCursor(String feed, ClusterId cluster, byte[] position) {
+        return new Cursor("feed")
+                .encode(
+                        feed,
+                        ByteBuffer.allocate(Long.BYTES + position.length)
+                                .putLong(cluster.value())
+                                .put(position)
+                                .array());
+    }
+
     /** Returns a cursor into the first shard of an export whose first node had closed logs with this digest. */
     private static String exportCursor(long digest, int relation, String ids) {
         byte[] position = new ClusterPosition(new TreeMap<>(), new TreeSet<>(), digest).toBytes();
         ByteBuffer place = ByteBuffer.allocate(position.length + 3 + ids.length());
         place.put(position).putChar((char) 0).put((byte) relation).put(Ids.utf8(ids));
-        return new Cursor("test").encode("export of LIKES", place.array());
+        return feedCursor("export of LIKES", ClusterId.NONE, place.array());
     }
 
     /** Returns a cursor that follows deltas of a replica that is unknown to the node. */
@@ -254,7 +280,7 @@ final class ReadCases {
                 SubjectHash.of(FakeNode.SELF.toString()),
                 Collections.nCopies(FakeNode.SHARDS, new OriginPosition(0, (char) 0)));
         open.put(1L, Collections.nCopies(FakeNode.SHARDS, new OriginPosition(1, (char) 0)));
-        return new Cursor("test").encode("changes", new ClusterPosition(open, new TreeSet<>(), 0).toBytes());
+        return feedCursor("changes", ClusterId.NONE, new ClusterPosition(open, new TreeSet<>(), 0).toBytes());
     }
 
     private static List<ApiCase> lists() {

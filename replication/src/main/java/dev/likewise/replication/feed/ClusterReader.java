@@ -1,5 +1,6 @@
 package dev.likewise.replication.feed;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.MemberTable;
@@ -18,6 +19,7 @@ import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.store.UnreadableRow;
 import dev.likewise.replication.store.UnreadableRowException;
 import dev.likewise.replication.wire.DeltaReader.DecodedDelta;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -136,6 +138,46 @@ public final class ClusterReader {
         public Optional<StoredDelta> unreadable() {
             return unreadable;
         }
+    }
+
+    /** Thrown for a cursor of another cluster. An export from this one would replace the consumer's data. */
+    public static final class WrongClusterException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        WrongClusterException(ClusterId issuer, MemberTable members) {
+            super(
+                    "the cursor belongs to cluster " + issuer + ", but this is cluster " + members.cluster()
+                            + (members.founderOf(issuer).isPresent() ? ", which was restored from a backup of it" : ""),
+                    null,
+                    false,
+                    false);
+        }
+    }
+
+    /** Encodes a position as a cursor that only this cluster accepts. */
+    public byte[] encode(ClusterPosition position) {
+        byte[] bytes = position.toBytes();
+        return ByteBuffer.allocate(Long.BYTES + bytes.length)
+                .putLong(members.cluster().value())
+                .put(bytes)
+                .array();
+    }
+
+    /**
+     * Reads what {@link #encode} wrote, and leaves the rest of the buffer unread.
+     *
+     * @throws WrongClusterException if another cluster has issued the cursor, whatever its number of shards
+     * @throws IllegalArgumentException if the bytes are not a cursor
+     */
+    public ClusterPosition decode(ByteBuffer cursor) {
+        if (cursor.remaining() < Long.BYTES) {
+            throw new IllegalArgumentException("truncated cursor");
+        }
+        ClusterId issuer = new ClusterId(cursor.getLong());
+        if (!issuer.isNone() && !issuer.equals(members.cluster())) {
+            throw new WrongClusterException(issuer, members);
+        }
+        return ClusterPosition.readFrom(cursor, shards.size());
     }
 
     /** Returns the position after all durable deltas, from which changes follow an export that starts now. */
@@ -297,7 +339,7 @@ public final class ClusterReader {
                 return Optional.of("the retirement of " + origin);
             }
         }
-        // A cluster that was restored from a backup has retired all of the cursor's origins that it will ever know.
+        // A member that only retired replicas have met may never become known here.
         List<ReplicaId> open = known.stream().filter(position::isOpen).toList();
         return open.size() < position.open().size() && open.stream().anyMatch(members::isActive)
                 ? Optional.of("the writes of a member that it has not met")

@@ -48,15 +48,12 @@ final class CursorVerifier {
     }
 
     static GoneException lostData() {
-        return new GoneException(
-                "a cursor of data that this node does not have: of an older disk, or of another cluster");
+        return new GoneException("a disk was rolled back, and has lost changes that were read before");
     }
 
-    /** Whether the position at which a consumer resumes is on a lost branch of a log, or of another cluster. */
+    /** Whether the position at which a consumer resumes is on a lost branch of a log. */
     boolean hasLostPosition(ClusterPosition cursor) {
-        List<ReplicaId> known = origins.stream().filter(cursor::isOpen).toList();
-        return (known.isEmpty() && !cursor.open().isEmpty())
-                || known.stream().anyMatch(origin -> isReplaced(cursor, origin));
+        return origins.stream().filter(cursor::isOpen).anyMatch(origin -> isReplaced(cursor, origin));
     }
 
     /** Whether this node has another branch of an open log than the consumer has read. */

@@ -1,6 +1,7 @@
 package dev.likewise.replication.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.CounterEntry;
@@ -22,6 +23,7 @@ import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredDelta;
 import dev.likewise.replication.wire.DeltaBuilder;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,9 +59,32 @@ class ClusterReaderTest {
         assertThat(second.subjects()).isEmpty();
     }
 
-    /** A restored cluster has retired all members of the backup, and never hears of those that joined after it. */
     @Test
-    void exportOfARestoredClusterDoesNotWaitForAMemberThatJoinedAfterTheBackup() {
+    void onlyTheIssuingClusterAcceptsACursor() {
+        MemberTable own = MemberTable.EMPTY.foundedBy(REMOTE);
+        ClusterPosition position = cursor(Set.of(REMOTE), Set.of());
+        byte[] cursor = reader(own).encode(position);
+
+        assertThat(reader(own.withRetired(REMOTE)).decode(ByteBuffer.wrap(cursor)))
+                .isEqualTo(position);
+        for (MemberTable other : List.of(MemberTable.EMPTY, MemberTable.EMPTY.foundedBy(SELF), own.foundedBy(SELF))) {
+            assertThatThrownBy(() -> reader(other).decode(ByteBuffer.wrap(cursor)))
+                    .isInstanceOf(ClusterReader.WrongClusterException.class)
+                    .hasMessageContainingAll(
+                            own.cluster().toString(), other.cluster().toString());
+        }
+    }
+
+    private static ClusterReader reader(MemberTable members) {
+        return new ClusterReader(
+                SELF,
+                members,
+                List.of(MemoryNodeStore.create(1, MemoryFaults.NONE).shard(0)),
+                List.of());
+    }
+
+    @Test
+    void exportDoesNotWaitForAMemberThatOnlyRetiredReplicasHaveMet() {
         ClusterPosition cursor = cursor(Set.of(REMOTE, UNKNOWN), Set.of());
 
         assertThat(awaitedBeforeExport(cursor, ClusterMember.UNKNOWN.asRetired(), VersionVector.EMPTY))

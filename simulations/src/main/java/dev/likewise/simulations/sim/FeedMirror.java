@@ -1,5 +1,6 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
@@ -10,6 +11,7 @@ import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.GoneException;
+import dev.likewise.replication.feed.ClusterReader.WrongClusterException;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
 import dev.likewise.replication.store.ShardReader;
@@ -45,6 +47,12 @@ final class FeedMirror {
     /** The ids of the events since the last export. */
     private final Set<String> seen = new HashSet<>();
 
+    /** The last cursor as a node has encoded it. Null before the first one. */
+    private byte[] cursor;
+
+    /** The cluster whose data the consumer has. Only the invariants and the operator know it. */
+    private ClusterId source = ClusterId.NONE;
+
     /** Null before the first page of an export. */
     private ClusterPosition at;
 
@@ -74,6 +82,7 @@ final class FeedMirror {
     void start(SeededRandom random) {
         world.time.after(random.between(1, PAUSE_MAX_MICROS), () -> {
             if (random.chance(HOP_PERCENT)) {
+                visitStrangers();
                 node = random.pick(world.nodes);
             }
             if (canServe(node)) {
@@ -81,6 +90,16 @@ final class FeedMirror {
             }
             start(random);
         });
+    }
+
+    /** Fails over to addresses that lead to other clusters by mistake. */
+    private void visitStrangers() {
+        for (SimNode stranger : world.strangers) {
+            node = stranger;
+            if (canServe(node) && isAtAnotherCluster()) {
+                read(1);
+            }
+        }
     }
 
     /** The reader of a node that can serve the feed now. A real node responds when all that it has read is durable. */
@@ -135,6 +154,10 @@ final class FeedMirror {
     boolean read(int limit) {
         ClusterReader reader = readerAt(world, node).orElseThrow();
         try {
+            if (cursor != null) {
+                reader.decode(ByteBuffer.wrap(cursor));
+            }
+            require(!isAtAnotherCluster(), "a consumer reads only its own cluster", "it has the data of " + source);
             if (exportShard < world.shards()) {
                 return !reader.isPending() && export(reader, limit);
             }
@@ -143,7 +166,24 @@ final class FeedMirror {
             at = null;
             exportShard = 0;
             return true;
+        } catch (WrongClusterException refusal) {
+            require(isAtAnotherCluster(), "a cluster accepts its own cursors", refusal.getMessage());
+            return false;
         }
+    }
+
+    private boolean isAtAnotherCluster() {
+        return source.conflictsWith(node.process().members().cluster());
+    }
+
+    /** Does what an operator must do to switch the consumer to another cluster. */
+    private void discardCursor() {
+        cursor = null;
+        source = ClusterId.NONE;
+        at = null;
+        notBefore = null;
+        exportedBefore = List.of();
+        exportShard = 0;
     }
 
     private boolean export(ClusterReader reader, int limit) {
@@ -232,8 +272,9 @@ final class FeedMirror {
 
     /** A real consumer keeps only the bytes of its cursor. */
     private ClusterPosition checkpoint(ClusterReader reader, ClusterPosition next) {
-        byte[] cursor = world.mutation.checkpoint(reader, next, slice).toBytes();
-        return ClusterPosition.readFrom(ByteBuffer.wrap(cursor), world.shards());
+        cursor = reader.encode(world.mutation.checkpoint(reader, next, slice));
+        source = node.process().members().cluster();
+        return reader.decode(ByteBuffer.wrap(cursor));
     }
 
     private void merge(ClusterReader.RegisterChange write) {
@@ -273,6 +314,9 @@ final class FeedMirror {
                 : world.nodes.stream().filter(this::canServe).findFirst().orElse(null);
         if (node == null) {
             return;
+        }
+        if (isAtAnotherCluster()) {
+            discardCursor();
         }
         // The origin's clock may have been set back, and must first pass the time of the lost writes.
         long deadline = world.time.millis()

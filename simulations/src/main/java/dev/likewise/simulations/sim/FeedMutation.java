@@ -81,11 +81,22 @@ enum FeedMutation implements Mutation {
     FEED_IGNORES_RETIREMENT(Detector.disasters(100)) {
         @Override
         public MemberTable membersForConsumers(MemberTable correct) {
-            MemberTable visible = MemberTable.EMPTY;
+            MemberTable visible = MemberTable.EMPTY.with(correct.cluster());
             for (ReplicaId active : correct.active()) {
                 visible = visible.with(active, correct.get(active));
             }
             return visible;
+        }
+    },
+    /** Cursors do not identify their cluster. */
+    FEED_IGNORES_CLUSTER(Detector.scenario("consumer-meets-another-cluster")) {
+        @Override
+        public MemberTable membersForConsumers(MemberTable correct) {
+            MemberTable anonymous = MemberTable.EMPTY;
+            for (ReplicaId member : correct.asMap().keySet()) {
+                anonymous = anonymous.with(member, correct.get(member));
+            }
+            return anonymous;
         }
     },
     /** The page with the last deltas of a retired replica tells the consumer that it has caught up. */

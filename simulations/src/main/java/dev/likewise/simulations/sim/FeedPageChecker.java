@@ -56,7 +56,7 @@ final class FeedPageChecker {
             next = reader.checkpoint(page.next());
         } catch (GoneException gone) {
             require(
-                    lacksUnreadDeltas() || knowsNoOrigin(),
+                    lacksUnreadDeltas(),
                     "a cursor is refused only if the node cannot continue from it",
                     gone.getMessage());
             // An export would end with this cursor.
@@ -71,7 +71,7 @@ final class FeedPageChecker {
         }
         require(checked == page.writes().size(), "the feed delivers only writes that happened", page.writes());
         // A real consumer keeps only the bytes.
-        at = ClusterPosition.readFrom(ByteBuffer.wrap(next.toBytes()), world.shards());
+        at = reader.decode(ByteBuffer.wrap(reader.encode(next)));
         return page.more();
     }
 
@@ -133,12 +133,6 @@ final class FeedPageChecker {
             }
         }
         return false;
-    }
-
-    /** A node that has not met any origin of the cursor yet cannot distinguish it from a cursor of another cluster. */
-    private boolean knowsNoOrigin() {
-        return !at.open().isEmpty()
-                && node.process().members().asMap().keySet().stream().noneMatch(at::isOpen);
     }
 
     /** Reads to the end at a node of the converged cluster. The cursor must then be at the end of every log. */

@@ -50,7 +50,12 @@ final class FeedScenarios {
                     "export-before-a-retirement-is-known",
                     "a node retires a replica whose writes still reach a third node, and is asked for an export",
                     Plan.faultFree(3),
-                    FeedScenarios::exportBeforeRetirementIsKnown));
+                    FeedScenarios::exportBeforeRetirementIsKnown),
+            Scenario.ofDisasters(
+                    "consumer-meets-another-cluster",
+                    "consumers reach a restored copy and a staging cluster, during an export and after it",
+                    Plan.faultFree(2),
+                    FeedScenarios::anotherCluster));
 
     private FeedScenarios() {}
 
@@ -156,6 +161,27 @@ final class FeedScenarios {
         cluster.require("node 2 refuses both exports", cluster.counter(Counter.EXPORTS_DEFERRED) == 2);
         cluster.converge();
         cluster.requireCounts(1);
+    }
+
+    private static void anotherCluster(Cluster cluster) {
+        List<FeedMirror> mirrors = cluster.simulation.mirrors;
+        SimNode own = cluster.world.node(0);
+        like(cluster, "in-the-backup");
+        cluster.world.disasters.strangers.restoredCopy(own, cluster.backUp(0));
+        cluster.world.disasters.strangers.staging(own);
+        like(cluster, "later");
+        cluster.run(WAIT_MILLIS);
+        mirrors.forEach(mirror -> mirror.read(1));
+
+        for (SimNode stranger : cluster.world.strangers) {
+            for (SimNode node : List.of(stranger, own, stranger, own)) {
+                mirrors.forEach(mirror -> mirror.moveTo(node));
+                mirrors.forEach(FeedMirror::catchUp);
+            }
+        }
+        cluster.require("no consumer exports again", cluster.counter(Counter.EXPORTS) == mirrors.size());
+        cluster.converge();
+        cluster.requireCounts(2);
     }
 
     /** Replicates one like, then partitions node 0 and returns a copy of its disk. */

@@ -34,6 +34,7 @@ record Strangers(World world, SeededRandom random) {
         world.counters.increment(Counters.Counter.STRANGERS);
         SimNode node = new SimNode(world, member.index, member.peers, StartMode.JOINING, random.split());
         node.strangerNumber = world.counters.of(Counters.Counter.STRANGERS);
+        world.strangers.add(node);
         install.accept(node);
         node.boot();
         if (!node.isJoining()) {

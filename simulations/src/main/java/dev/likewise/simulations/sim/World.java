@@ -58,6 +58,7 @@ final class World {
     final Counters counters = new Counters();
     final EventTrace trace;
     final List<SimNode> nodes = new ArrayList<>();
+    final List<SimNode> strangers = new ArrayList<>();
 
     /** All requests so far. Each retry is a separate request. */
     final List<Request> requests = new ArrayList<>();

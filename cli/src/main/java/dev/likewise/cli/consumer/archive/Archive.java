@@ -66,11 +66,10 @@ record Archive(ArchiveStorage target) {
      * One commit of the archive.
      *
      * @param number starts at 1, without gaps
-     * @param cursor where the change feed resumes; empty until the first export is complete
+     * @param cursor where the change feed resumes, and in which cluster; empty until the first export is complete
      * @param exportFirst the first commit of the latest complete export; 0 if there is none
      * @param exportLast the last commit of that export
      * @param exportedAt when that export began
-     * @param replicas see {@link dev.likewise.cli.consumer.Follower#replicas}
      */
     record Commit(
             long number,
@@ -79,10 +78,9 @@ record Archive(ArchiveStorage target) {
             long exportFirst,
             long exportLast,
             Instant exportedAt,
-            List<String> replicas,
             List<Part> files) {
         /** The state of an archive without commits. */
-        static final Commit NONE = new Commit(0, Instant.EPOCH, "", 0, 0, Instant.EPOCH, List.of(), List.of());
+        static final Commit NONE = new Commit(0, Instant.EPOCH, "", 0, 0, Instant.EPOCH, List.of());
     }
 
     /** One file with registers of one shard. */

@@ -15,7 +15,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,10 +71,6 @@ final class Archiver implements FeedConsumer {
     private String cursor = "";
     /** The first commit of the export in progress; 0 if there is none. */
     private long exportFirst;
-
-    private List<String> replicas = List.of();
-    /** Whether a node has confirmed that the archive belongs to its cluster. Until then, nothing is deleted. */
-    private boolean clusterVerified;
 
     private Instant exportBegan = Instant.EPOCH;
     private Instant dropped = Instant.EPOCH;
@@ -153,8 +148,6 @@ final class Archiver implements FeedConsumer {
     private void beginAt(Commit newest) {
         head = newest;
         cursor = newest.cursor();
-        replicas = newest.replicas();
-        clusterVerified = false;
         exportFirst = 0;
         clearBuffer();
     }
@@ -200,6 +193,11 @@ final class Archiver implements FeedConsumer {
     }
 
     @Override
+    public Optional<String> notBefore() {
+        return Optional.of(cursor).filter(text -> !text.isEmpty());
+    }
+
+    @Override
     public void changes(List<Change> changes, String next) {
         add(changes);
         cursor = next;
@@ -208,7 +206,6 @@ final class Archiver implements FeedConsumer {
 
     @Override
     public void exportBegins() {
-        checkCluster();
         if (exportFirst == 0) {
             flush();
         }
@@ -238,9 +235,8 @@ final class Archiver implements FeedConsumer {
                 .isPresent()) {
             flush();
         }
-        // A node of another cluster does not accept the archive's cursor.
-        clusterVerified |= follower.isNodeUpToDate();
-        if (clusterVerified && hasElapsed(dropped, DROP_EVERY)) {
+        // While its cluster is missing, the archive may be the only copy.
+        if (follower.isNodeUpToDate() && hasElapsed(dropped, DROP_EVERY)) {
             dropOldFiles();
         }
     }
@@ -268,21 +264,6 @@ final class Archiver implements FeedConsumer {
         bufferedSince = bufferedSince.or(() -> Optional.of(clock.instant()));
     }
 
-    /**
-     * The cluster name is not enough: after a disaster, an empty cluster gets the old name, and its export would
-     * replace the only copy of the data.
-     */
-    private void checkCluster() {
-        List<String> now = follower.replicas();
-        if (!replicas.isEmpty() && Collections.disjoint(replicas, now)) {
-            throw Failure.refused(
-                    archive.target()
-                            + " is the archive of another cluster: use a new location for this cluster, even if it was rebuilt from that archive");
-        }
-        replicas = now;
-        clusterVerified = true;
-    }
-
     private void flush() {
         if (bufferedSince.isPresent()) {
             commit(head.exportFirst(), head.exportLast(), head.exportedAt());
@@ -303,7 +284,7 @@ final class Archiver implements FeedConsumer {
             withRetries(() -> archive.writeManifest(new Archive.Manifest(number, parts)));
         }
         packed.forEach((part, bytes) -> withRetries(() -> archive.target().create(part.name(), bytes)));
-        Commit commit = new Commit(number, now, cursor, first, last, exportedAt, replicas, parts);
+        Commit commit = new Commit(number, now, cursor, first, last, exportedAt, parts);
         if (!withRetries(() -> archive.append(commit))) {
             throw new CommitConflictException();
         }

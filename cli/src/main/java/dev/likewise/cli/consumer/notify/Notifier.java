@@ -100,6 +100,11 @@ final class Notifier implements FeedConsumer, AutoCloseable {
         return view.cursor();
     }
 
+    @Override
+    public Optional<String> notBefore() {
+        return view.notBefore();
+    }
+
     /** Blocks while the outbox is full. The nodes retain the likes in the meantime. */
     @Override
     public void changes(List<Change> changes, String cursor) {

@@ -43,7 +43,7 @@ class ArchiveTest {
     /** Commits a complete export, which makes all earlier commits obsolete. */
     private Part export(long number) throws IOException {
         Part part = upload(number, "export " + number);
-        archive.append(new Commit(number, Instant.EPOCH, "c", number, number, Instant.EPOCH, List.of(), List.of(part)));
+        archive.append(new Commit(number, Instant.EPOCH, "c", number, number, Instant.EPOCH, List.of(part)));
         return part;
     }
 

@@ -364,22 +364,55 @@ class ColdStorageTest {
         return run.err();
     }
 
-    @Test
-    void anEmptyClusterWithTheOldNameCannotReplaceTheArchive() throws IOException {
-        Forum us = start(Forum.config("old", "us", dir.resolve("us")));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void emptyOrRestoredClusterCannotReplaceTheArchive(boolean isRestored) throws IOException {
+        NodeConfig config = Forum.config("old", "us", dir.resolve("us"))
+                .with("backup-dir", dir.resolve("backups").toString());
+        Forum us = start(config);
         us.call("ann", "PUT /v1/me/likes/p0");
-        catchUp(us);
+        us.ok("backup", "monday", "--yes");
+        us.call("bob", "PUT /v1/me/likes/p0");
+        RunningArchiver running = closing(new RunningArchiver(target, USUAL, Clock.systemUTC(), Fault.NONE, us));
+        awaitArchived(us);
+        String port = "127.0.0.1:" + us.node().httpAddress().getPort();
         stop(us);
         Commit before = newest();
-        Forum empty = start(Forum.config("old", "us", dir.resolve("new disk")));
+        Path disk = dir.resolve("new disk");
+        if (isRestored) {
+            CommandRun restore = CommandRun.withNodes(
+                    "restore",
+                    dir.resolve("backups/monday").toString(),
+                    "--data",
+                    disk.toString(),
+                    "--only-member",
+                    "--yes");
+            assertThat(restore.exitCode()).as(restore.toString()).isZero();
+        }
 
-        RunningArchiver archiver = new RunningArchiver(target, USUAL, Clock.systemUTC(), Fault.NONE, empty);
-        try {
-            withRetries().until(() -> archiver.hasEnded() || !newest().equals(before));
-        } finally {
-            assertThatThrownBy(archiver::close).hasMessageContaining("the archive of another cluster");
+        Forum other = start(Forum.config("old", "us", disk).with("http", port));
+
+        Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(30));
+        try (RunningArchiver spare = new RunningArchiver(target, USUAL, later, Fault.NONE, other)) {
+            withRetries()
+                    .until(() -> !newest().equals(before)
+                            || (running.metric("consumer.wrong.cluster") == 1
+                                    && spare.metric("consumer.failures") > 1));
         }
         assertThat(newest()).isEqualTo(before);
+
+        assertThat(rebuild(other).exitCode()).isZero();
+        place = dir.resolve("new location").toString();
+        target = new Directory(Path.of(place));
+        catchUp(other);
+        assertThat(archived(Optional.empty())).hasSize(2);
+
+        stop(other);
+        useDirectory();
+        Forum returned = start(config.with("http", port));
+        returned.call("cy", "PUT /v1/me/likes/p0");
+        awaitArchived(returned);
+        assertThat(archived(Optional.empty())).hasSize(3);
     }
 
     @Test

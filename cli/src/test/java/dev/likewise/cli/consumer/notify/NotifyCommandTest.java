@@ -11,6 +11,7 @@ import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.client.HttpCall;
 import dev.likewise.cli.client.HttpPool;
 import dev.likewise.cli.client.RawResponse;
+import dev.likewise.cli.local.Forum;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.FreePorts;
@@ -140,6 +141,30 @@ class NotifyCommandTest {
                             .map(message -> message.number("revision") + " " + message.text("text"))
                             .distinct())
                     .containsExactly("1 alice liked your post", "2 bob and alice liked your post");
+        }
+    }
+
+    @Test
+    void anotherClusterIsFollowedOnlyWithANewDirectory(@TempDir Path newDir) throws IOException {
+        try (Forum own = new Forum(Forum.config("prod", "us", dir.resolve("own")));
+                Forum other = new Forum(Forum.config("prod", "us", dir.resolve("other")));
+                Receiver receiver = new Receiver()) {
+            String options = "--hold 0ms --webhook " + receiver.url() + " --secret-file "
+                    + Files.writeString(dir.resolve("secret"), Receiver.SECRET) + " --url ";
+            start(dir, options + own.url()).close();
+            setAuthor(other.url(), "p1", "ann");
+            other.call("alice", "PUT /v1/me/likes/p1");
+            try (JavaProcess notify = start(dir, options + other.url())) {
+                awaitThat(notify, () -> notify.log().contains("--data for notify"));
+            }
+
+            try (JavaProcess notify = start(newDir, options + other.url())) {
+                other.call("bob", "PUT /v1/me/likes/p1");
+                awaitThat(notify, () -> !receiver.taken.isEmpty());
+            }
+            assertThat(receiver.taken)
+                    .extracting(message -> message.text("text"))
+                    .containsExactly("bob liked your post");
         }
     }
 

@@ -6,7 +6,6 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ShardSlice;
 import dev.likewise.crdt.Subject;
-import dev.likewise.crdt.SubjectHash;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.EventLog;
@@ -30,6 +29,7 @@ import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.GoneException;
 import dev.likewise.replication.feed.ClusterReader.WritePosition;
+import dev.likewise.replication.feed.ClusterReader.WrongClusterException;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
 import dev.likewise.replication.store.UnreadableRowException;
 import java.nio.BufferUnderflowException;
@@ -38,16 +38,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Serves {@code GET /v1/changes}, the writes of the whole cluster, and {@code GET /v1/export}, the state from which a
- * consumer starts (ADR 0035). The node keeps no state between requests, and every cursor is valid on every node.
+ * consumer starts (ADR 0035). The node keeps no state between requests, and a cursor is valid on every node of the
+ * cluster that issued it.
  */
 public final class ChangesFeature implements Feature {
     /** The internal route that returns the author of each post that has one. */
@@ -58,13 +57,15 @@ public final class ChangesFeature implements Feature {
     private static final String CHANGES = "changes";
     private static final int RETRY_SECONDS = 1;
 
+    /** The same in all clusters, so that a node can tell a cursor of another cluster from a damaged one. */
+    private static final Cursor CURSORS = new Cursor("feed");
+
     private final EventLog log;
     private final NodeView view;
     private final OwnCell cell;
     private final ChangeStreams streams;
     private final LikeServices likes;
     private final Services services;
-    private final Cursor cursors;
     private final int shards;
 
     public ChangesFeature(EventLog log, NodeView view, OwnCell cell, LikeServices likes) {
@@ -74,7 +75,6 @@ public final class ChangesFeature implements Feature {
         this.streams = new ChangeStreams(services.supervisor());
         this.log = log;
         this.view = view;
-        this.cursors = new Cursor(services.view().cursorScope());
         this.shards = view.placement().shards();
     }
 
@@ -150,15 +150,25 @@ public final class ChangesFeature implements Feature {
 
     private ChangesPage changes(Request request, FeedQuery query) {
         String text = query.after().orElse(FeedQuery.START);
-        // Empty means the end of the feed, which is only known inside the read.
-        Optional<ClusterPosition> after = switch (text) {
-            case FeedQuery.START -> Optional.of(ClusterPosition.START);
-            case FeedQuery.END -> Optional.empty();
-            default ->
-                Optional.of(position(query.slice(), text).orElseThrow(() -> FeedQuery.invalidChangesCursor(AFTER)));
-        };
-        requireCell(request, query.users());
-        return read(reader -> changes(reader, query, after.orElseGet(reader::end)));
+        return read(reader -> {
+            requireSameCluster(reader, query);
+            ClusterPosition after = switch (text) {
+                case FeedQuery.START -> ClusterPosition.START;
+                case FeedQuery.END -> reader.end();
+                default ->
+                    position(reader, query.slice(), text).orElseThrow(() -> FeedQuery.invalidChangesCursor(AFTER));
+            };
+            requireCell(request, query.users());
+            return changes(reader, query, after);
+        });
+    }
+
+    /** Decoding checks the cluster. This comes before other refusals, so it includes cursors of gateways and exports. */
+    private void requireSameCluster(ClusterReader reader, FeedQuery query) {
+        for (String cursor : query.cursorsIn(cell.range())) {
+            position(reader, query.slice(), cursor);
+            exportCursor(reader, query.of(), query.slice(), cursor);
+        }
     }
 
     private <T> T read(Function<ClusterReader, T> reading) {
@@ -171,6 +181,11 @@ public final class ChangesFeature implements Feature {
         } catch (GoneException e) {
             e.unreadable().ifPresent(services.supervisor().unreadableRows()::addDelta);
             throw FeedQuery.gone(e.getMessage());
+        } catch (WrongClusterException e) {
+            throw new ServiceException(
+                    ErrorCode.WRONG_CLUSTER,
+                    (cell.range().isAll() ? "" : "cell " + cell.name() + ": ") + e.getMessage()
+                            + "; read from the cursor's cluster, or export without a cursor to switch to this one");
         }
     }
 
@@ -181,9 +196,9 @@ public final class ChangesFeature implements Feature {
      */
     private CellCounts cellCounts(ClusterReader reader, Request request) {
         String text = request.query().text(AFTER);
-        ExportCursor after = position(ShardSlice.ALL, text)
+        ExportCursor after = position(reader, ShardSlice.ALL, text)
                 .map(position -> new ExportCursor(position, shards, Optional.empty()))
-                .or(() -> exportCursor(FeedContent.COUNTS, ShardSlice.ALL, text))
+                .or(() -> exportCursor(reader, FeedContent.COUNTS, ShardSlice.ALL, text))
                 .orElseThrow(() -> FeedQuery.invalidChangesCursor(AFTER));
         requireNotBehind(reader, after.changes());
         Map<String, String> counts = countsOf(request, cell);
@@ -248,14 +263,16 @@ public final class ChangesFeature implements Feature {
 
     private void export(Request request, Responder responder) {
         FeedQuery query = FeedQuery.of(request);
-        Optional<ExportCursor> after = query.after()
-                .map(text -> exportCursor(query.of(), query.slice(), text).orElseThrow(FeedQuery::invalidExportCursor));
-        Optional<ClusterPosition> notBefore = query.notBefore()
-                .map(text -> position(query.slice(), text)
-                        .orElseThrow(() -> FeedQuery.invalidChangesCursor(FeedQuery.NOT_BEFORE)));
         services.credentials().requireScope(request, query.of().scope());
-        requireCell(request, query.users());
         Function<ClusterReader, Response> page = reader -> {
+            requireSameCluster(reader, query);
+            Optional<ExportCursor> after = query.after()
+                    .map(text -> exportCursor(reader, query.of(), query.slice(), text)
+                            .orElseThrow(FeedQuery::invalidExportCursor));
+            Optional<ClusterPosition> notBefore = query.notBefore()
+                    .map(text -> position(reader, query.slice(), text)
+                            .orElseThrow(() -> FeedQuery.invalidChangesCursor(FeedQuery.NOT_BEFORE)));
+            requireCell(request, query.users());
             requireNotRestartedEmpty();
             notBefore.ifPresent(position -> requireNotBehind(reader, position));
             Response lines = export(reader, query, after);
@@ -273,8 +290,11 @@ public final class ChangesFeature implements Feature {
         });
     }
 
-    private Optional<ExportCursor> exportCursor(FeedContent of, ShardSlice slice, String cursor) {
-        return decodeCursor(feedName("export of " + of, slice), cursor, bytes -> ExportCursor.readFrom(bytes, shards))
+    private Optional<ExportCursor> exportCursor(ClusterReader reader, FeedContent of, ShardSlice slice, String cursor) {
+        return decodeCursor(
+                        feedName("export of " + of, slice),
+                        cursor,
+                        bytes -> ExportCursor.readFrom(reader, bytes, shards))
                 .filter(position -> position.isWithin(of));
     }
 
@@ -288,8 +308,8 @@ public final class ChangesFeature implements Feature {
         });
     }
 
-    private Optional<ClusterPosition> position(ShardSlice slice, String cursor) {
-        return decodeCursor(feedName(CHANGES, slice), cursor, bytes -> ClusterPosition.readFrom(bytes, shards));
+    private Optional<ClusterPosition> position(ClusterReader reader, ShardSlice slice, String cursor) {
+        return decodeCursor(feedName(CHANGES, slice), cursor, reader::decode);
     }
 
     private Response export(ClusterReader reader, FeedQuery query, Optional<ExportCursor> after) {
@@ -347,17 +367,7 @@ public final class ChangesFeature implements Feature {
     }
 
     private Response exportPage(ClusterReader reader, byte[] body, FeedQuery query, ExportCursor next) {
-        return FeedQuery.page(body, cursor(reader, query.of(), query.slice(), next), next.shard() < shards)
-                .with(FeedQuery.REPLICAS, replicas());
-    }
-
-    /**
-     * Lists the replicas as short hashes, because the list grows with every retirement and proxies limit header sizes.
-     */
-    private String replicas() {
-        return services.view().members().asMap().keySet().stream()
-                .map(replica -> HexFormat.of().toHexDigits((int) SubjectHash.of(replica.toString())))
-                .collect(Collectors.joining(","));
+        return FeedQuery.page(body, cursor(reader, query.of(), query.slice(), next), next.shard() < shards);
     }
 
     private Change change(String id, int shard, RegisterKey key, LwwRegister register, Map<String, String> authors) {
@@ -393,8 +403,7 @@ public final class ChangesFeature implements Feature {
 
     /** Encodes a cursor of the change feed. Must be called after the rest of the response has been read. */
     private String cursor(ClusterReader reader, ShardSlice slice, ClusterPosition next) {
-        return cursors.encode(
-                feedName(CHANGES, slice), reader.checkpoint(next, slice).toBytes());
+        return CURSORS.encode(feedName(CHANGES, slice), reader.encode(reader.checkpoint(next, slice)));
     }
 
     /** Encodes the cursor of an export's next page, or that of the change feed if the export is complete. */
@@ -403,7 +412,7 @@ public final class ChangesFeature implements Feature {
             return cursor(reader, slice, next.changes());
         }
         ExportCursor marked = new ExportCursor(reader.checkpoint(next.changes(), slice), next.shard(), next.after());
-        return cursors.encode(feedName("export of " + of, slice), marked.toBytes());
+        return CURSORS.encode(feedName("export of " + of, slice), marked.toBytes(reader));
     }
 
     /** A cursor is bound to its slice, because its consumer has not read the other shards. */
@@ -413,7 +422,7 @@ public final class ChangesFeature implements Feature {
 
     private <T> Optional<T> decodeCursor(String list, String text, Function<ByteBuffer, T> reading) {
         try {
-            return cursors.open(list, text).map(ByteBuffer::wrap).map(reading);
+            return CURSORS.open(list, text).map(ByteBuffer::wrap).map(reading);
         } catch (IllegalArgumentException | BufferUnderflowException e) {
             return Optional.empty();
         }
@@ -437,8 +446,8 @@ public final class ChangesFeature implements Feature {
         }
 
         /** Separates the ids with a newline, which no id can contain. */
-        byte[] toBytes() {
-            byte[] position = changes.toBytes();
+        byte[] toBytes(ClusterReader reader) {
+            byte[] position = reader.encode(changes);
             byte[] ids = Ids.utf8(after.map(key -> key.subject().qualifiedId() + "\n" + key.element())
                     .orElse(""));
             return ByteBuffer.allocate(position.length + Character.BYTES + 1 + ids.length)
@@ -451,8 +460,8 @@ public final class ChangesFeature implements Feature {
                     .array();
         }
 
-        static ExportCursor readFrom(ByteBuffer in, int shards) {
-            ClusterPosition changes = ClusterPosition.readFrom(in, shards);
+        static ExportCursor readFrom(ClusterReader reader, ByteBuffer in, int shards) {
+            ClusterPosition changes = reader.decode(in);
             int shard = in.getChar();
             int relation = Byte.toUnsignedInt(in.get());
             String[] ids = StandardCharsets.UTF_8.decode(in).toString().split("\n", 2);

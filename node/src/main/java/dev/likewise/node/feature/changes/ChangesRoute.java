@@ -41,7 +41,8 @@ public final class ChangesRoute implements Route {
          * Reads one page; blocks. The caller's scope has already been checked.
          *
          * @param query for a stream, contains the stream's current cursor instead of the request's
-         * @throws ServiceException 400 for an invalid cursor, 410 if the feed cannot continue from it
+         * @throws ServiceException 400 for an invalid cursor, 409 for one of another cluster, 410 if the feed cannot
+         *     continue from it
          */
         ChangesPage read(Request request, FeedQuery query);
     }

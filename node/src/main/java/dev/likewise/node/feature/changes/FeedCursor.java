@@ -4,6 +4,7 @@ import dev.likewise.node.http.server.Cursor;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -17,6 +18,9 @@ import java.util.regex.Pattern;
  * not encoded again, because a second round of Base64 would make them a third longer.
  */
 public record FeedCursor(NavigableMap<Long, String> parts) {
+    /** Marks a cell that is fully exported in an export cursor. The cell's change feed cursor follows the marker. */
+    static final String COMPLETE = "~";
+
     private static final Cursor CODEC = new Cursor("gateway");
 
     /**
@@ -31,6 +35,30 @@ public record FeedCursor(NavigableMap<Long, String> parts) {
     /** Returns whether a string has the syntax of a node's cursor. */
     static boolean isPart(String text) {
         return PART.matcher(text).matches();
+    }
+
+    /** Parses a gateway's cursor of the change feed, or takes a node's cursor as the part for all users. */
+    static Optional<FeedCursor> ofChanges(String text) {
+        return isPart(text)
+                ? Optional.of(new FeedCursor(new TreeMap<>(Map.of(0L, text))))
+                : parse(FeedQuery.CHANGES, text);
+    }
+
+    /**
+     * Returns the part that covers a user position, unless nothing has been read there. A new cell inherits the logs
+     * and the identity of the cell that it was split from, so that cell's part applies.
+     */
+    Optional<String> partAt(long position) {
+        return Optional.ofNullable(parts.floorEntry(position))
+                .map(Map.Entry::getValue)
+                .filter(part -> !part.equals(FeedQuery.START));
+    }
+
+    /** Returns a copy without {@link #COMPLETE}. */
+    FeedCursor unmarked() {
+        NavigableMap<Long, String> plain = new TreeMap<>(parts);
+        plain.replaceAll((from, part) -> part.replace(COMPLETE, ""));
+        return new FeedCursor(plain);
     }
 
     /** Returns a copy with one part replaced. */

@@ -64,7 +64,6 @@ public record FeedQuery(
     public static final String CURSOR = "Likewise-Cursor";
     public static final String MORE = "Likewise-More";
     public static final String BEHIND = "Likewise-Behind-Cursor";
-    public static final String REPLICAS = "Likewise-Replicas";
     public static final String MISSING = "Likewise-Missing-Cells";
     public static final String UNREADABLE = "Likewise-Unreadable-Rows";
 
@@ -173,6 +172,20 @@ public record FeedQuery(
         }
     }
 
+    /** Returns the name to which a gateway binds the cursors of this export. */
+    String exportFeed() {
+        return EXPORT + " of " + of.label();
+    }
+
+    /** Returns the parts of this query's cursors, of whatever route, that cover the queried users of a cell. */
+    List<String> cursorsIn(UserRange cell) {
+        long first = Math.max(cell.from(), users.orElse(UserRange.ALL).from());
+        return Stream.concat(after.stream(), notBefore.stream())
+                .flatMap(text -> FeedCursor.parse(exportFeed(), text).or(() -> FeedCursor.ofChanges(text)).stream())
+                .flatMap(cursor -> cursor.unmarked().partAt(first).stream())
+                .toList();
+    }
+
     /** Returns the query for another page of the same changes. */
     FeedQuery next(String cursor, int lines) {
         return new FeedQuery(of, lines, Optional.of(cursor), Optional.empty(), false, users, slice);
@@ -228,13 +241,14 @@ public record FeedQuery(
 
     private static ServiceException invalidCursor(String parameter, String expected) {
         return ServiceException.field(
-                parameter, parameter + ": not a cursor of this route, slice and cluster (expected: " + expected + ")");
+                parameter, parameter + ": not a cursor of this route and slice (expected: " + expected + ")");
     }
 
     /** Returns the 410 error for a cursor from which the change feed or export cannot continue. */
     public static ServiceException gone(String reason) {
         return new ServiceException(
                 ErrorCode.EVENTS_GONE,
-                "the cursor has expired: " + reason + "; try another node, or start again with GET /v1/export");
+                "the cursor has expired: " + reason
+                        + "; try another node, or start again with GET /v1/export and your last cursor as not_before");
     }
 }

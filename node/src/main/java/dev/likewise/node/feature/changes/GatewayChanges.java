@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -53,9 +54,6 @@ public final class GatewayChanges implements Feature {
      * cell stores the authors of posts, and a like without an author produces no notification.
      */
     public static final Duration AUTHORS_TIMEOUT = Duration.ofMinutes(5);
-
-    /** Marks a cell that is fully exported in an export cursor. The cell's change feed cursor follows the marker. */
-    private static final String COMPLETE = "~";
 
     private static final int USUAL_BYTES_PER_COUNT = 64;
 
@@ -122,7 +120,7 @@ public final class GatewayChanges implements Feature {
         RouteSpec changes = ChangesRoute.spec(this::changes, nanos, streams, services);
         RouteSpec export = RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, (request, responder) -> {
             FeedQuery query = query(request);
-            services.pool().runBulk(responder, () -> responder.respond(export(map(), query)));
+            services.pool().runBulk(responder, () -> responder.respond(read(query, this::export)));
         });
         return List.of(
                 changes,
@@ -177,10 +175,50 @@ public final class GatewayChanges implements Feature {
         return selected;
     }
 
-    /** Reads a page from the selected cells. An unavailable cell keeps its cursor while the others advance. */
+    /**
+     * Reads a page. Another installation may have other ranges, so a cursor is refused as expired or unsuitable only
+     * after each cell has had the chance to refuse it as that of another cluster.
+     */
+    private <T> T read(FeedQuery query, BiFunction<CellMap, FeedQuery, T> page) {
+        CellMap map = map();
+        try {
+            return page.apply(map, query);
+        } catch (ServiceException e) {
+            if (refusesCursor(e)) {
+                UserRange users = query.users().orElse(UserRange.ALL);
+                map.cells().stream()
+                        .filter(cell -> cell.range().from() < users.to()
+                                && users.from() < cell.range().to())
+                        .forEach(cell -> requireSameCluster(cell, query));
+            }
+            throw e;
+        }
+    }
+
+    private void requireSameCluster(Cell cell, FeedQuery query) {
+        for (String part : query.cursorsIn(cell.range())) {
+            try {
+                CellResponses.await(
+                        requestPage(cell, target(FeedQuery.CHANGES, query.next(part, 1), 1) + "&after=" + part));
+            } catch (ServiceException e) {
+                if (!refusesCursor(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static boolean refusesCursor(ServiceException problem) {
+        return isGone(problem) || problem.code() == ErrorCode.MISDIRECTED || problem.code() == ErrorCode.BAD_REQUEST;
+    }
+
     private ChangesPage changes(Request request, FeedQuery query) {
         rejectCellParameter(request);
-        CellMap map = map();
+        return read(query, this::changes);
+    }
+
+    /** Reads a page from the selected cells. An unavailable cell keeps its cursor while the others advance. */
+    private ChangesPage changes(CellMap map, FeedQuery query) {
         String after = query.after().orElse(FeedQuery.START);
         List<Cell> selected = selected(map, query);
         FeedCursor cursor = changesCursor(selected, query, after);
@@ -303,12 +341,12 @@ public final class GatewayChanges implements Feature {
     /** Fails if any unfinished cell does not respond, because the consumer deletes whatever an export omits. */
     private Response export(CellMap map, FeedQuery query) {
         List<Cell> selected = selected(map, query);
-        String feed = FeedQuery.EXPORT + " of " + query.of().label();
+        String feed = query.exportFeed();
         Optional<FeedCursor> after = query.after()
                 .map(text -> requireSameRanges(
                         selected, FeedCursor.parse(feed, text).orElseThrow(FeedQuery::invalidExportCursor)));
         List<Cell> unfinished = selected.stream()
-                .filter(cell -> after.isEmpty() || !part(after.get(), cell).startsWith(COMPLETE))
+                .filter(cell -> after.isEmpty() || !part(after.get(), cell).startsWith(FeedCursor.COMPLETE))
                 .toList();
         List<CompletableFuture<Page>> requests = new ArrayList<>();
         for (Cell cell : unfinished) {
@@ -325,20 +363,15 @@ public final class GatewayChanges implements Feature {
         List<Page> pages = CellResponses.await(CellResponses.all(requests));
         FeedCursor next = after.orElseGet(() -> uniformCursor(selected, ""));
         for (Page page : pages) {
-            next = next.with(page.cell().range().from(), (page.more() ? "" : COMPLETE) + page.cursor());
+            next = next.with(page.cell().range().from(), (page.more() ? "" : FeedCursor.COMPLETE) + page.cursor());
         }
         boolean more = pages.stream().anyMatch(Page::more);
         Lines lines = query.of() == FeedContent.COUNTS
                 ? counts(map, next, pages, true)
                 : new Lines(withAuthors(map, pages), next);
-        String replicas = pages.stream()
-                .flatMap(page ->
-                        Stream.of(page.header(FeedQuery.REPLICAS).orElseThrow().split(",")))
-                .distinct()
-                .collect(Collectors.joining(","));
         String cursor =
-                more ? lines.cursor().text(feed) : unmarked(lines.cursor()).text(FeedQuery.CHANGES);
-        Response response = FeedQuery.page(lines.bytes(), cursor, more).with(FeedQuery.REPLICAS, replicas);
+                more ? lines.cursor().text(feed) : lines.cursor().unmarked().text(FeedQuery.CHANGES);
+        Response response = FeedQuery.page(lines.bytes(), cursor, more);
         long skipped = pages.stream()
                 .flatMap(page -> page.header(FeedQuery.UNREADABLE).stream())
                 .mapToLong(Long::parseLong)
@@ -346,25 +379,10 @@ public final class GatewayChanges implements Feature {
         return skipped == 0 ? response : response.with(FeedQuery.UNREADABLE, Long.toString(skipped));
     }
 
-    private static FeedCursor unmarked(FeedCursor export) {
-        NavigableMap<Long, String> parts = new TreeMap<>(export.parts());
-        parts.replaceAll((from, part) -> part.replace(COMPLETE, ""));
-        return new FeedCursor(parts);
-    }
-
-    /**
-     * Returns the consumer's position in a cell. A new cell inherits the logs of the cell that it was split from, so
-     * that cell's cursor applies.
-     */
     private static Optional<String> notBefore(String text, Cell cell) {
-        if (FeedCursor.isPart(text)) {
-            return Optional.of(text).filter(ofNode -> cell.range().contains(0));
-        }
-        FeedCursor cursor = FeedCursor.parse(FeedQuery.CHANGES, text)
-                .orElseThrow(() -> FeedQuery.invalidChangesCursor(FeedQuery.NOT_BEFORE));
-        return Optional.ofNullable(cursor.parts().floorEntry(cell.range().from()))
-                .map(Map.Entry::getValue)
-                .filter(part -> !part.equals(FeedQuery.START));
+        return FeedCursor.ofChanges(text)
+                .orElseThrow(() -> FeedQuery.invalidChangesCursor(FeedQuery.NOT_BEFORE))
+                .partAt(cell.range().from());
     }
 
     /**
@@ -383,7 +401,7 @@ public final class GatewayChanges implements Feature {
         if (cellsByPost.isEmpty()) {
             return new Lines(new byte[0], cursor);
         }
-        FeedCursor unmarked = unmarked(cursor);
+        FeedCursor unmarked = cursor.unmarked();
         List<JsonObject> responses = CellResponses.await(CellResponses.all(map.cells().stream()
                 .map(cell -> cells.request(
                                 cell,
@@ -397,7 +415,7 @@ public final class GatewayChanges implements Feature {
         FeedCursor next = cursor;
         for (int i = 0; i < responses.size(); i++) {
             Cell cell = map.cells().get(i);
-            String marker = part(cursor, cell).startsWith(COMPLETE) ? COMPLETE : "";
+            String marker = part(cursor, cell).startsWith(FeedCursor.COMPLETE) ? FeedCursor.COMPLETE : "";
             next = next.with(cell.range().from(), marker + responses.get(i).text("cursor"));
         }
         List<JsonObject> cellCounts =

@@ -47,6 +47,7 @@ public final class Problems {
             case SPLIT_REFUSED -> new Mapping(409, "The request conflicts with the state of the cell");
             case BACKUP_RUNNING -> new Mapping(409, "Another backup is in progress");
             case BACKUP_REFUSED -> new Mapping(409, "The backup destination cannot be used");
+            case WRONG_CLUSTER -> new Mapping(409, "The cursor belongs to another cluster");
             case EVENTS_GONE -> new Mapping(410, "The requested events are no longer retained");
             case CONTENT_TOO_LARGE -> new Mapping(413, "The body is too large");
             case URI_TOO_LONG -> new Mapping(414, "The request line is too long");

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -247,6 +248,44 @@ class GatewayFeedsTest {
         assertThat(anybody.status("/v1/changes?after=" + ofNode)).isEqualTo(410);
         assertThat(anybody.status("/v1/export?not_before=" + ofNode)).isEqualTo(200);
         assertThat(anybody.status("/v1/changes?after=nonsense")).isEqualTo(400);
+    }
+
+    @Test
+    void cursorOfAnotherInstallationIsRefusedWhateverItsCellsAndShards(@TempDir Path dir) throws Exception {
+        Node a = cells.cell("a", "us").get("us");
+        Node b = cells.cell("b", "us").get("us");
+        startGateway();
+        like("p", "a", 0, 1);
+        like("p", "b", 0, 1);
+        try (TestCells staging = new TestCells(dir)) {
+            Node other = staging.cell("a", config -> config.with("shards", "1"), "us")
+                    .get("us");
+            TestCluster.likes(other, 0, 5);
+            for (Client stranger : List.of(new Client(other.httpAddress(), "ann"), Client.of(staging.gateway("us")))) {
+                assertWrongCluster(anybody, stranger, "", a, other);
+                assertWrongCluster(anybody, stranger, "&users=80000000-ffffffff", b, other);
+                assertWrongCluster(stranger, anybody, "&users=00000000-7fffffff", other, a);
+                assertWrongCluster(stranger, anybody, "&users=80000000-ffffffff", other, b);
+            }
+        }
+    }
+
+    private static void assertWrongCluster(Client issuer, Client asked, String users, Node own, Node other) {
+        Function<String, String> cursor = target -> issuer.ok("GET", target, "")
+                .headers()
+                .firstValue("Likewise-Cursor")
+                .orElseThrow();
+        for (String target : List.of(
+                "/v1/changes?after=" + cursor.apply("/v1/changes"),
+                "/v1/export?not_before=" + cursor.apply("/v1/changes"),
+                "/v1/export?after=" + cursor.apply("/v1/export?limit=1"))) {
+            assertThat(asked.call("GET", target + users, "").body())
+                    .as(target + users)
+                    .contains(
+                            "/problems/wrong-cluster",
+                            "belongs to cluster " + own.view().members().cluster(),
+                            "this is cluster " + other.view().members().cluster());
+        }
     }
 
     @Test

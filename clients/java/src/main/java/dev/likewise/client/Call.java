@@ -5,9 +5,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -37,6 +39,9 @@ final class Call<T> {
 
     /** The endpoints that have failed this call, and from when each may be tried again, by {@link System#nanoTime}. */
     private final Map<Endpoint, Long> tried = new HashMap<>();
+
+    /** The endpoints that belong to another cluster than the request's cursor. */
+    private final Set<Endpoint> excluded = new HashSet<>();
 
     /** The time from which the age of a write counts. */
     private long tappedNanos;
@@ -216,6 +221,8 @@ final class Call<T> {
             retry(wait.orElse(Duration.ZERO));
         } else if (rejection.type().equals(ChangeFeed.GONE) && canTryAnother(endpoint)) {
             retry(Duration.ZERO);
+        } else if (rejection.type().equals(ChangeFeed.WRONG_CLUSTER) && canContinueWithout(endpoint)) {
+            retry(Duration.ZERO);
         } else if (rejection.status() == 401 && !hasRetriedToken) {
             hasRetriedToken = true;
             retry(Duration.ZERO);
@@ -232,6 +239,13 @@ final class Call<T> {
         tried.put(endpoint, System.nanoTime());
         Endpoint next = transport.router.choose(request.user(), tried).endpoint();
         return !tried.containsKey(next) && transport.router.works(next);
+    }
+
+    /** Excludes an endpoint from this call, so that the others decide its outcome, even if they have been asked. */
+    private boolean canContinueWithout(Endpoint endpoint) {
+        excluded.add(endpoint);
+        tried.put(endpoint, System.nanoTime() + transport.timeout.toNanos());
+        return transport.router.worksWithout(excluded);
     }
 
     private synchronized void failed(String description, Problem rejection, Throwable cause, boolean isAmbiguous) {

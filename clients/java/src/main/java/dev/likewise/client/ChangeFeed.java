@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ChangeFeed {
     static final String GONE = "events-gone";
+    static final String WRONG_CLUSTER = "wrong-cluster";
     static final String UNREADABLE_ROWS = "Likewise-Unreadable-Rows";
 
     private static final int PAGE_LINES = 5_000;
@@ -67,6 +68,15 @@ public final class ChangeFeed {
                 && refused.problem().type().equals(GONE);
     }
 
+    /**
+     * Returns whether a call has failed because all working nodes belong to another cluster than its cursor. Keep the
+     * cursor and retry later, because an export without it would replace the consumer's state with that cluster's.
+     */
+    public static boolean isWrongCluster(Throwable failure) {
+        return Http.cause(failure) instanceof RefusedException refused
+                && refused.problem().type().equals(WRONG_CLUSTER);
+    }
+
     /** Returns the user range of each cell, for {@link #users}. A cluster without cells has one. */
     public List<String> ranges() {
         return await(rangesAsync());
@@ -97,7 +107,8 @@ public final class ChangeFeed {
     /**
      * Returns the first page of an export.
      *
-     * @param notBefore the consumer's last cursor for {@link #changes}, so that the export is not older than its state
+     * @param notBefore the consumer's last cursor for {@link #changes}, so that the export comes from the same cluster
+     *     and is not older than its state
      */
     public FeedPage export(Optional<String> notBefore) {
         return await(exportAsync(notBefore));

@@ -98,6 +98,10 @@ final class Router {
         return !endpoint.isFailing;
     }
 
+    synchronized boolean worksWithout(Set<Endpoint> excluded) {
+        return endpoints.values().stream().anyMatch(endpoint -> !endpoint.isFailing && !excluded.contains(endpoint));
+    }
+
     /** Whether calls go to other endpoints than this one. */
     synchronized boolean avoids(Endpoint endpoint) {
         return !preferred.isEmpty() && !preferred.contains(endpoint);

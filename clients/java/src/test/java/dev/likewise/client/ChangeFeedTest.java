@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** The responses of the change feed after which the client asks another node. */
 class ChangeFeedTest {
     private static final ScriptedNode.Step GONE = problem(410, "events-gone");
+    private static final ScriptedNode.Step FOREIGN = problem(409, "wrong-cluster");
     private static final ScriptedNode.Step COMPLETE =
             respond(200, "", "Likewise-Cursor", "next", "Likewise-More", "false");
     private static final ScriptedNode.Step DAMAGED =
@@ -47,6 +48,19 @@ class ChangeFeedTest {
         assertThat(feed.changes("old").cursor()).isEqualTo("next");
 
         play(GONE, GONE);
+        assertThatThrownBy(() -> feed.changes("old")).matches(ChangeFeed::hasExpired);
+    }
+
+    @Test
+    void nodeOfAnotherClusterDecidesNothingWhileAnOwnNodeWorks() {
+        play(FOREIGN, COMPLETE);
+        assertThat(feed.changes("old").cursor()).isEqualTo("next");
+
+        play(FOREIGN, FOREIGN);
+        assertThatThrownBy(() -> feed.changes("old")).matches(ChangeFeed::isWrongCluster);
+
+        play(GONE, FOREIGN);
+        nodes.forEach(node -> node.play(GONE));
         assertThatThrownBy(() -> feed.changes("old")).matches(ChangeFeed::hasExpired);
     }
 

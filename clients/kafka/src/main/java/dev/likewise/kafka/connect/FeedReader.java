@@ -130,12 +130,19 @@ final class FeedReader {
                     "Renew " + ConnectorSettings.TOKEN + " and restart the task: " + failure.getMessage(), failure);
         } else if (isInvalid) {
             throw new ConnectException(
-                    "The stored cursor probably belongs to another cluster. Check " + ConnectorSettings.URLS
+                    "The stored cursor is not valid at this address. Check " + ConnectorSettings.URLS
                             + ", or delete the connector's offsets: " + failure.getMessage(),
                     failure);
         } else {
-            LOG.warn("Cannot read {}; retrying: {}", partition, failure.getMessage());
+            LOG.warn("Cannot read {}; retrying: {}", partition, explain(failure));
         }
+    }
+
+    static String explain(Throwable failure) {
+        return ChangeFeed.isWrongCluster(failure)
+                ? failure.getMessage() + ". Check " + ConnectorSettings.URLS + ". To switch, which retracts whatever"
+                        + " that cluster lacks, stop the connector, delete its offsets and resume it"
+                : failure.getMessage();
     }
 
     static boolean isDenied(Throwable failure) {

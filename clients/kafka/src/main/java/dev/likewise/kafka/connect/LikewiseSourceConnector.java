@@ -118,17 +118,36 @@ public final class LikewiseSourceConnector extends SourceConnector {
 
     private boolean findNewCells() {
         try {
-            List<Long> ends = client.feed(ChangeFeed.Content.EVERYTHING).ranges().stream()
+            List<UserRange> ranges = client.feed(ChangeFeed.Content.EVERYTHING).ranges().stream()
                     .flatMap(range ->
                             FeedOffset.divide(context().offsetStorageReader(), settings, UserRange.parse(range)))
-                    .map(UserRange::to)
                     .toList();
+            ranges.forEach(users -> requireSameCluster(users, ranges));
             synchronized (this) {
-                return boundaries.addAll(ends);
+                return boundaries.addAll(ranges.stream().map(UserRange::to).toList());
             }
         } catch (RuntimeException e) {
-            LOG.warn("Cannot list the cells; retrying: {}", e.getMessage());
+            LOG.warn("Cannot list the cells; retrying: {}", FeedReader.explain(e));
             return false;
+        }
+    }
+
+    /** Tries the cursor that a new cell inherits, because the cells of another cluster must not become permanent. */
+    private void requireSameCluster(UserRange users, List<UserRange> ranges) {
+        ShardSlice slice = new ShardSlice(0, settings.getInt(ConnectorSettings.SLICES));
+        FeedOffset offset =
+                FeedOffset.load(context().offsetStorageReader(), settings, new FeedPartition(users, slice), ranges);
+        if (offset.phase() == FeedOffset.Phase.NEEDS_EXPORT && !offset.cursor().isEmpty()) {
+            try {
+                client.feed(ChangeFeed.Content.EVERYTHING)
+                        .users(users.toString())
+                        .slice(slice.index(), slice.count())
+                        .changes(offset.cursor());
+            } catch (LikewiseException e) {
+                if (!ChangeFeed.hasExpired(e)) {
+                    throw e;
+                }
+            }
         }
     }
 

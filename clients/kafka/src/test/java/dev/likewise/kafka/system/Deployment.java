@@ -46,9 +46,6 @@ final class Deployment implements AutoCloseable {
     /** The options of the JVMs that start from now on. */
     String javaOptions = "-XX:TieredStopAtLevel=1 -Xmx512m -Dlog=INFO";
 
-    /** The cluster of the nodes that are created from now on. */
-    String cluster = "test";
-
     private final Path dir;
     private final List<Program> programs = new ArrayList<>();
 
@@ -156,7 +153,7 @@ final class Deployment implements AutoCloseable {
         Program node = program(cell + "-" + region, ROOT.resolve("likewise"));
         return node.with(
                         "node",
-                        "--cluster=" + cluster,
+                        "--cluster=test",
                         "--cell=" + cell,
                         "--region=" + region,
                         "--name=" + node.name,

@@ -196,17 +196,48 @@ class PipelineTest {
             node.kill();
             deployment.eventually(
                     () -> assertThat(lagSeconds(worker)).isNotEmpty().allMatch(lag -> lag > 30));
+        }
+    }
 
-            deployment.cluster = "staging";
-            Program foreign = deployment.node("main", "eu", "--bootstrap", "--auth=jwt", "--jwt-secret-file=" + secret);
+    @Test
+    void connectorSwitchesToAnotherClusterOnlyAfterItsOffsetsAreDeleted() throws Exception {
+        try (Deployment deployment = new Deployment(dir)) {
+            Program own = deployment.node("main", "us", "--bootstrap");
+            Program staging = deployment.gateway(
+                    deployment.node("a", "us", "--bootstrap"), deployment.node("b", "us", "--bootstrap"));
+            deployment.application("streams", "streams");
+            Program worker = deployment.worker("worker", true);
+            deployment.cli(
+                    "like", "p", "--user=ann", "--url=" + own.awaitReady().url());
+            deployment.cli("like", "p", "--user=tester", "--url=" + staging.url());
+            deployment.rest(worker, "PUT", CONNECTOR + "/config", Deployment.connector(own.url()));
+            deployment.awaitExports(4);
+
+            own.kill();
+            deployment.rest(worker, "PUT", CONNECTOR + "/stop", null);
+            deployment.eventually(() -> assertThat(deployment
+                            .rest(worker, "GET", CONNECTOR + "/offsets", null)
+                            .split("FOLLOWING", -1))
+                    .hasSize(5));
             deployment.rest(
-                    worker,
-                    "PUT",
-                    CONNECTOR + "/config",
-                    valid.put("likewise.urls", foreign.awaitReady().url()));
-            deployment.eventually(() -> assertThat(deployment.rest(worker, "GET", CONNECTOR + "/status", null))
-                    .contains("belongs to another cluster"));
-            deployment.readers.assertLikes(Set.of("p ann", "p bob"));
+                    worker, "PUT", CONNECTOR + "/config", Deployment.connector(own.url() + "," + staging.url()));
+            deployment.rest(worker, "PUT", CONNECTOR + "/resume", null);
+            deployment.eventually(() -> assertThat(worker.log()).contains("belongs to cluster", "delete its offsets"));
+            deployment.cli(
+                    "like",
+                    "p",
+                    "--user=bob",
+                    "--url=" + own.start().awaitReady().url());
+            deployment.eventually(() -> deployment.readers.assertLikes(Set.of("p ann", "p bob")));
+            assertThat(deployment.readers.fields(Topic.CHANGES, "type"))
+                    .filteredOn("EXPORTED"::equals)
+                    .hasSize(1);
+
+            own.kill();
+            deployment.rest(worker, "PUT", CONNECTOR + "/stop", null);
+            deployment.rest(worker, "DELETE", CONNECTOR + "/offsets", null);
+            deployment.rest(worker, "PUT", CONNECTOR + "/resume", null);
+            deployment.eventually(() -> deployment.readers.assertLikes(Set.of("p tester")));
         }
     }
 

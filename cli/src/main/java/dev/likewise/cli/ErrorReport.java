@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.rocksdb.RocksDBException;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.OverwrittenOptionException;
@@ -91,9 +90,7 @@ public final class ErrorReport {
     /** Whether the same settings may work later, for example once a port is free or a volume is mounted. */
     private static boolean dependsOnEnvironment(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .anyMatch(cause -> cause instanceof IOException
-                        || cause instanceof DiskException
-                        || cause instanceof RocksDBException);
+                .anyMatch(cause -> cause instanceof IOException || cause instanceof DiskException);
     }
 
     /** Reports an argument with characters that the locale's encoding cannot represent. */

@@ -155,7 +155,8 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
             view.close();
             String reason = e instanceof IOException io ? Failure.fileReason(io) : e.getMessage();
             throw Failure.usage(
-                    "cannot open " + directory + " (" + reason + "): specify a directory that nothing else uses", e);
+                    "cannot open " + directory + " (" + reason + "): specify a directory that nothing else uses",
+                    new IOException(e));
         }
     }
 

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  likewise restore eu-2026-11-29 --backup-dir /var/backups --data /srv/likewise --join 5f0c2a9e41d7b863",
+            "  likewise restore monday --backup-dir /var/backups --data /srv/likewise --join 5f0c2a9e41d7b863",
             "  likewise restore /mnt/copied/eu-2026-11-29 --data /var/lib/likewise/data --only-member --yes"
         })
 public final class RestoreCommand extends BaseCommand {

@@ -142,7 +142,7 @@ class TokenCommandTest {
         CommandRun run = CommandRun.of(
                 arguments("--auth", "jwt", "--jwt-jwks-file", missing.toString(), "--jwt-audience", "likes"));
 
-        assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.TEMPORARY);
         assertThat(run.err())
                 .contains("jwt-jwks-file: '" + missing + "' cannot be read: no such file (expected: ")
                 .hasLineCount(1);

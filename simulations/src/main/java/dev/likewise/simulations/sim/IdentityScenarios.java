@@ -37,6 +37,11 @@ final class IdentityScenarios {
                     Scenarios.purged(2),
                     IdentityScenarios::strangerDialsEmptyNode),
             Scenario.ofDisasters(
+                    "peerless-node-restarts-elsewhere",
+                    "a node restarts empty, without peers, and at an address that no member knows",
+                    Scenarios.purged(2),
+                    IdentityScenarios::peerlessElsewhere),
+            Scenario.ofDisasters(
                     "region-reinstalled-during-a-partition",
                     "two siblings that list only each other start a new cluster, and purge",
                     Scenarios.purged(3).with(Plan.Regions.of(2)),
@@ -109,6 +114,23 @@ final class IdentityScenarios {
         cluster.restartEmpty(1, StartMode.JOINING);
         cluster.run(LIMIT_MILLIS);
         convergeUnattended(cluster, 1);
+    }
+
+    private static void peerlessElsewhere(Cluster cluster) {
+        cluster.world.node(1).peers = List.of();
+        for (SimNode node : cluster.world.nodes) {
+            node.stop();
+            node.moves++;
+            node.boot();
+        }
+        likeEverywhere(cluster, "x");
+        cluster.world.node(0).moves++;
+        cluster.restartEmpty(0, StartMode.INITIALIZED);
+        cluster.like(0, "alone");
+        cluster.converge();
+        cluster.require(
+                "the operator adds a peer, and lets the node join", cluster.counter(Counter.INTERVENTIONS) == 2);
+        cluster.requireCounts(2);
     }
 
     private static void reinstalledRegion(Cluster cluster) {

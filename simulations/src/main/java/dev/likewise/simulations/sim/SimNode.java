@@ -50,7 +50,10 @@ final class SimNode {
     private SimProcess process;
     private boolean poweredOff;
     private boolean booted;
-    private int moves;
+
+    /** How often the announced address has changed. */
+    int moves;
+
     private boolean absent;
     private boolean peerless;
     private boolean peersAdded;

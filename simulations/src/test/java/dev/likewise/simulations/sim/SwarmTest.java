@@ -46,15 +46,6 @@ class SwarmTest {
         assertThat(run.status()).as(run.out()).isZero();
     }
 
-    /** With this seed a node restarts empty, without peers, and at an address that no member knows. */
-    @Test
-    void nodeThatNobodyCanFindRejoinsOnceItHasAPeer() {
-        SimRun run = SimRun.of("--seed 806531984 --trace");
-
-        assertThat(run.status()).as(run.out()).isZero();
-        assertThat(run.out()).contains("OPERATOR: adds peers");
-    }
-
     @Test
     @Slow
     void sameSeedGivesTheSameSchedule() {

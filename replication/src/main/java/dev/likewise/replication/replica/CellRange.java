@@ -45,7 +45,7 @@ final class CellRange {
     /** A recovered write may be for the other half until the cutover, which waits for the end of the recovery. */
     boolean accepts(Input.LocalWrite write) {
         return rules.acceptsWrite(
-                write.recovered().isPresent() ? !cell.hasMoved(write.key()) : served.contains(write.key()));
+                write.recovered().isPresent() ? cell.held().contains(write.key()) : served.contains(write.key()));
     }
 
     /** Whether the shard may have moved registers, given the held users of its state. */

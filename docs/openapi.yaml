@@ -3135,7 +3135,7 @@ paths:
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/Split"
+                $ref: "#/components/schemas/SavedWrites"
         "400":
           $ref: "#/components/responses/Problem"
         "403":
@@ -5131,8 +5131,11 @@ components:
             type: integer
     Cells:
       type: object
-      required: [cell, range, splitting, version, cells]
+      required: [cell, range, splitting, version, cells, outdated]
       properties:
+        outdated:
+          description: Why gateways do not use the node's copy of the cell's data; empty if they do.
+          type: string
         cell:
           description: The node's setting `cell`.
           type: string
@@ -5172,25 +5175,28 @@ components:
           type: integer
     CellEntry:
       type: object
-      required: [name, version, from, urls, stage, anchors, voters]
+      required: [name, version, from, urls, stage, clusters, voters, cutover_us]
       properties:
         name:
           type: string
         version:
           type: integer
         from:
-          description: The cell's first position; 4294967296 if it has no users. It ends where the next cell begins.
+          description: The cell's first position. It ends where the next cell begins.
           type: integer
         urls:
           type: array
           items:
             type: string
         stage:
-          description: Only a committed cell owns its users permanently.
+          description: An announced cell has no users, and only a committed one owns them permanently.
           type: string
-          enum: [proposed, aborting, committed]
-        anchors:
-          description: For a cell of the first map, its members at that time, which identify its data.
+          enum: [announced, proposed, aborting, committed]
+        cutover_us:
+          description: The time of the cutover that committed the cell, since the Unix epoch; otherwise 0.
+          type: integer
+        clusters:
+          description: The ids of the clusters that have held a committed cell's data, ending with the current one.
           type: array
           items:
             type: string
@@ -5346,9 +5352,32 @@ components:
       additionalProperties: false
       properties:
         allow_empty:
-          description: Whether to proceed although the node has no data.
+          description: Whether to proceed although the node has no data of the cell.
           type: boolean
           default: false
+        reveal_hidden:
+          description: Whether to do so even for the first cell, which makes hidden counts public and lifts all blocks.
+          type: boolean
+          default: false
+    SavedWrites:
+      description: The writes for other cells' users that those cells may lack. The strings are empty if there are none.
+      type: object
+      required: [importable, other, file, report, as_of]
+      properties:
+        importable:
+          description: The number of lines in `file`.
+          type: integer
+        other:
+          description: The number of removals, such as unfollows, that only `report` lists.
+          type: integer
+        file:
+          description: The path of an import file on the node.
+          type: string
+        report:
+          type: string
+        as_of:
+          description: The time of the oldest write.
+          type: string
     Split:
       type: object
       required: [step, from, into, waits_for, scanned, idle_seconds]

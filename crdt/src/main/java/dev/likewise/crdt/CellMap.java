@@ -2,14 +2,18 @@ package dev.likewise.crdt;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,11 +25,12 @@ import java.util.stream.Stream;
  * two cells can split concurrently. An entry stores only the start of its range, which ends where the next range
  * starts. Ranges therefore cannot overlap, whichever entries are merged. A committed entry wins over all others, so
  * nothing that a stale node writes can take back the users of a cell.
+ *
+ * <p>An entry is identified by its name and its position, because two cells can split into one name without knowing of
+ * each other. The map then lists one of the two under that name and the other with its position appended, such as
+ * {@code c-c0000000}. Methods take and return these unique names; see {@link #nameOf}.
  */
 public final class CellMap {
-    /** The map of a cluster that is not part of a multi-cell deployment, and therefore owns all users. */
-    public static final CellMap EMPTY = new CellMap(new TreeMap<>());
-
     /** The maximum number of entries in a map. */
     public static final int CELLS_MAX = 256;
 
@@ -35,16 +40,25 @@ public final class CellMap {
     private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,32}");
     private static final Pattern URL = Pattern.compile("https?://[!-~&&[^/?#@]]{1,280}");
 
+    private static final Comparator<CellAssignment> BY_KEY =
+            Comparator.comparing(CellAssignment::name).thenComparingLong(CellAssignment::from);
     private static final Comparator<CellAssignment> BY_PRECEDENCE = Comparator.comparing(CellAssignment::isCommitted)
+            .thenComparingInt(entry -> entry.clusters().size())
+            .thenComparing(entry -> entry.clusters().toArray(String[]::new), Arrays::compare)
             .thenComparingLong(CellAssignment::version)
-            .thenComparingLong(CellAssignment::from)
             .thenComparing(CellAssignment::stage)
             .thenComparing(entry -> entry.urls().toArray(String[]::new), Arrays::compare)
-            .thenComparing(entry -> entry.voters().toArray(String[]::new), Arrays::compare);
+            .thenComparing(entry -> entry.voters().toArray(String[]::new), Arrays::compare)
+            .thenComparingLong(CellAssignment::cutoverMicros);
+
+    /** The map of a cluster that is not part of a multi-cell deployment, and therefore owns all users. */
+    public static final CellMap EMPTY = of(List.of());
 
     /** How far a cell has come in receiving its users. The names of the constants are part of the disk format. */
     public enum CellStage {
-        /** The cell is announced, or is receiving users in a split that can still be aborted. */
+        /** The cell owns no users, because its split has not begun or was aborted. */
+        ANNOUNCED,
+        /** The cell is receiving users in a split that can still be aborted. */
         PROPOSED,
         /** An operator has asked to abort the split, and the cell serves its users until all members know that. */
         ABORTING,
@@ -57,13 +71,13 @@ public final class CellMap {
      *
      * @param name 1 to 32 of {@code a-z}, {@code 0-9} and {@code -}
      * @param version starts at 1 and is incremented with every change of the entry
-     * @param from the first position of the cell's user range; {@link UserRange#POSITIONS} if it owns no users
+     * @param from the first position of the cell's user range
      * @param urls the admin ports of the cell's nodes, each {@code http[s]://host:port}
-     * @param anchors for a cell of the first map, the ids of its members at that time; empty for a cell that results
-     *     from a split. Replica ids are unique and member tables only grow, so exactly those clusters that descend from
-     *     this cell's data list an anchor as a member.
+     * @param clusters for a committed cell, the {@link ClusterId} of each cluster that has held its data, ending with
+     *     the one that does now; otherwise empty. Only a recovery adds to them.
      * @param voters for a cell that a split has committed, the ids of the members at the cutover, whose writes had all
      *     reached both halves; otherwise empty
+     * @param cutoverMicros the time of that cutover, in microseconds since the Unix epoch; otherwise 0
      */
     public record CellAssignment(
             String name,
@@ -71,21 +85,22 @@ public final class CellMap {
             long from,
             List<String> urls,
             CellStage stage,
-            List<String> anchors,
-            List<String> voters) {
+            List<String> clusters,
+            List<String> voters,
+            long cutoverMicros) {
         /** Returns the entry of a cell that owns no users yet. It loses to every other entry, so it aborts no split. */
-        public static CellAssignment announced(String name, List<String> urls) {
-            return new CellAssignment(name, 1, UserRange.POSITIONS, urls, CellStage.PROPOSED, List.of(), List.of());
+        public static CellAssignment announced(String name, long from, List<String> urls) {
+            return new CellAssignment(name, 1, from, urls, CellStage.ANNOUNCED, List.of(), List.of(), 0);
         }
 
         public CellAssignment {
             urls = List.copyOf(urls);
-            anchors = List.copyOf(new TreeSet<>(anchors));
+            clusters = List.copyOf(clusters);
             voters = List.copyOf(new TreeSet<>(voters));
             if (!NAME.matcher(name).matches()) {
                 throw new IllegalArgumentException("cell: '" + name + "' (expected: 1 to 32 of a-z, 0-9 and '-')");
             }
-            if (version < 1 || version > Integer.MAX_VALUE || from < 0 || from > UserRange.POSITIONS) {
+            if (version < 1 || version > Integer.MAX_VALUE || from < 0 || from >= UserRange.POSITIONS) {
                 throw new IllegalArgumentException("cell " + name + ": version " + version + ", from " + from
                         + " (expected: a version from 1, and a position)");
             }
@@ -93,53 +108,56 @@ public final class CellMap {
                 throw new IllegalArgumentException("cell " + name + ": " + urls + " (expected: up to " + URLS_MAX
                         + " URLs like http://host:7080, without a path)");
             }
-            anchors.forEach(ReplicaId::parse);
-        }
-
-        private static CellAssignment merge(CellAssignment a, CellAssignment b) {
-            if (a.equals(b)) {
-                return a;
-            }
-            CellAssignment winner = BY_PRECEDENCE.compare(a, b) >= 0 ? a : b;
-            List<String> anchors =
-                    Stream.concat(a.anchors.stream(), b.anchors.stream()).toList();
-            return new CellAssignment(
-                    winner.name, winner.version, winner.from, winner.urls, winner.stage, anchors, winner.voters);
+            clusters.forEach(ClusterId::parse);
         }
 
         public boolean isCommitted() {
             return stage == CellStage.COMMITTED;
         }
 
-        /** Returns whether a cluster descends from the data of this cell of the first map. */
-        public boolean isAnchoredIn(MemberTable members) {
-            return anchors.stream().map(ReplicaId::parse).anyMatch(members.asMap()::containsKey);
+        /** Returns the cluster that holds the data of a committed cell; otherwise {@link ClusterId#NONE}. */
+        public ClusterId cluster() {
+            return clusters.isEmpty() ? ClusterId.NONE : ClusterId.parse(clusters.get(clusters.size() - 1));
+        }
+
+        private CellAssignment next(CellStage newStage, List<String> newUrls, List<String> newClusters) {
+            return new CellAssignment(name, version + 1, from, newUrls, newStage, newClusters, voters, cutoverMicros);
         }
     }
 
     /** A cell that owns a non-empty user range. */
     public record Cell(String name, UserRange range, List<String> urls) {}
 
-    private final SortedMap<String, CellAssignment> entries;
+    private final List<CellAssignment> entries;
+    private final SortedMap<String, CellAssignment> byName = new TreeMap<>();
     private final List<Cell> cells;
 
-    private CellMap(SortedMap<String, CellAssignment> entries) {
+    private CellMap(Collection<CellAssignment> sorted) {
+        entries = List.copyOf(sorted);
         if (entries.size() > CELLS_MAX) {
             throw new IllegalArgumentException("cells: " + entries.size() + " (expected: at most " + CELLS_MAX + ")");
         }
-        this.entries = entries;
-        List<CellAssignment> ordered = entries.values().stream()
-                .sorted(Comparator.comparingLong(CellAssignment::from).thenComparing(CellAssignment::isCommitted))
-                .toList();
-        List<Cell> found = new ArrayList<>();
-        for (int i = 0; i < ordered.size(); i++) {
-            CellAssignment entry = ordered.get(i);
-            long to = i + 1 < ordered.size() ? ordered.get(i + 1).from() : UserRange.POSITIONS;
-            if (entry.from() < to) {
-                found.add(new Cell(entry.name(), new UserRange(entry.from(), to), entry.urls()));
+        NavigableMap<Long, CellAssignment> owners = new TreeMap<>();
+        entries.stream()
+                .filter(entry -> entry.stage() != CellStage.ANNOUNCED)
+                .sorted(Comparator.comparing(CellAssignment::isCommitted))
+                .forEach(entry -> owners.put(entry.from(), entry));
+        List<CellAssignment> byClaim = new ArrayList<>(entries);
+        byClaim.sort(Comparator.comparing(CellAssignment::isCommitted)
+                .thenComparing(entry -> entry.equals(owners.get(entry.from())))
+                .reversed());
+        SortedMap<Long, Cell> found = new TreeMap<>();
+        for (CellAssignment entry : byClaim) {
+            String name = byName.containsKey(entry.name())
+                    ? String.format("%.23s-%08x", entry.name(), entry.from())
+                    : entry.name();
+            byName.put(name, entry);
+            if (entry.equals(owners.get(entry.from()))) {
+                long to = Objects.requireNonNullElse(owners.higherKey(entry.from()), UserRange.POSITIONS);
+                found.put(entry.from(), new Cell(name, new UserRange(entry.from(), to), entry.urls()));
             }
         }
-        this.cells = List.copyOf(found);
+        cells = List.copyOf(found.values());
     }
 
     static boolean isName(String cell) {
@@ -148,28 +166,31 @@ public final class CellMap {
 
     /** Builds a map from entries, keeping the newest entry of each cell. */
     public static CellMap of(List<CellAssignment> entries) {
-        SortedMap<String, CellAssignment> merged = new TreeMap<>();
-        entries.forEach(entry -> merged.merge(entry.name(), entry, CellAssignment::merge));
-        return new CellMap(merged);
+        SortedMap<CellAssignment, CellAssignment> merged = new TreeMap<>(BY_KEY);
+        entries.forEach(entry -> merged.merge(entry, entry, BinaryOperator.maxBy(BY_PRECEDENCE)));
+        return new CellMap(merged.values());
     }
 
     /**
      * Creates the first map of an installation, with equal ranges assigned in name order.
      *
-     * @param anchors returns the members of a cell
+     * @param clusters returns the cluster of a cell
      */
-    public static CellMap even(Map<String, List<String>> urlsByCell, Function<String, Set<ReplicaId>> anchors) {
+    public static CellMap even(Map<String, List<String>> urlsByCell, Function<String, ClusterId> clusters) {
         List<CellAssignment> entries = new ArrayList<>();
         new TreeMap<>(urlsByCell).forEach((name, urls) -> {
             long from = UserRange.POSITIONS * entries.size() / urlsByCell.size();
-            entries.add(
-                    new CellAssignment(name, 1, from, urls, CellStage.COMMITTED, ids(anchors.apply(name)), List.of()));
+            entries.add(new CellAssignment(
+                    name,
+                    1,
+                    from,
+                    urls,
+                    CellStage.COMMITTED,
+                    List.of(clusters.apply(name).toString()),
+                    List.of(),
+                    0));
         });
         return of(entries);
-    }
-
-    private static List<String> ids(Set<ReplicaId> replicas) {
-        return replicas.stream().map(ReplicaId::toString).toList();
     }
 
     /** Merges two maps by keeping the newer entry of each cell. */
@@ -177,37 +198,65 @@ public final class CellMap {
         if (a.equals(b) || b.entries.isEmpty()) {
             return a;
         }
-        List<CellAssignment> all = new ArrayList<>(a.entries.values());
-        all.addAll(b.entries.values());
+        List<CellAssignment> all = new ArrayList<>(a.entries);
+        all.addAll(b.entries);
         return of(all);
     }
 
-    /** Returns a copy in which a cell that is not committed starts at another position. */
+    /** Returns a copy in which a new cell receives the users from a position on. */
     public CellMap propose(String name, long from, List<String> urls) {
-        long version = entry(name).map(CellAssignment::version).orElse(0L) + 1;
-        return with(new CellAssignment(name, version, from, urls, CellStage.PROPOSED, List.of(), List.of()));
+        CellAssignment first = CellAssignment.announced(name, from, urls);
+        long version = entries.stream()
+                .filter(entry -> BY_KEY.compare(entry, first) == 0)
+                .mapToLong(CellAssignment::version)
+                .sum();
+        return with(new CellAssignment(name, version + 1, from, urls, CellStage.PROPOSED, List.of(), List.of(), 0));
     }
 
     /** Returns a copy in which the split into a proposed cell is being aborted. */
     public CellMap abort(String name) {
-        return withStage(name, CellStage.ABORTING, List.of());
-    }
-
-    /** Returns a copy in which a proposed cell is committed. See {@link CellAssignment#voters}. */
-    public CellMap commit(String name, Set<ReplicaId> voters) {
-        return withStage(name, CellStage.COMMITTED, ids(voters));
-    }
-
-    private CellMap withStage(String name, CellStage stage, List<String> voters) {
         CellAssignment old = entry(name).orElseThrow();
-        return with(new CellAssignment(name, old.version() + 1, old.from(), old.urls(), stage, List.of(), voters));
+        return with(old.next(CellStage.ABORTING, old.urls(), List.of()));
+    }
+
+    /** Returns a copy in which the uncommitted cells within a range have returned their users. */
+    public CellMap withoutSplitsOf(UserRange range) {
+        return of(entries.stream()
+                .map(entry -> !entry.isCommitted() && range.contains(entry.from())
+                        ? entry.next(CellStage.ANNOUNCED, List.of(), List.of())
+                        : entry)
+                .toList());
+    }
+
+    /** Returns a copy in which a proposed cell is committed, with the cluster of the cell that it splits from. */
+    public CellMap commit(String name, Set<ReplicaId> voters, long nowMicros) {
+        CellAssignment old = entry(name).orElseThrow();
+        ClusterId cluster = clusterOf(committed().cellOf(old.from()).name());
+        return with(new CellAssignment(
+                old.name(),
+                old.version() + 1,
+                old.from(),
+                old.urls(),
+                CellStage.COMMITTED,
+                List.of(cluster.toString()),
+                voters.stream().map(ReplicaId::toString).toList(),
+                nowMicros));
     }
 
     /** Returns a copy in which a cell of this map has other URLs. */
     public CellMap withUrls(String name, List<String> urls) {
         CellAssignment old = entry(name).orElseThrow();
-        return with(new CellAssignment(
-                name, old.version() + 1, old.from(), urls, old.stage(), old.anchors(), old.voters()));
+        return with(old.next(old.stage(), urls, old.clusters()));
+    }
+
+    /** Returns a copy in which a cluster replaces that of a committed cell. */
+    public CellMap withCluster(String name, ClusterId cluster) {
+        CellAssignment old = entry(name).orElseThrow();
+        return with(old.next(
+                old.stage(),
+                old.urls(),
+                Stream.concat(old.clusters().stream(), Stream.of(cluster.toString()))
+                        .toList()));
     }
 
     /** Returns a copy with an entry merged in. */
@@ -217,42 +266,62 @@ public final class CellMap {
 
     /** Returns the map without the splits that can still be aborted. */
     public CellMap committed() {
-        return of(entries.values().stream().filter(CellAssignment::isCommitted).toList());
+        return of(entries.stream().filter(CellAssignment::isCommitted).toList());
     }
 
     /** Returns the map without any splits. */
     public CellMap original() {
-        return of(entries.values().stream()
-                .filter(entry -> !entry.anchors().isEmpty())
+        return of(entries.stream()
+                .filter(entry -> entry.isCommitted() && entry.voters().isEmpty())
                 .toList());
     }
 
-    /** Returns the cell of the first map from which a cell descends, or empty if the cell owns no users. */
-    public Optional<CellAssignment> ancestorOf(String name) {
-        CellMap original = original();
-        UserRange range = rangeOf(name);
-        return range.isEmpty() || !original.isComplete()
-                ? Optional.empty()
-                : entry(original.cellOf(range.from()).name());
+    /** Returns the cluster that holds the data of a committed cell; otherwise {@link ClusterId#NONE}. */
+    public ClusterId clusterOf(String name) {
+        return entry(name).map(CellAssignment::cluster).orElse(ClusterId.NONE);
     }
 
-    /** Returns whether a cluster descends from the data of any cell, and so belongs to the installation of this map. */
-    public boolean isAnchoredIn(MemberTable members) {
-        return entries.values().stream().anyMatch(entry -> entry.isAnchoredIn(members));
+    /** Returns the first cluster of the first cell, which never changes and therefore identifies the installation. */
+    public ClusterId installation() {
+        return entries.stream()
+                .filter(entry -> entry.from() == 0)
+                .flatMap(entry -> entry.clusters().stream())
+                .findFirst()
+                .map(ClusterId::parse)
+                .orElse(ClusterId.NONE);
+    }
+
+    /**
+     * Returns the unique name of a node's cell. That is its {@code cell} setting, unless several entries have this name.
+     *
+     * @param held the users of the node's cluster, among which its cell starts or is about to start
+     */
+    public String nameOf(String setting, UserRange held) {
+        for (long from : new long[] {held.from(), held.middle()}) {
+            for (Map.Entry<String, CellAssignment> named : byName.entrySet()) {
+                CellAssignment entry = named.getValue();
+                if (entry.from() == from
+                        && entry.name().equals(setting)
+                        && (entry.isCommitted() || from == held.middle())) {
+                    return named.getKey();
+                }
+            }
+        }
+        return setting;
     }
 
     /** Returns the sum of all entry versions, which grows with every change; 0 for {@link #EMPTY}. */
     public long version() {
-        return entries.values().stream().mapToLong(CellAssignment::version).sum();
+        return entries.stream().mapToLong(CellAssignment::version).sum();
     }
 
     /** Returns all entries, sorted by name. */
     public List<CellAssignment> entries() {
-        return List.copyOf(entries.values());
+        return entries;
     }
 
     public Optional<CellAssignment> entry(String name) {
-        return Optional.ofNullable(entries.get(name));
+        return Optional.ofNullable(byName.get(name));
     }
 
     /** Returns the cells that own users, sorted by range. */
@@ -291,32 +360,32 @@ public final class CellMap {
 
     void writeTo(Canonical.Output out) {
         out.count(entries.size());
-        for (CellAssignment entry : entries.values()) {
+        for (CellAssignment entry : entries) {
             out.text(entry.name());
             out.unsigned(entry.version());
             out.unsigned(entry.from());
             out.strings(entry.urls());
             out.text(entry.stage().name());
-            out.strings(entry.anchors());
+            out.strings(entry.clusters());
             out.strings(entry.voters());
+            out.fixed64(entry.cutoverMicros());
         }
     }
 
     static CellMap readFrom(Canonical.Input in) {
-        SortedMap<String, CellAssignment> read = new TreeMap<>();
+        List<CellAssignment> read = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
-            String name = in.text();
-            in.require(read.isEmpty() || read.lastKey().compareTo(name) < 0, "cells out of order");
-            read.put(
-                    name,
-                    new CellAssignment(
-                            name,
-                            in.unsigned(),
-                            in.unsigned(),
-                            in.strings(),
-                            CellStage.valueOf(in.text()),
-                            readSorted(in),
-                            readSorted(in)));
+            CellAssignment entry = new CellAssignment(
+                    in.text(),
+                    in.unsigned(),
+                    in.unsigned(),
+                    in.strings(),
+                    CellStage.valueOf(in.text()),
+                    in.strings(),
+                    readSorted(in),
+                    in.fixed64());
+            in.require(read.isEmpty() || BY_KEY.compare(read.get(read.size() - 1), entry) < 0, "cells out of order");
+            read.add(entry);
         }
         return new CellMap(read);
     }

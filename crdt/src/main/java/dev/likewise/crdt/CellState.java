@@ -50,6 +50,16 @@ public record CellState(CellMap map, String name, UserRange initial, UserRange c
         return name.isEmpty();
     }
 
+    /** Returns the name under which the map lists the cell of a member; see {@link CellMap#nameOf}. */
+    public String nameOf(String setting) {
+        return map.nameOf(setting, held);
+    }
+
+    /** Returns the cluster to which the map assigns this cell. Any other one is a restored copy, or was replaced. */
+    public ClusterId owner() {
+        return map.clusterOf(nameOf(name));
+    }
+
     /** Returns a copy with a map merged in. The cluster must be a cell, unless the map is empty. */
     public CellState with(CellMap more) {
         return new CellState(CellMap.merge(map, more), name, initial, counted, held);
@@ -73,14 +83,14 @@ public record CellState(CellMap map, String name, UserRange initial, UserRange c
      * @param cell the node's {@code cell} setting
      */
     public UserRange rangeOf(String cell) {
-        UserRange named = map.rangeOf(cell);
+        UserRange named = map.rangeOf(nameOf(cell));
         if (hasMissedCutover() || isElsewhere(cell)) {
             return UserRange.NONE;
         }
         if (held.encloses(named)) {
             return named;
         }
-        return map.rangeOf(name).equals(held) ? held : UserRange.NONE;
+        return map.rangeOf(nameOf(name)).equals(held) ? held : UserRange.NONE;
     }
 
     /** Returns the cell that is receiving the upper half of the held users, until the cutover. */
@@ -93,7 +103,7 @@ public record CellState(CellMap map, String name, UserRange initial, UserRange c
 
     /** Returns whether the counter entries may include users that the map assigns to another cell. */
     public boolean isSplitting() {
-        return !map.rangeOf(name).equals(counted);
+        return !map.rangeOf(nameOf(name)).equals(counted);
     }
 
     /** Returns whether a split has begun, and has neither cut over nor been asked to abort. */
@@ -115,12 +125,12 @@ public record CellState(CellMap map, String name, UserRange initial, UserRange c
      * operator may decide to drop them.
      */
     public boolean hasMissedCutover() {
-        return !map.committed().rangeOf(name).equals(held);
+        return !map.committed().rangeOf(nameOf(name)).equals(held);
     }
 
     /** Returns whether a cell has users of its own that this cluster does not hold, so its nodes cannot be members. */
     public boolean isElsewhere(String cell) {
-        return map.entry(cell)
+        return map.entry(nameOf(cell))
                 .filter(entry -> entry.isCommitted() && !held.contains(entry.from()))
                 .isPresent();
     }

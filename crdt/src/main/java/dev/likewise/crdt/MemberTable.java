@@ -77,7 +77,7 @@ public final class MemberTable {
         CellState next = cell.with(map);
         UserRange held = cell.held();
         return with(cell.receiver()
-                .flatMap(receiver -> next.map().entry(receiver.name()))
+                .flatMap(receiver -> next.map().entry(next.nameOf(receiver.name())))
                 .filter(entry -> entry.from() == held.middle() && entry.voters().contains(self.toString()))
                 .map(entry -> entry.name().equals(get(self).cell())
                         ? next.narrowedTo(entry.name(), held.halfWith(held.middle()))
@@ -100,9 +100,9 @@ public final class MemberTable {
         return cell;
     }
 
-    /** Returns whether two clusters have a common history. Replica ids are unique, so a shared one proves that. */
-    public boolean isRelatedTo(MemberTable other) {
-        return !Collections.disjoint(members.keySet(), other.members.keySet());
+    /** Returns whether this cluster is a cell, and the one that its map names. A restored copy of a cell is not. */
+    public boolean ownsCell() {
+        return !cell.isNone() && cell.owner().equals(cluster);
     }
 
     /** Merges the entries of each replica by {@link ClusterMember#merge}, and the cell states. */

@@ -12,24 +12,27 @@ import org.junit.jupiter.api.Test;
 
 class CellMapTest {
     private static final List<String> URL = List.of("http://a:7080");
-    private static final CellMap TWO = CellMap.even(Map.of("b", URL, "a", URL), cell -> Set.of(anchor(cell)));
+    private static final CellMap TWO =
+            CellMap.even(Map.of("b", URL, "a", URL), cell -> ClusterId.foundedBy(replica(cell)));
 
-    private static ReplicaId anchor(String cell) {
+    private static ReplicaId replica(String cell) {
         return ReplicaId.of("eu", cell, "1");
     }
 
     /** Few names and positions, so that entries collide. The first cell keeps position 0, as it always does. */
     private static CellMap random(Random random) {
-        CellMap map = CellMap.even(Map.of("b", URL, "a", URL), cell -> Set.of(anchor(cell + random.nextInt(2))));
+        CellMap map = CellMap.even(
+                Map.of("b", URL, "a", URL), cell -> ClusterId.foundedBy(replica(cell + random.nextInt(2))));
         for (int i = random.nextInt(4); i > 0; i--) {
             String name = String.valueOf("bcd".charAt(random.nextInt(3)));
             map = map.propose(
                     name,
-                    UserRange.POSITIONS / 4 * (1 + random.nextInt(4)),
+                    UserRange.POSITIONS / 4 * (1 + random.nextInt(3)),
                     List.of("http://host" + random.nextInt(2)));
             map = switch (random.nextInt(4)) {
                 case 0 -> map.abort(name);
-                case 1 -> map.commit(name, Set.of(anchor("n" + random.nextInt(2))));
+                case 1 -> map.commit(name, Set.of(replica("n" + random.nextInt(2))), random.nextInt(2));
+                case 2 -> map.withCluster("b", ClusterId.foundedBy(replica("r" + random.nextInt(2))));
                 default -> map;
             };
         }
@@ -66,18 +69,49 @@ class CellMapTest {
         assertThat(merged)
                 .hasToString(
                         "version 4 [a 00000000-3fffffff, c 40000000-7fffffff, b 80000000-bfffffff, d c0000000-ffffffff]");
-        assertThat(merged.propose("c", UserRange.POSITIONS, URL).rangeOf("a")).isEqualTo(TWO.rangeOf("a"));
+        assertThat(merged.withoutSplitsOf(TWO.rangeOf("a")).rangeOf("a")).isEqualTo(TWO.rangeOf("a"));
+    }
+
+    @Test
+    void twoCellsThatSplitIntoOneNameBothKeepTheirUsers() {
+        CellMap merged = CellMap.merge(
+                TWO.propose("c", TWO.rangeOf("a").middle(), URL),
+                TWO.propose("c", TWO.rangeOf("b").middle(), URL));
+
+        assertThat(merged.cells()).map(CellMap.Cell::name).containsExactly("a", "c", "b", "c-c0000000");
+        assertThat(merged.nameOf("c", TWO.rangeOf("b"))).isEqualTo("c-c0000000");
+        assertThat(merged.withoutSplitsOf(TWO.rangeOf("a")).cells())
+                .map(CellMap.Cell::name)
+                .containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void replacedClusterCannotTakeItsCellBack() {
+        CellMap recovered = TWO.withCluster("a", ClusterId.foundedBy(replica("restored")));
+
+        assertThat(CellMap.merge(TWO.withUrls("a", URL).withUrls("a", URL), recovered))
+                .isEqualTo(recovered);
+        assertThat(recovered.installation()).isEqualTo(TWO.installation());
+    }
+
+    @Test
+    void memberThatNeverHadOtherUsersDoesNotEndARecovery() {
+        UserRange own = TWO.rangeOf("b");
+        CellState dropping = new CellState(TWO, "b", UserRange.ALL, UserRange.ALL, own);
+
+        assertThat(CellState.merge(new CellState(TWO, "b", own, own, own), dropping))
+                .isEqualTo(dropping);
     }
 
     @Test
     void abortByAStaleNodeDoesNotTakeBackACommittedCell() {
         CellMap proposed = TWO.propose("c", TWO.rangeOf("a").middle(), URL);
-        CellMap committed = proposed.commit("c", Set.of(anchor("a")));
-        CellMap aborted = proposed.abort("c").propose("c", UserRange.POSITIONS, List.of());
+        CellMap committed = proposed.commit("c", Set.of(replica("a")), 1);
+        CellMap aborted = proposed.abort("c").withoutSplitsOf(TWO.rangeOf("a"));
 
         assertThat(CellMap.merge(aborted, committed)).isEqualTo(committed);
-        assertThat(committed.ancestorOf("c")).isEqualTo(TWO.entry("a"));
-        assertThat(aborted.ancestorOf("c")).isEmpty();
+        assertThat(committed.clusterOf("c")).isEqualTo(TWO.clusterOf("a"));
+        assertThat(aborted.clusterOf("c")).isEqualTo(ClusterId.NONE);
     }
 
     @Test

@@ -37,9 +37,10 @@ class GoldenFilesTest {
             .apply(LwwRegister.NEVER, EARLY)
             .orElseThrow();
 
-    private static final CellMap SPLIT_MAP = CellMap.even(Map.of("a", List.of("http://a:7080")), cell -> Set.of(EU))
+    private static final CellMap SPLIT_MAP = CellMap.even(
+                    Map.of("a", List.of("http://a:7080")), cell -> ClusterId.foundedBy(EU))
             .propose("b", UserRange.ALL.middle(), List.of("http://b:7080"))
-            .commit("b", Set.of(EU, US));
+            .commit("b", Set.of(EU, US), 1);
     private static final CellState SPLIT_CELL =
             new CellState(SPLIT_MAP, "b", UserRange.ALL, UserRange.ALL, SPLIT_MAP.rangeOf("b"));
 

@@ -32,9 +32,9 @@ class MemberTableTest {
     @Test
     void onlyAVoterThatKnowsTheSplitCutsOver() {
         ClusterMember ofB = new ClusterMember(2, MOVED.gossip(), MOVED.http(), false, "b");
-        CellMap first = CellMap.even(Map.of("main", List.of()), cell -> Set.of(EU));
+        CellMap first = CellMap.even(Map.of("main", List.of()), cell -> ClusterId.foundedBy(EU));
         CellMap proposed = first.propose("b", UserRange.ALL.middle(), List.of());
-        CellMap committed = proposed.commit("b", Set.of(EU, US));
+        CellMap committed = proposed.commit("b", Set.of(EU, US), 1);
         MemberTable before = MemberTable.EMPTY
                 .with(EU, BEFORE)
                 .with(US, ofB)
@@ -53,7 +53,7 @@ class MemberTableTest {
         assertThat(Canonical.MEMBER_TABLE.decode(Canonical.MEMBER_TABLE.encode(after)))
                 .isEqualTo(after);
         for (MemberTable stale :
-                List.of(before.withMap(committed, EU), during.withMap(proposed.commit("b", Set.of(US)), EU))) {
+                List.of(before.withMap(committed, EU), during.withMap(proposed.commit("b", Set.of(US), 1), EU))) {
             assertThat(stale.cell().held()).isEqualTo(UserRange.ALL);
             assertThat(stale.cell().rangeOf("main")).isEqualTo(UserRange.NONE);
         }

@@ -34,6 +34,7 @@ import dev.likewise.node.runtime.audit.Auditor;
 import dev.likewise.node.runtime.disk.DataHome;
 import dev.likewise.node.runtime.disk.DataWatch;
 import dev.likewise.node.runtime.disk.DiskException;
+import dev.likewise.node.runtime.disk.DroppedWrites;
 import dev.likewise.node.runtime.disk.SiblingIdempotencyRecords;
 import dev.likewise.node.runtime.disk.StoreBackups;
 import dev.likewise.node.runtime.disk.WriteRecovery;
@@ -188,13 +189,16 @@ final class NodeInstance implements AutoCloseable {
                 supervisor);
         cell = new LocalCell(config.settings().node().cell(), config.placement(), engine, links, supervisor);
         eraser = new Eraser(config, engine, links::stability, cell, home.files(), clock, supervisor);
-        split = new LocalSplit(cell, links, this::isRecoveringWrites, supervisor);
+
         writeRecovery = new WriteRecovery(
                 home,
                 engine,
                 old -> new ErasureRecoveryFilter(engine.reads(), old),
                 WithheldWrites::importLine,
                 supervisor);
+        DroppedWrites dropped =
+                new DroppedWrites(home.files(), engine, WithheldWrites::lastWriteLine, writeRecovery::start);
+        split = new LocalSplit(cell, links, this::isRecoveringWrites, dropped, supervisor);
         idempotencyRecords = new SiblingIdempotencyRecords(
                 home.files(),
                 engine,
@@ -310,7 +314,7 @@ final class NodeInstance implements AutoCloseable {
                 backups.failure(),
                 eraser.scrubFailure(),
                 cell.mismatch(),
-                cell.isEmptyReplacement(),
+                cell.lacksCellData(),
                 dataWatch.damagedFiles(),
                 writeRecovery.incomplete(),
                 view.standing());

@@ -85,7 +85,7 @@ class CellTest {
     }
 
     private static void revertSplit(Node node) {
-        node.cell().mergeMap(node.cell().map().propose("b", UserRange.POSITIONS, List.of()));
+        node.cell().mergeMap(node.cell().map().withoutSplitsOf(UserRange.ALL));
     }
 
     private static List<String> users(UserRange range, int count) {
@@ -136,7 +136,7 @@ class CellTest {
         assertThatThrownBy(() -> eu.cell().mergeMap(firstMap(eu, "a", "b"))).hasMessageContaining("has data already");
         assertThatThrownBy(() -> eu.cell().mergeMap(firstMap(eu, "b"))).hasMessageContaining("no users to cell a");
         assertThatThrownBy(() -> eu.cell().mergeMap(foreign)).hasMessageContaining("does not have the data of cell a");
-        assertThat(eu.cell().isEmptyReplacement()).isFalse();
+        assertThat(eu.cell().lacksCellData()).isFalse();
         eu.cell().mergeMap(one);
         assertThatThrownBy(() -> eu.cell().mergeMap(foreign)).hasMessageContaining("another installation");
         CellMap moved = one.withUrls("a", List.of("http://127.0.0.1:2"));
@@ -156,7 +156,7 @@ class CellTest {
         await().untilAsserted(() -> {
             assertThatThrownBy(() -> eu.cell().mergeMap(foreign)).hasMessageContaining("another installation");
             assertThat(eu.view().health().issues())
-                    .anyMatch(issue -> issue.summary().contains("is refusing the cell map"));
+                    .anyMatch(issue -> issue.summary().contains("does not match the cell map"));
         });
         assertThat(eu.view().notReady()).isEmpty();
     }

@@ -1,6 +1,7 @@
 package dev.likewise.node;
 
 import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.config.GatewayConfig;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -95,10 +95,11 @@ public final class TestCells implements AutoCloseable {
         }
     }
 
-    /** Returns a first map in which one node is the anchor of all cells, none of which a gateway can reach. */
-    public static CellMap firstMap(ReplicaId anchor, String... cells) {
+    /** Returns a first map in which one node's cluster has all cells, none of which a gateway can reach. */
+    public static CellMap firstMap(ReplicaId founder, String... cells) {
         return CellMap.even(
-                Stream.of(cells).collect(Collectors.toMap(cell -> cell, cell -> DEAD_URLS)), cell -> Set.of(anchor));
+                Stream.of(cells).collect(Collectors.toMap(cell -> cell, cell -> DEAD_URLS)),
+                cell -> ClusterId.foundedBy(founder));
     }
 
     /** Starts a split without the checks of an operator's request. A cluster that has no map becomes the only cell. */

@@ -15,6 +15,7 @@ import dev.likewise.node.api.NodeStatus.MemberStatus;
 import dev.likewise.node.api.NodeView.Digests;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.api.Retirements.Retired;
+import dev.likewise.node.api.Splits.SavedWrites;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.feature.transfer.DumpLine;
@@ -174,8 +175,11 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /** Makes the node's cluster replace its lost cell. */
-    public SplitProgress recoverCell(boolean allowEmpty) {
-        return caller.send(post("cells:recover", Map.of("allow_empty", allowEmpty)), SplitProgress.class)
+    public SavedWrites recoverCell(boolean allowEmpty, boolean revealHidden, Duration within) {
+        return caller.send(
+                        post("cells:recover", Map.of("allow_empty", allowEmpty, "reveal_hidden", revealHidden)),
+                        within,
+                        json -> json.as(SavedWrites.class))
                 .value();
     }
 

@@ -2,6 +2,7 @@ package dev.likewise.cli.client;
 
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.UserRange;
@@ -41,7 +42,15 @@ public record CellNodes(List<Part> parts) {
         if (first.isEmpty()) {
             return new CellNodes(List.of(new Part("", UserRange.ALL, false, given)));
         }
-        CellMap map = first.get().response().value().map();
+        CellStatus own = first.get().response().value();
+        if (!own.outdated().isEmpty()) {
+            // The URLs in a restored map lead to the live cells, which a command for the copy must not touch.
+            if (!own.range().isAll()) {
+                throw Failure.refused("this command needs all cells, but " + own.outdated());
+            }
+            return new CellNodes(List.of(new Part(own.cell(), own.range(), own.splitting(), given)));
+        }
+        CellMap map = own.map();
         while (true) {
             List<Candidate> found = map.cells().stream()
                     .map(cell -> nodeOf(cell, first.get(), connect))
@@ -65,8 +74,9 @@ public record CellNodes(List<Part> parts) {
         for (String url : cell.urls()) {
             AdminClient node = connect.apply(URI.create(url));
             try {
-                Optional<NodeResponse<CellStatus>> response =
-                        node.cells().filter(one -> one.value().cell().equals(cell.name()));
+                Optional<NodeResponse<CellStatus>> response = node.cells()
+                        .filter(one -> isOfCell(
+                                one.value(), cell, given.response().value().map()));
                 if (response.isEmpty()) {
                     silent.add(url + ": not in that cell");
                 } else if (response.get().region().equals(given.response().region())) {
@@ -84,11 +94,24 @@ public record CellNodes(List<Part> parts) {
                         + " responds (" + String.join("; ", silent) + "): start one, or see 'likewise cells list'"));
     }
 
+    private static boolean isOfCell(CellStatus node, CellMap.Cell cell, CellMap known) {
+        CellMap map = node.map();
+        return node.outdated().isEmpty()
+                && map.installation().equals(known.installation())
+                && (node.cell().equals(cell.name()) || node.range().equals(cell.range()));
+    }
+
     private static CellNodes of(CellMap map, List<Candidate> found) {
         List<Part> parts = new ArrayList<>();
         for (CellMap.Cell cell : map.cells()) {
             Candidate asked = found.get(parts.size());
             CellStatus status = asked.response().value();
+            ClusterId cluster = status.map().clusterOf(status.map().nameOf(status.cell(), status.range()));
+            if (cluster.conflictsWith(map.clusterOf(cell.name()))) {
+                throw Failure.refused(asked.node().url() + " is in cluster " + cluster + ", but cell " + cell.name()
+                        + " was recovered as cluster " + map.clusterOf(cell.name())
+                        + ": see 'likewise status' on a gateway");
+            }
             if (!status.range().equals(cell.range())) {
                 throw Failure.refused(asked.node().url() + " has " + status.range() + ", but the map assigns cell "
                         + cell.name() + " " + cell.range() + ": run this again when the node has caught up");

@@ -12,6 +12,7 @@ import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.node.api.CellStatus;
+import dev.likewise.node.api.Splits.SavedWrites;
 import dev.likewise.node.config.HttpUrl;
 import dev.likewise.replication.cells.SplitProgress;
 import java.net.URI;
@@ -59,9 +60,11 @@ public abstract class SplitCommand extends ClientCommand {
      * Watches a split until it has ended on this node or the timeout expires.
      *
      * @param first the response to the request that started or aborted the split
+     * @param before the node's cell before the cutover
      * @param split whether the desired outcome is a completed split rather than an aborted one
      */
-    final int watch(AdminClient node, Output output, SplitProgress first, String into, boolean split) {
+    final int watch(
+            AdminClient node, Output output, SplitProgress first, String into, CellStatus before, boolean split) {
         SplitProgress last = poll(node, output, first);
         if (last.isRunning()) {
             output.result(
@@ -71,11 +74,21 @@ public abstract class SplitCommand extends ClientCommand {
             return ExitCode.NO;
         }
         CellStatus cells = node.cells().orElseThrow().value();
-        boolean hasUsers = !cells.map().rangeOf(into).isEmpty();
+        // Another cell may have split into the same name meanwhile.
+        String name = before.range().isEmpty()
+                ? into
+                : cells.map()
+                        .nameOf(
+                                into,
+                                before.map()
+                                        .committed()
+                                        .cellOf(before.range().from())
+                                        .range());
+        boolean hasUsers = !cells.map().rangeOf(name).isEmpty();
         output.result(
                 Map.of("outcome", hasUsers ? "split" : "aborted", "split", last),
                 hasUsers
-                        ? "cell " + into + " has " + cells.map().rangeOf(into) + "; the split has finished in cell "
+                        ? "cell " + name + " has " + cells.map().rangeOf(name) + "; the split has finished in cell "
                                 + cells.cell()
                         : "the split is aborted; stop the nodes of cell " + into + " and retire them, or split again");
         return hasUsers == split ? ExitCode.OK : ExitCode.NO;
@@ -159,10 +172,10 @@ public abstract class SplitCommand extends ClientCommand {
                 return ExitCode.OK;
             }
             if (hasBegun) {
-                return watch(node, output, node.splitProgress(), into, true);
+                return watch(node, output, node.splitProgress(), into, cells, true);
             }
             confirmation.require(shell, describe, into, "nothing was split");
-            return watch(node, output, node.startSplit(into, cellUrls), into, true);
+            return watch(node, output, node.startSplit(into, cellUrls), into, cells, true);
         }
 
         private void requireSameUrls(CellMap.CellAssignment known) {
@@ -176,7 +189,7 @@ public abstract class SplitCommand extends ClientCommand {
         private void checkUrls(AdminClient old, CellStatus host) {
             CellMap.CellAssignment entry;
             try {
-                entry = CellMap.CellAssignment.announced(into, cellUrls);
+                entry = CellMap.CellAssignment.announced(into, 0, cellUrls);
             } catch (IllegalArgumentException e) {
                 throw Failure.usage(e.getMessage());
             }
@@ -246,7 +259,13 @@ public abstract class SplitCommand extends ClientCommand {
             output.target(node.describe());
             // The response to the abort request omits the cell's name if the split ends at once.
             String into = node.splitProgress().into();
-            return watch(node, output, node.abortSplit(), into, false);
+            return watch(
+                    node,
+                    output,
+                    node.abortSplit(),
+                    into,
+                    node.cells().orElseThrow().value(),
+                    false);
         }
     }
 
@@ -255,14 +274,22 @@ public abstract class SplitCommand extends ClientCommand {
             name = "recover",
             description = "Makes a node replace its cell after all nodes of that cell were lost. First restore a backup"
                     + " on it with --only-member, or import the archive into it, and let a gateway connect. The node"
-                    + " then deletes the data of all users that belong to other cells. Exits with status 0 if that has"
+                    + " then deletes the data of all users that belong to other cells, after saving the writes that"
+                    + " those cells may lack. Exits with status 0 if that has"
                     + " ended, and with status 1 after --timeout (default: 1h).",
             footer = {"", "Examples:", "  likewise cells recover --admin b-eu:7080"})
     public static final class Recover extends SplitCommand {
         @Option(
                 names = "--allow-empty",
-                description = "Proceed although the node has no data, giving up the cell's likes.")
+                description = "Proceed although the node has no data of the cell, giving up the likes, relations and"
+                        + " settings of its users. The first cell also needs --reveal-hidden.")
         boolean allowEmpty;
+
+        @Option(
+                names = "--reveal-hidden",
+                description = "With --allow-empty on the first cell, also give up the comments, blocks, base counts and"
+                        + " post settings of all users. Every hidden count becomes public.")
+        boolean revealHidden;
 
         @Mixin
         Confirmation confirmation;
@@ -277,15 +304,27 @@ public abstract class SplitCommand extends ClientCommand {
             output.target(node.describe());
             String cell = node.cellSetting();
             String describe = "would make this node's cluster cell " + cell + ", and delete its data of other cells'"
-                    + " users; no other node of cell " + cell + " may be running";
+                    + " users, saving the writes that those cells may lack. Whatever the cell had and this node lacks is"
+                    + " lost, which can make hidden counts public and lift blocks";
             if (confirmation.isDryRun()) {
                 output.result(Map.of("cell", cell, "dry_run", true), describe);
                 return ExitCode.OK;
             }
             confirmation.require(shell, describe, cell, "nothing was recovered");
-            SplitProgress last = poll(node, output, node.recoverCell(allowEmpty));
+            SavedWrites saved = node.recoverCell(allowEmpty, revealHidden, timeoutOr(TIMEOUT));
+            if (saved.importable() > 0) {
+                output.warning("saved " + saved.importable()
+                        + " writes that other cells may lack. To deliver them, run on the node's machine: likewise import "
+                        + saved.file() + " --as-of " + saved.asOf() + " --admin " + node.url());
+            }
+            if (saved.other() > 0) {
+                output.warning(saved.other()
+                        + " removals for other cells' users, such as unfollows, cannot be imported. Repeat"
+                        + " those in " + saved.report() + " through a gateway");
+            }
+            SplitProgress last = poll(node, output, node.splitProgress());
             output.result(
-                    Map.of("outcome", last.isRunning() ? "running" : "recovered", "split", last),
+                    Map.of("outcome", last.isRunning() ? "running" : "recovered", "split", last, "saved", saved),
                     "cell " + cell + " serves "
                             + node.cells().orElseThrow().value().range()
                             + (last.isRunning()

@@ -163,7 +163,7 @@ public final class StatusCommand extends ClientCommand {
             output.line(Text.printable("gateway " + status.region() + "/" + status.gateway() + ", "
                     + (status.mapVersion() == 0 ? "no map yet" : "map version " + status.mapVersion())));
             output.verdict(status.isHealthy(), Text.printable(state(status)));
-            Table table = new Table("CELL", "USERS", "NODE", "ADMIN", "LINK");
+            Table table = new Table("CELL", "USERS", "NODE", "ADMIN", "LINK", "CLUSTER");
             for (GatewayStatus.CellLinks cell : status.cells()) {
                 cell.links()
                         .forEach(link -> table.row(
@@ -171,7 +171,8 @@ public final class StatusCommand extends ClientCommand {
                                 Math.round(100 * cell.share()) + " %",
                                 link.node().isEmpty() ? "?" : link.region() + "/" + link.node(),
                                 link.url(),
-                                link.up() ? "up" : "down"));
+                                link.up() ? "up" : "down",
+                                cell.clusterId()));
             }
             output.table(table);
             status.cells().stream()

@@ -10,6 +10,8 @@ import dev.likewise.node.Gateway;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.api.Health;
+import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.testkit.JavaProcess;
 import dev.likewise.testkit.Slow;
@@ -19,6 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,16 +99,61 @@ class CellRecoveryTest {
         return CommandRun.withNodes("cells", "recover", "--yes", "--timeout", "1m", "--admin", admin(node));
     }
 
+    /** Repeats the command until a gateway has reported the cell as lost. */
+    private static CommandRun awaitRecovery(Node node) {
+        return await().until(() -> recover(node), run -> run.exitCode() == 0);
+    }
+
+    private Node restoreA() {
+        NodeConfig config = lose("eu", a, "eu-1");
+        restore("before", config);
+        return replacements.start(config);
+    }
+
+    /** Stops the node of cell b, and returns the settings that start it again. */
+    private NodeConfig stopB() {
+        String address = "127.0.0.1:" + b.adminAddress().getPort();
+        nodes.stop("eu-b");
+        return nodes.config("eu", "eu-b")
+                .with("cell", "b")
+                .with("admin", address)
+                .with("peer", new String[0]);
+    }
+
+    private GatewayConfig listing(Node... listed) {
+        return cells.config("eu")
+                .with(
+                        "cell-url",
+                        Stream.of(listed)
+                                .map(node -> node.cell().name() + "=" + admin(node))
+                                .toArray(String[]::new));
+    }
+
+    private String url() {
+        return "http://127.0.0.1:" + gateway.httpAddress().getPort();
+    }
+
+    private List<String> usersOf(String cell) {
+        return TestCells.usersOf(gateway.map(), cell).limit(10).toList();
+    }
+
+    private static String clusterOf(Node node) {
+        return node.view().members().cluster().toString();
+    }
+
+    private static String commandIn(String advice, String pattern) {
+        return Pattern.compile("likewise (" + pattern + ")")
+                .matcher(advice)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+    }
+
     private void awaitAllLikes(Node first, Node second) {
         await().until(() -> gateway.status().isHealthy());
         await().ignoreExceptions()
-                .untilAsserted(() -> assertThat(succeeds(
-                                        "count",
-                                        "p0",
-                                        "--json",
-                                        "--url",
-                                        "http://127.0.0.1:"
-                                                + gateway.httpAddress().getPort())
+                .untilAsserted(() -> assertThat(succeeds("count", "p0", "--json", "--url", url())
                                 .out())
                         .contains("\"count\":" + LIKES / 5));
         assertThat(List.of(TestCluster.total(first), TestCluster.total(second)))
@@ -159,6 +208,172 @@ class CellRecoveryTest {
     }
 
     @Test
+    void restartedGatewayWaitsForTheCellThatAnOutdatedMapLacks() {
+        split();
+        GatewayConfig both = listing(a, b);
+        String user = usersOf("a").get(0);
+        NodeConfig ofB = stopB();
+        gateway.close();
+        gateway = cells.start(both);
+        await().until(() -> gateway.status().ready());
+        succeeds("like", "honest", "--user", user, "--url", url());
+        gateway.close();
+        Node restored = restoreA();
+
+        gateway = cells.start(both);
+
+        await().untilAsserted(() -> assertThat(gateway.status().reasons().toString())
+                .contains("gives no users to cell b", "Start or restore a node"));
+        assertThat(recover(restored).exitCode()).isNotZero();
+        b = nodes.start(ofB);
+        assertThat(awaitRecovery(restored).err()).doesNotContain("saved");
+        awaitAllLikes(restored, b);
+    }
+
+    @Test
+    void recoverySavesWhatAnOutdatedCellHasAcknowledged() throws Exception {
+        split();
+        GatewayConfig both = listing(a, b);
+        List<String> moved = usersOf("b");
+        TestCluster.tap(b, "new", moved.get(0), true).join();
+        gateway.close();
+        Node restored = restoreA();
+        // Nothing tells this gateway that cell b exists.
+        gateway = cells.start(listing(restored));
+        awaitRecovery(restored);
+        await().until(() -> gateway.status().isHealthy());
+        moved.forEach(user -> succeeds("like", "new", "--user", user, "--url", url()));
+        succeeds("unlike", "new", "--user", moved.get(0), "--url", url());
+        TestCluster.tap(b, "new", moved.get(1), false).join();
+        gateway.close();
+        gateway = cells.start(both);
+        await().until(() -> restored.view().health().danger() == Health.Danger.AT_RISK
+                && restored.view().notReady().isPresent());
+
+        String advice = awaitRecovery(restored).err();
+
+        assertThat(advice).contains("saved " + moved.size() + " writes");
+        await().untilAsserted(
+                        () -> assertThat(restored.view().health().toString()).contains("unreplicated.ndjson"));
+        succeeds(commandIn(advice, "import .*").split(" "));
+        assertThat(TestCluster.count(b, "new")).isEqualTo(moved.size() - 2);
+        assertThat(TestCluster.count(restored, "new")).isZero();
+        awaitAllLikes(restored, b);
+    }
+
+    @Test
+    void restoreTestCannotReplaceOrEraseTheLiveCell() {
+        split();
+        succeeds("backup", "after", "--yes", "--admin", admin(a));
+        NodeConfig config = replacements.config("eu", "eu-1").with("cell", "a");
+        restore("after", config);
+        Node spare = replacements.start(config);
+        Gateway tester = cells.start(listing(spare));
+
+        await().untilAsserted(
+                        () -> assertThat(recover(spare).err()).contains("is not lost", clusterOf(a), clusterOf(spare)));
+        assertThat(CommandRun.withNodes("erase", "--post", "p0", "--yes", "--admin", admin(spare))
+                        .err())
+                .contains("restored from a backup");
+        assertThat(tester.status().ready()).isFalse();
+        assertThat(TestCluster.total(spare)).isEqualTo(TestCluster.total(a));
+        awaitAllLikes(a, b);
+    }
+
+    @Test
+    void survivorOfAReplacedCellIsNotUsedUntilItJoins() throws Exception {
+        split();
+        String user = usersOf("b").get(0);
+        TestCluster.tap(b, "late", user, true).join();
+        NodeConfig ofB = stopB();
+        NodeConfig config = replacements.config("eu", "eu-1").with("cell", "b");
+        restore("before", config);
+        Node restored = replacements.start(config);
+        gateway = cells.start(listing(a, restored));
+        awaitRecovery(restored);
+
+        Node survivor = nodes.start(
+                ofB.with("peer", "127.0.0.1:" + restored.gossipAddress().getPort()));
+
+        await().untilAsserted(
+                        () -> assertThat(gateway.status().settingMismatches().toString())
+                                .contains("was replaced", clusterOf(survivor)));
+        assertThat(succeeds("count", "late", "--json", "--url", url()).out()).contains("\"count\":0");
+        String join = commandIn(gateway.status().settingMismatches().get(0), "cluster join \\w+");
+        await().untilAsserted(() -> succeeds((join + " --yes --admin " + admin(survivor)).split(" ")));
+        await().until(() -> TestCluster.count(restored, "late") == 1);
+        awaitAllLikes(a, restored);
+        assertThat(succeeds(
+                                "status",
+                                "--admin",
+                                "http://127.0.0.1:" + gateway.adminAddress().getPort())
+                        .out())
+                .contains(clusterOf(a), clusterOf(restored));
+    }
+
+    @Test
+    void emptyFirstCellNeedsConsentToRevealHiddenCounts() {
+        split();
+        Node empty = replacements.start(lose("eu", a, "eu-1").with("bootstrap", "true"));
+        await().until(() -> empty.cell().mismatch().isPresent());
+        gateway.close();
+        gateway = cells.start(listing(empty));
+        await().untilAsserted(() ->
+                assertThat(gateway.status().reasons().toString()).contains("does not have the data of cell a"));
+
+        CommandRun run = CommandRun.withNodes("cells", "recover", "--allow-empty", "--yes", "--admin", admin(empty));
+
+        assertThat(run.err()).contains("hidden count would become public", "blocks", "--allow-empty --reveal-hidden");
+        succeeds("cells", "recover", "--allow-empty", "--reveal-hidden", "--yes", "--admin", admin(empty));
+        await().until(() -> gateway.status().isHealthy());
+        assertThat(succeeds("count", "p0", "--json", "--url", url()).out())
+                .contains("\"count\":" + TestCluster.count(b, "p0"));
+    }
+
+    @Test
+    void twoCellsThatSplitIntoOneNameKeepServing() throws IOException {
+        split();
+        GatewayConfig both = listing(a, b);
+        gateway.close();
+        for (Node host : List.of(b, a)) {
+            Node c = nodes.start(nodes.config("eu", "c-of-" + host.cell().name())
+                    .with("cell", "c")
+                    .with("peer", "127.0.0.1:" + host.gossipAddress().getPort()));
+            await().untilAsserted(() -> succeeds(
+                    "cells",
+                    "split",
+                    "--into",
+                    "c",
+                    "--cell-url",
+                    admin(c),
+                    "--no-check",
+                    "--yes",
+                    "--admin",
+                    admin(host)));
+        }
+
+        gateway = cells.gateway(both);
+
+        await().until(() -> gateway.status().isHealthy());
+        succeeds(
+                "like",
+                "p0",
+                "--user",
+                TestCells.usersOf(gateway.map(), "c-c0000000")
+                        .skip(LIKES)
+                        .findFirst()
+                        .orElseThrow(),
+                "--url",
+                url());
+        assertThat(succeeds("count", "p0", "--json", "--url", url()).out()).contains("\"count\":" + (LIKES / 5 + 1));
+        Path dump = dir.resolve("likes.ndjson");
+        await().untilAsserted(() -> succeeds("export", dump.toString(), "--admin", admin(a)));
+        assertThat(Files.readAllLines(dump))
+                .filteredOn(line -> line.contains("\"user\""))
+                .hasSize(LIKES + 1);
+    }
+
+    @Test
     void backupOfAnotherCellIsRefused() {
         split();
         succeeds("backup", "after", "--yes", "--admin", admin(a));
@@ -183,7 +398,11 @@ class CellRecoveryTest {
                             () -> assertThat(recover(empty).err()).contains("this node has no data", "--allow-empty"));
             await().during(Duration.ofSeconds(3)).until(() -> holds(archive, LIKES, scratch));
             succeeds("import", archive, "--admin", admin(empty));
-            assertThat(recover(empty).out()).contains("cell b serves 80000000-ffffffff");
+            CommandRun run = recover(empty);
+            assertThat(run.out()).contains("cell b serves 80000000-ffffffff");
+            assertThat(run.err())
+                    .as("the other cells have their part of the archive")
+                    .doesNotContain("saved");
             awaitAllLikes(a, empty);
 
             TestCluster.tap(
@@ -255,19 +474,15 @@ class CellRecoveryTest {
     }
 
     @Test
-    void newClusterIsRecoveredOnlyWithASingleMember() throws Exception {
+    void newClusterWithTwoMembersIsRecovered() throws Exception {
         split();
         Node first = restartEmpty();
         Node second =
                 replacements.start(replacements.config("us").with("cell", "b").with("bootstrap", "true"));
         TestCluster.likes(first, 0, LIKES);
 
-        CommandRun run = CommandRun.withNodes("cells", "recover", "--yes", "--timeout", "10s", "--admin", admin(first));
-
-        assertThat(run.err()).as(run.toString()).contains(second.view().self().toString(), "retire");
-        replacements.stop("us");
-        first.retirements().retire(second.view().self());
-        assertThat(recover(first).out()).contains("cell b serves 80000000-ffffffff");
+        awaitRecovery(first);
+        awaitAllLikes(a, second);
         awaitAllLikes(a, first);
     }
 
@@ -296,6 +511,8 @@ class CellRecoveryTest {
                 dir.resolve("unsplit/b/later").toString(),
                 "--data",
                 config.data().toString(),
+                "--join",
+                clusterOf(recovered),
                 "--yes");
         Node restored = replacements.start(config);
 

@@ -45,7 +45,7 @@ class CellsCommandTest {
         b = second.start(second.config("eu").with("bootstrap", "true").with("cell", "b"));
         CellMap map = CellMap.even(
                 Map.of("a", List.of(admin(a)), "b", List.of("http://127.0.0.1:1", admin(b))),
-                cell -> (cell.equals("a") ? a : b).view().members().active());
+                cell -> (cell.equals("a") ? a : b).view().members().cluster());
         a.cell().mergeMap(map);
         b.cell().mergeMap(map);
     }

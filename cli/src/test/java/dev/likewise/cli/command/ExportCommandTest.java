@@ -9,6 +9,7 @@ import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.FakeNode.Request;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
@@ -32,7 +33,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -231,9 +231,10 @@ class ExportCommandTest {
     }
 
     private static Reply cells(FakeNode node, boolean split) {
-        CellMap map = CellMap.even(Map.of("a", List.of(node.url())), cell -> Set.of(ReplicaId.of("us", "us-1", "a")));
+        CellMap map = CellMap.even(
+                Map.of("a", List.of(node.url())), cell -> ClusterId.foundedBy(ReplicaId.of("us", "us-1", "a")));
         UserRange range = split ? new UserRange(0, UserRange.ALL.middle()) : UserRange.ALL;
-        return Reply.json(JsonText.of(new CellStatus("a", range, false, map.version(), map.entries())));
+        return Reply.json(JsonText.of(new CellStatus("a", range, false, map.version(), map.entries(), "")));
     }
 
     @ParameterizedTest

@@ -116,8 +116,9 @@ public final class Admin {
      *
      * @param range the users whose writes the node accepts
      * @param cells empty if the cluster is not a cell
+     * @param outdated why gateways do not use the node's copy of the cell's data; empty if they do
      */
-    public record Cells(String cell, Range range, boolean splitting, long version, List<Cell> cells) {
+    public record Cells(String cell, Range range, boolean splitting, long version, List<Cell> cells, String outdated) {
         /** Copies the list. */
         public Cells {
             cells = List.copyOf(cells);
@@ -127,10 +128,11 @@ public final class Admin {
     /**
      * An entry of the cell map.
      *
-     * @param from the start of its range, or {@link Range#END} if it has no users
+     * @param from the start of its range
      * @param urls the admin ports of its nodes
+     * @param stage {@code announced} if it has no users; otherwise {@code proposed}, {@code aborting} or {@code committed}
      */
-    public record Cell(String name, long from, List<String> urls) {
+    public record Cell(String name, long from, List<String> urls, String stage) {
         /** Copies the list. */
         public Cell {
             urls = List.copyOf(urls);

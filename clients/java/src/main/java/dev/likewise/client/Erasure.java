@@ -9,8 +9,10 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -69,10 +71,12 @@ final class Erasure {
     /** Follows the map of every node that it finds, because at first only a cell's own nodes know of its split. */
     private List<Target> discover() {
         List<Target> found = new ArrayList<>(List.of(describe(admin.url)));
+        Set<Long> asked = new HashSet<>();
         for (int i = 0; i < found.size(); i++) {
             for (Cell cell : found.get(i).map.cells()) {
-                if (cell.from() < Range.END
-                        && found.stream().noneMatch(known -> known.map.cell().equals(cell.name()))) {
+                if (!cell.stage().equals("announced")
+                        && found.stream().noneMatch(known -> known.map.range().from() == cell.from())
+                        && asked.add(cell.from())) {
                     found.add(nodeOf(cell));
                 }
             }
@@ -109,6 +113,9 @@ final class Erasure {
 
     private Target describe(URI url) {
         Cells map = call(url, AdminClient.get("cells"), Cells.class);
+        if (!map.outdated().isEmpty()) {
+            throw unavailable(url + ": " + map.outdated());
+        }
         return new Target(url, replicaAt(url), map);
     }
 

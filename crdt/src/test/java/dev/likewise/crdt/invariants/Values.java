@@ -125,11 +125,13 @@ public final class Values {
 
     /** A first cell, and a few entries whose names and positions collide. */
     public static final Gen<CellMap> CELL_MAP = random -> {
-        CellMap map = CellMap.even(Map.of("a", List.of()), cell -> Set.of(REPLICA.draw(random)));
+        CellMap map = CellMap.even(Map.of("a", List.of()), cell -> ClusterId.foundedBy(REPLICA.draw(random)));
         for (String name : random.some(List.of("b", "c"))) {
             map = map.propose(name, UserRange.POSITIONS / (random.coin() ? 2 : 4), List.of("http://" + name));
             if (random.coin()) {
-                map = random.coin() ? map.abort(name) : map.commit(name, Set.copyOf(random.some(REPLICAS)));
+                map = random.coin()
+                        ? map.abort(name)
+                        : map.commit(name, Set.copyOf(random.some(REPLICAS)), random.coin() ? 1 : 2);
             }
         }
         return map;

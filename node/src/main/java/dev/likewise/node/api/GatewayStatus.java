@@ -29,9 +29,10 @@ public record GatewayStatus(
     /**
      * A cell and the links to its nodes.
      *
+     * @param clusterId the cluster that holds the cell's data according to the map; empty if the cell owns no users
      * @param share the fraction of all users that the cell owns, from 0 to 1
      */
-    public record CellLinks(String name, double share, List<Link> links) {
+    public record CellLinks(String name, String clusterId, double share, List<Link> links) {
         public long linksUp() {
             return links.stream().filter(Link::up).count();
         }

@@ -27,16 +27,25 @@ public interface OwnCell {
      */
     Optional<String> outsideInstallation();
 
+    /** Returns why gateways do not use this copy of a cell's data, such as a restored one, if so. Never blocks. */
+    Optional<String> whyOutdated();
+
     /** Returns whether this node has any registers. Blocks. */
     boolean hasData();
 
     /**
      * Durably merges a cell map from a gateway into this node's map. Blocks.
      *
+     * @param isCellServed whether the gateway reaches a node that has the current data of this cell
      * @throws IllegalStateException if this node must not accept the map. For example, the first map of a cluster
      *     that already has likes must assign all users to it.
      */
-    void mergeMap(CellMap received);
+    void mergeMap(CellMap received, boolean isCellServed);
+
+    /** Merges a map from a source that does not claim that the cell is lost. */
+    default void mergeMap(CellMap received) {
+        mergeMap(received, true);
+    }
 
     /**
      * Returns reads that count and list only the registers of a range. Each request from a gateway carries the range

@@ -27,9 +27,22 @@ public interface Splits {
      * Makes this cluster the cell that its settings name, after that cell was lost, and starts to delete the data of all
      * other users (docs/how-to/operate/recover-a-cell.md).
      *
-     * @param allowEmpty whether to proceed if the node has no data
+     * @param allowEmpty whether to proceed if the node has no data of the cell
+     * @param revealHidden whether to do so even for the first cell, which knows what is hidden and who is blocked
      */
-    CompletionStage<SplitProgress> recover(boolean allowEmpty);
+    CompletionStage<SavedWrites> recover(boolean allowEmpty, boolean revealHidden);
+
+    /**
+     * The writes for other cells' users that a recovery has saved, because those cells may lack them.
+     *
+     * @param importable the number of lines in {@code file}
+     * @param other the number of writes that no import can express, such as an unfollow, which {@code report} lists
+     * @param file a path on the node; empty if nothing was saved, as are {@code report} and {@code asOf}
+     * @param asOf the time of the oldest write, with which an import can tell whether it might revive a removed like
+     */
+    record SavedWrites(long importable, long other, String file, String report, String asOf) {
+        public static final SavedWrites NONE = new SavedWrites(0, 0, "", "", "");
+    }
 
     /** Returns this node's progress as of its last poll. */
     SplitProgress progress();

@@ -42,6 +42,11 @@ final class FakeCell implements OwnCell {
     }
 
     @Override
+    public Optional<String> whyOutdated() {
+        return Optional.empty();
+    }
+
+    @Override
     public boolean hasData() {
         return false;
     }
@@ -52,7 +57,7 @@ final class FakeCell implements OwnCell {
     }
 
     @Override
-    public synchronized void mergeMap(CellMap received) {
+    public synchronized void mergeMap(CellMap received, boolean isCellServed) {
         map = CellMap.merge(map, received);
     }
 

@@ -22,8 +22,8 @@ final class FakeSplits implements Splits {
     }
 
     @Override
-    public CompletionStage<SplitProgress> recover(boolean allowEmpty) {
-        return request("dropping", "");
+    public CompletionStage<SavedWrites> recover(boolean allowEmpty, boolean revealHidden) {
+        return request("dropping", "").thenApply(started -> SavedWrites.NONE);
     }
 
     private CompletionStage<SplitProgress> request(String step, String into) {

@@ -2,6 +2,7 @@ package dev.likewise.node.http;
 
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellState;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.NodeBackend;
 import dev.likewise.node.ThroughGateway;
@@ -51,7 +52,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -131,7 +131,7 @@ final class RunningNode implements AutoCloseable {
 
     /** The tests change the fake node without the gateway's knowledge, so the gateway must not cache counts. */
     private Gateway startGateway(ApiSettings settings) throws IOException {
-        CellMap map = CellMap.even(Map.of("a", List.of(), "b", List.of()), cell -> Set.of(FakeNode.SELF));
+        CellMap map = CellMap.even(Map.of("a", List.of(), "b", List.of()), cell -> ClusterId.foundedBy(FakeNode.SELF));
         List<String> urls = new ArrayList<>();
         for (CellMap.Cell one : map.cells()) {
             FakeNodeRange half = new FakeNodeRange(node, one.range());

@@ -3,11 +3,14 @@ package dev.likewise.replication.cells;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.CellAssignment;
 import dev.likewise.crdt.CellState;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.UserRange;
-import java.util.List;
+import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.stability.Stability;
 import java.util.Optional;
 
 /**
@@ -50,82 +53,180 @@ public record CellIdentity(ReplicaId self, MemberTable members) {
      */
     public MemberTable accept(CellMap map, boolean hasData) {
         if (!members.cell().isNone()) {
-            if (!map.isAnchoredIn(members)) {
-                throw new IllegalStateException("a gateway of another installation connects to this node, which has the"
-                        + " data of " + members.cell() + "; correct that gateway's cell-url, and restart it");
+            if (isOfAnotherInstallation(map)) {
+                throw new IllegalStateException(describeOtherInstallation(map));
             }
             return members.withMap(map, self);
         }
-        String cell = members.get(self).cell();
-        CellAssignment ancestor = map.ancestorOf(cell)
-                .orElseThrow(() -> new IllegalStateException("a gateway's map gives no users to cell " + cell
-                        + "; correct this node's cell setting, or join it to the cell that it is to split from"));
-        if (!ancestor.isAnchoredIn(members)) {
-            throw new IllegalStateException(describeForeignData(cell));
+        String cell = setting();
+        if (map.rangeOf(cell).isEmpty()) {
+            throw new IllegalStateException("a gateway's map gives no users to cell " + cell
+                    + "; correct this node's cell setting, or join it to the cell that it is to split from");
         }
-        UserRange initial = map.original().rangeOf(ancestor.name());
+        CellMap.Cell first = map.original().cellOf(map.rangeOf(cell).from());
+        if (map.entry(first.name())
+                        .orElseThrow()
+                        .clusters()
+                        .indexOf(members.cluster().toString())
+                != 0) {
+            throw new IllegalStateException(describeOtherCluster(map));
+        }
+        UserRange initial = first.range();
         if (hasData && !initial.isAll()) {
             throw new IllegalStateException("cell " + cell + " has data already, although it is to own only " + initial
                     + "; export that data, run 'likewise cells recover' on this node, and import it again");
         }
-        return members.with(new CellState(map, ancestor.name(), initial, initial, initial));
+        return members.with(new CellState(map, first.name(), initial, initial, initial));
     }
 
     /**
-     * Returns the table after an operator has declared that this cluster replaces its lost cell. The cluster keeps only
-     * the users of that cell, and becomes a descendant of its anchor.
+     * A map that a gateway has sent.
      *
-     * @param offered the latest map that a gateway has sent and this node has refused, if any
-     * @throws IllegalStateException if the cluster needs no recovery, lacks users of the cell, or was bootstrapped
-     *     separately and has other members
+     * @param isCellServed whether the gateway reaches a node that has the current data of the receiver's cell
      */
-    public MemberTable recover(Optional<CellMap> offered) {
+    public record Offer(CellMap map, boolean isCellServed) {}
+
+    /**
+     * Returns the table after an operator has declared that this cluster replaces its lost cell. The map then names this
+     * cluster, which keeps only the users of that cell.
+     *
+     * @param offer what gateways have recently sent. The map in a backup may be outdated, and only a gateway can tell
+     *     whether the cell is lost.
+     * @throws IllegalStateException if the cluster needs no recovery or lacks users of the cell, or the cell is not lost
+     */
+    public MemberTable recover(Optional<Offer> offer) {
         CellState state = members.cell();
-        String cell = members.get(self).cell();
-        if (!state.isNone() && !state.hasMissedCutover()) {
+        String cell = setting();
+        if (isCurrent()) {
             throw new IllegalStateException("this node has the data of " + state + " and needs no recovery. To replace"
                     + " that data, start it with an empty directory");
         }
-        CellMap map = state.isNone()
-                ? offered.orElseThrow(() -> new IllegalStateException("no gateway has sent this node a cell map; give"
-                        + " a gateway --cell-url " + cell + "=URL with this node's admin port"))
-                : state.map();
-        UserRange range = map.committed().rangeOf(cell);
+        Offer latest = offer.filter(any -> !isOfAnotherInstallation(any.map()))
+                .orElseThrow(
+                        () -> new IllegalStateException(
+                                "no gateway has sent this node a cell map; give a gateway --cell-url " + cell
+                                        + "=URL with this node's admin port, and if it has that, see 'likewise status' on the gateway"));
+        CellMap map = CellMap.merge(state.map(), latest.map());
+        String name = map.nameOf(cell, state.held());
+        UserRange range = map.committed().rangeOf(name);
         if (!state.held().encloses(range)) {
             throw new IllegalStateException("cell " + cell + " has no users of its own among " + state.held()
                     + "; correct this node's cell setting, or if the cell is receiving users in a split, join this"
                     + " node to the old cell instead");
         }
-        CellState recovered = new CellState(map, cell, state.initial(), state.counted(), range);
-        CellAssignment ancestor = map.ancestorOf(cell).orElseThrow();
-        if (ancestor.isAnchoredIn(members)) {
-            return members.with(recovered);
+        if (latest.isCellServed()) {
+            throw new IllegalStateException("cell " + name + " is not lost, because a gateway reaches it in cluster "
+                    + map.clusterOf(name) + ". To replace its data with that of this node's cluster "
+                    + members.cluster() + ", stop all its nodes first");
         }
-        requireOnlyMember();
-        return members.with(recovered)
-                .with(ReplicaId.parse(ancestor.anchors().get(0)), ClusterMember.UNKNOWN.asRetired());
+        return members.with(
+                new CellState(map.withCluster(name, members.cluster()), cell, state.initial(), state.counted(), range));
     }
 
-    /** Other members lack the anchor, so they would refuse this node, and the recovery would wait for them forever. */
-    private void requireOnlyMember() {
-        List<ReplicaId> others =
-                members.active().stream().filter(member -> !member.equals(self)).toList();
-        if (!others.isEmpty()) {
-            throw new IllegalStateException(
-                    "this node must be the only member of its cluster; stop and retire " + others
-                            + ", and after the recovery start them with empty directories and this node as their --peer");
+    /**
+     * Checks that this node can save what a recovery makes the connected members delete. Any other member quarantines its
+     * store when it returns.
+     *
+     * @throws IllegalStateException if such a member has writes that this node lacks
+     */
+    public static void requireWritesOfPeers(Stability now) {
+        now.reports().forEach((member, report) -> {
+            for (int shard = 0; shard < report.shards().size(); shard++) {
+                VersionVector own = now.views().get(shard).applied();
+                if (report.shards().get(shard).applied().asMap().entrySet().stream()
+                        .anyMatch(log -> log.getValue().seq() > own.seq(log.getKey()))) {
+                    throw new IllegalStateException(member + " has writes that " + now.self()
+                            + " has yet to receive; run this again when 'likewise cluster peers' shows no lag");
+                }
+            }
+        });
+    }
+
+    /**
+     * Returns whether a write for a user of another cell may never have reached that cell. A cutover hands over what its
+     * voters, and the replicas that were retired before it, had written by then.
+     */
+    public boolean mayBeOnlyHere(Stamp write) {
+        CellState state = members.cell();
+        if (state.isNone()) {
+            return true;
         }
+        CellAssignment missed = state.map()
+                .entry(state.map().cellOf(state.held().middle()).name())
+                .orElseThrow();
+        return write.time().micros() > missed.cutoverMicros()
+                || (members.isActive(write.replica())
+                        && !missed.voters().contains(write.replica().toString()));
     }
 
-    static String describeForeignData(String cell) {
-        return "the node does not have the data of cell " + cell + ", because it was bootstrapped separately. Start it"
-                + " with an empty directory and a --peer of that cell. If the cell is lost, restore a backup or import"
-                + " the archive, and run 'likewise cells recover'";
+    /** Returns whether this cluster is a cell, and is neither a copy of it, nor replaced, nor from before a split. */
+    public boolean isCurrent() {
+        return members.ownsCell() && !members.cell().hasMissedCutover();
     }
 
-    /** Explains why a cluster that {@linkplain CellState#hasMissedCutover has missed a cutover} serves nobody. */
-    public static String describeMissedCutover(CellState state) {
-        return "the node has the data of " + state + " from before a split. If its cell has other nodes, give it one"
-                + " as a --peer; otherwise run 'likewise cells recover'";
+    /** Explains why a cluster with the data of a cell is not {@linkplain #isCurrent current}, if it is not. */
+    public Optional<String> whyOutdated() {
+        CellState state = members.cell();
+        if (state.isNone() || isCurrent()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                members.ownsCell()
+                        ? "the node has the data of " + state
+                                + " from before a split. If its cell has other nodes, give it one"
+                                + " as a --peer; otherwise run 'likewise cells recover'"
+                        : describeOtherCluster(state.map()));
+    }
+
+    /** Keeps an outdated cluster from changing the map. */
+    void requireCurrent() {
+        whyOutdated().ifPresent(reason -> {
+            throw new IllegalStateException(reason);
+        });
+    }
+
+    private String setting() {
+        return members.get(self).cell();
+    }
+
+    public boolean isOfAnotherInstallation(CellMap map) {
+        return map.installation().conflictsWith(members.cell().map().installation());
+    }
+
+    String describeOtherInstallation(CellMap map) {
+        return "the gateway belongs to another installation (" + map.installation() + ") than the node ("
+                + members.cell().map().installation() + "), which has the data of " + members.cell()
+                + "; correct that gateway's cell-url, and restart it";
+    }
+
+    /** Returns the committed cell whose data the node should have, which for a node of a new cell is its host. */
+    String expectedCell(CellMap map) {
+        CellState state = members.cell();
+        UserRange users = map.rangeOf(map.nameOf(setting(), state.held()));
+        return map.committed()
+                .cellOf(users.isEmpty() ? state.held().from() : users.from())
+                .name();
+    }
+
+    String describeOtherCluster(CellMap map) {
+        String cell = expectedCell(map);
+        ClusterId owner = map.clusterOf(cell);
+        String origin;
+        if (members.cell().isNone()) {
+            origin = "was bootstrapped separately";
+        } else if (map.entry(cell)
+                .orElseThrow()
+                .clusters()
+                .contains(members.cluster().toString())) {
+            origin = "was replaced";
+        } else {
+            origin = "was restored from a backup" + (members.cell().hasMissedCutover() ? " from before a split" : "");
+        }
+        return "the node does not have the data of cell " + cell + " (cluster " + owner + "), because its cluster "
+                + members.cluster() + " " + origin
+                + ". If the cell has a node left, give this one a --peer there, and run 'likewise cluster join " + owner
+                + "'. If the cell is lost, "
+                + (members.cell().isNone() ? "restore a backup or import the archive, and " : "")
+                + "run 'likewise cells recover'";
     }
 }

@@ -5,9 +5,6 @@ import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
-import java.util.Collections;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,86 +12,78 @@ import java.util.Optional;
  *
  * @param cell the node's {@code cell} setting
  * @param members the node's member table
+ * @param ready whether the node serves reads
  */
-public record CellNode(String cell, ReplicaId replica, MemberTable members) {
-    /**
-     * Creates the first map of an installation. Gateways with the same settings create maps that merge.
-     *
-     * @param nodes one node of each cell, by name
-     * @throws IllegalStateException if two of the cells are one cluster
-     */
-    public static CellMap firstMap(Map<String, List<String>> urlsByCell, Map<String, CellNode> nodes) {
-        for (CellNode node : nodes.values()) {
-            for (CellNode other : nodes.values()) {
-                if (!node.cell.equals(other.cell) && node.members.isRelatedTo(other.members)) {
-                    throw new IllegalStateException("cells " + node.cell + " and " + other.cell + " are one cluster."
-                            + " Give the gateway only one of them and split it, or bootstrap them separately");
-                }
-            }
-        }
-        return CellMap.even(urlsByCell, cell -> nodes.get(cell).members.asMap().keySet());
-    }
-
+public record CellNode(String cell, ReplicaId replica, MemberTable members, boolean ready) {
     /** Returns the node's own map, which is empty if its cluster is not a cell. */
     public CellMap map() {
         return members.cell().map();
     }
 
-    /** Returns a gateway's map with that of the node merged in, unless the node belongs to another installation. */
-    public CellMap mergeInto(CellMap known) {
-        return known.equals(CellMap.EMPTY) || known.isAnchoredIn(members) ? CellMap.merge(known, map()) : known;
+    /** Returns the name under which a map lists the node's cell. */
+    public String cellIn(CellMap known) {
+        return known.nameOf(cell, members.cell().held());
     }
 
-    /** Returns whether a gateway should send its map. A node that refuses it can then tell its operator why. */
-    public boolean lacks(CellMap known) {
+    /** Returns a gateway's map with that of the node merged in, unless the node belongs to another installation. */
+    CellMap mergeInto(CellMap known) {
+        if (map().equals(known) || identity().isOfAnotherInstallation(known)) {
+            return known;
+        }
+        CellMap merged = CellMap.merge(known, map());
+        // A copy or a replaced cluster cannot complete a split, but what it knows to be committed remains true.
+        return isInClusterOfCell(merged) ? merged : CellMap.merge(known, map().committed());
+    }
+
+    /** Returns whether a gateway should send its map. A node that cannot serve then tells its operator why. */
+    boolean needs(CellMap known) {
         return (known.entry(cell).isPresent() || members.cell().isNone())
-                && !CellMap.merge(map(), known).equals(map());
+                && !(CellMap.merge(map(), known).equals(map()) && identity().isCurrent());
     }
 
     /**
-     * Returns whether the node has the history and the users of its cell. The history alone is not enough, because both
+     * Returns whether the node has the cluster id and the users of its cell. The id alone is not enough, because both
      * halves of a split share it. A gateway sends no requests to any other node.
      */
     public boolean hasDataOfCell(CellMap known) {
-        UserRange users = known.rangeOf(cell);
-        return hasHistoryOfCell(known)
+        UserRange users = known.rangeOf(cellIn(known));
+        return isInClusterOfCell(known)
                 && (users.isEmpty() || members.cell().held().contains(users.from()));
     }
 
-    private boolean hasHistoryOfCell(CellMap known) {
-        return known.ancestorOf(cell)
-                .map(ancestor -> ancestor.isAnchoredIn(members))
-                .orElseGet(() -> known.isAnchoredIn(members));
+    public boolean isInClusterOfCell(CellMap known) {
+        return known.isComplete()
+                && !identity().isOfAnotherInstallation(known)
+                && known.clusterOf(identity().expectedCell(known)).equals(members.cluster());
     }
 
-    /** Returns whether another node serves the same cell as a separate cluster, so that each has only some likes. */
-    public boolean competesWith(CellNode other) {
-        return cell.equals(other.cell) && Collections.disjoint(members.active(), other.members.active());
+    CellIdentity identity() {
+        return new CellIdentity(replica, members);
     }
 
     /** Tells operators why the node cannot serve the users that a gateway's map gives its cell, if it cannot. */
     public Optional<String> mismatch(CellMap known) {
         CellState state = members.cell();
-        UserRange expected = known.rangeOf(cell);
+        UserRange expected = known.rangeOf(cellIn(known));
         if (!known.isComplete()) {
-            return Optional.empty();
+            return identity().whyOutdated();
         }
-        if (!hasHistoryOfCell(known)) {
-            return Optional.of(
-                    state.isNone()
-                            ? CellIdentity.describeForeignData(cell)
-                            : "the node belongs to another installation; correct cell-url, and restart the gateway");
+        if (identity().isOfAnotherInstallation(known)) {
+            return Optional.of(identity().describeOtherInstallation(known));
+        }
+        if (!isInClusterOfCell(known)) {
+            return Optional.of(identity().describeOtherCluster(known));
         }
         if (state.isNone()) {
             return Optional.of("the node has not accepted the cell map; if that persists, see its status");
         }
-        if (state.hasMissedCutover()) {
-            return Optional.of(CellIdentity.describeMissedCutover(state));
-        }
-        return expected.isEmpty() || state.rangeOf(cell).equals(expected)
-                ? Optional.empty()
-                : Optional.of("the node serves " + state.rangeOf(cell) + " with the data of " + state + " (expected: "
-                        + expected + "); if that persists, start it with an empty directory and a --peer of cell "
-                        + cell);
+        return identity()
+                .whyOutdated()
+                .or(() -> expected.isEmpty() || state.rangeOf(cell).equals(expected)
+                        ? Optional.empty()
+                        : Optional.of("the node serves " + state.rangeOf(cell) + " with the data of " + state
+                                + " (expected: " + expected
+                                + "); if that persists, start it with an empty directory and a --peer of cell "
+                                + cell));
     }
 }

@@ -66,8 +66,8 @@ public final class Split {
      * @throws IllegalArgumentException if the name or a URL is invalid
      */
     public void announce(Now now, String into, List<String> urls) {
-        CellAssignment entry = CellAssignment.announced(into, urls);
-        if (mayBegin(into) && state().map().entry(into).isEmpty()) {
+        CellAssignment entry = CellAssignment.announced(into, state().held().middle(), urls);
+        if (mayBegin(into)) {
             change(now, state().map().with(entry));
         }
     }
@@ -82,7 +82,7 @@ public final class Split {
     /** Asks all members to abort the split, which succeeds unless one of them has already cut over. Idempotent. */
     public void abort(Now now) {
         CellState state = state();
-        require(!state.hasMissedCutover(), CellIdentity.describeMissedCutover(state));
+        new CellIdentity(self, gossip.members()).requireCurrent();
         Optional<CellAssignment> receiver = state.receiver();
         require(
                 receiver.isPresent(),
@@ -90,7 +90,7 @@ public final class Split {
                         ? "the halves have already cut over; the split must run to completion"
                         : "no split is running");
         if (receiver.get().stage() != CellStage.ABORTING) {
-            change(now, state.map().abort(receiver.get().name()));
+            change(now, state.map().abort(state.nameOf(receiver.get().name())));
         }
     }
 
@@ -100,7 +100,7 @@ public final class Split {
         require(
                 !state.isNone(),
                 "this cluster has no cell map; start a gateway, and send all clients through it first");
-        require(!state.hasMissedCutover(), CellIdentity.describeMissedCutover(state));
+        new CellIdentity(self, gossip.members()).requireCurrent();
         if (state.isSplitting()) {
             String running = halves(state).into();
             require(
@@ -177,7 +177,9 @@ public final class Split {
     /** Like {@link #poll(Now, boolean)}, with the result of {@link Gossip#stability}, which mutation tests distort. */
     public SplitProgress poll(Now now, Stability stability, boolean recovering) {
         CellState state = state();
-        if (!state.isSplitting() || state.hasMissedCutover()) {
+        if (!state.isSplitting()
+                || state.hasMissedCutover()
+                || !gossip.members().ownsCell()) {
             round = null;
             lastActivity = List.of();
             return SplitProgress.NONE;
@@ -260,16 +262,14 @@ public final class Split {
         } else if (state.isHandingOver()) {
             change(
                     now,
-                    state.map().commit(halves(state).into(), gossip.members().active()));
+                    state.map()
+                            .commit(
+                                    state.nameOf(halves(state).into()),
+                                    gossip.members().active(),
+                                    now.wallMicros()));
         } else {
             // Also reverts the loser of two concurrent splits, which would otherwise receive the users next.
-            CellMap map = state.map();
-            for (CellAssignment entry : map.entries()) {
-                if (!entry.isCommitted() && state.held().contains(entry.from())) {
-                    map = map.propose(entry.name(), UserRange.POSITIONS, List.of());
-                }
-            }
-            change(now, map);
+            change(now, state.map().withoutSplitsOf(state.held()));
         }
     }
 

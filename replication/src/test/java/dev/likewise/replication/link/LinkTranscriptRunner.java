@@ -71,7 +71,7 @@ final class LinkTranscriptRunner {
         TestNode node = get(words.get(1));
         CellMap map = CellMap.even(
                         Map.of(words.get(2), List.of()),
-                        cell -> node.gossip.members().active())
+                        cell -> node.gossip.members().cluster())
                 .propose(words.get(3), UserRange.ALL.middle(), List.of());
         CellState state = new CellState(map, words.get(2), UserRange.ALL, UserRange.ALL, UserRange.ALL);
         node.gossip.merge(TestNode.at(millis), MemberTable.EMPTY.with(state));
@@ -80,7 +80,7 @@ final class LinkTranscriptRunner {
     private void commit(List<String> words) {
         TestNode node = get(words.get(1));
         MemberTable members = node.gossip.members();
-        CellMap committed = members.cell().map().commit(words.get(2), members.active());
+        CellMap committed = members.cell().map().commit(words.get(2), members.active(), 0);
         node.gossip.merge(TestNode.at(millis), members.withMap(committed, node.id));
     }
 

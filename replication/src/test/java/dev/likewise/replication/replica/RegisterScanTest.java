@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellState;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.MemberTable;
@@ -77,9 +78,9 @@ class RegisterScanTest {
 
     private static MemberTable afterCutover(ReplicaId node, ReplicaId gone) {
         List<String> urls = List.of("http://127.0.0.1:1");
-        CellMap map = CellMap.even(Map.of("a", urls), cell -> Set.of(node))
+        CellMap map = CellMap.even(Map.of("a", urls), cell -> ClusterId.foundedBy(node))
                 .propose("b", KEPT.to(), urls)
-                .commit("b", Set.of(node, gone));
+                .commit("b", Set.of(node, gone), 1);
         return MemberTable.EMPTY
                 .with(gone, ClusterMember.UNKNOWN.asRetired())
                 .with(new CellState(map, "a", UserRange.ALL, UserRange.ALL, KEPT));

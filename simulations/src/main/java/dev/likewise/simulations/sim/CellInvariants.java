@@ -10,6 +10,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.replication.cells.CellIdentity;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostWrites;
@@ -114,8 +115,7 @@ final class CellInvariants implements World.Checker {
 
     /** Executes a tap that a gateway has sent. Only the shard checks whether the node owns the user. */
     void write(SimProcess process, TapRequest tap) {
-        if (!process.cell.isReady()
-                || !world.mutation.servesGateway(!process.cell.state().isNone())) {
+        if (!process.cell.servesGateways()) {
             return;
         }
         if (tap.idempotencyKey()
@@ -210,10 +210,15 @@ final class CellInvariants implements World.Checker {
         durable.remove(node);
     }
 
-    /** Releases the likes that the operator has told a node to drop, unless their own cell has them. */
-    void giveUpOtherUsers(SimNode node, UserRange kept) {
-        likesIn(node.store()).stream()
-                .filter(key -> !kept.contains(key) && machines().noneMatch(other -> keeps(other, key)))
+    /** Releases the likes that a recovery saves for the operator before it drops them, unless their own cell has them. */
+    void savedByRecovery(SimNode node, CellIdentity before) {
+        UserRange kept = node.process().members().cell().held();
+        registersIn(node.store()).stream()
+                .filter(row -> !kept.contains(row.key())
+                        && world.mutation.savesDroppedWrite(
+                                before.mayBeOnlyHere(row.stored().register().stamp())))
+                .map(KeyedRegister::key)
+                .filter(key -> machines().noneMatch(other -> keeps(other, key)))
                 .forEach(this::release);
     }
 

@@ -3,7 +3,7 @@ package dev.likewise.simulations.sim;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.CellAssignment;
 import dev.likewise.crdt.CellState;
-import dev.likewise.crdt.ClusterMember;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
@@ -11,7 +11,9 @@ import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.stability.Stability;
+import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -49,10 +51,10 @@ enum CellMutation implements Mutation {
         }
     },
     /** A gateway merges maps by version alone, so a later abort overrides a commit. */
-    ABORT_OVERRIDES_COMMIT(Detector.scenario("cell-restored-from-during-its-split")) {
+    ABORT_OVERRIDES_COMMIT(Detector.scenario("cell-rolled-back-to-during-its-split")) {
         @Override
-        public CellMap mapAtGateway(CellMap known, CellNode node) {
-            return CellMap.of(node.mergeInto(known).entries().stream()
+        public CellMap mapAtGateway(CellMap correct, CellNode node) {
+            return CellMap.of(correct.entries().stream()
                     .map(merged -> node.map()
                             .entry(merged.name())
                             .filter(reported -> reported.version() > merged.version())
@@ -63,44 +65,58 @@ enum CellMutation implements Mutation {
     /** Gateways and nodes go by the name of a cell, and do not ask whether a node has its data. */
     CELL_TRUSTED_BY_NAME(Detector.scenario("cell-restarts-empty")) {
         @Override
-        public MemberTable membersForMap(MemberTable correct, CellMap map) {
-            MemberTable broken = correct;
-            for (CellAssignment entry : map.entries()) {
-                for (String anchor : entry.anchors()) {
-                    broken = broken.with(ReplicaId.parse(anchor), ClusterMember.UNKNOWN);
-                }
-            }
-            return broken;
+        public MemberTable membersForMap(MemberTable correct, String cell, CellMap map) {
+            return inCluster(correct, map.clusterOf(cell));
         }
     },
-    /** A gateway trusts every node with the history of its cell, which the other half of a split has too. */
-    CELL_TRUSTED_BY_HISTORY(Detector.scenario("gateway-knows-a-node-in-the-wrong-cell")) {
+    /** A restored copy of a cell passes for the cluster that it descends from. */
+    COPY_TRUSTED(Detector.scenario("restore-test-beside-the-live-cell")) {
+        @Override
+        public MemberTable membersForMap(MemberTable correct, String cell, CellMap map) {
+            return inCluster(correct, correct.cell().owner());
+        }
+    },
+    /** A copy may replace a cell that is still serving. */
+    LIVE_CELL_REPLACED(Detector.scenario("restore-test-beside-the-live-cell")) {
+        @Override
+        public boolean isCellServed(boolean correct) {
+            return false;
+        }
+    },
+    /** A gateway that has restarted uses a map although its settings list a cell that the map lacks. */
+    OUTDATED_MAP_BELIEVED(Detector.scenario("gateway-restarts-beside-an-outdated-cell")) {
+        @Override
+        public SortedMap<String, List<String>> cellUrls(SortedMap<String, List<String>> correct) {
+            return correct.headMap("b");
+        }
+    },
+    /** The map has one entry for each name, so of two cells that have split into the same name it loses one. */
+    ONE_ENTRY_PER_NAME(Detector.scenario("two-cells-split-into-one-name")) {
+        @Override
+        public CellMap mapAtGateway(CellMap correct, CellNode node) {
+            return CellMap.of(correct.entries().stream()
+                    .flatMap(entry -> correct.entry(entry.name()).stream())
+                    .toList());
+        }
+    },
+    /** A gateway trusts every node with the cluster id of its cell, which the other half of a split has too. */
+    CELL_TRUSTED_BY_CLUSTER_ID(Detector.scenario("gateway-knows-a-node-in-the-wrong-cell")) {
         @Override
         public boolean hasDataOfCell(CellNode node, CellMap known) {
-            return known.isAnchoredIn(node.members());
+            return node.isInClusterOfCell(known);
         }
     },
-    /** A node replaces a lost cell although its cluster has other members. */
-    RECOVERY_IGNORES_MEMBERS(Detector.scenario("recovery-with-a-second-member")) {
+    /** A recovery deletes the writes that an outdated cell has accepted for other cells' users. */
+    RECOVERY_SAVES_NOTHING(Detector.scenario("outdated-cell-accepts-likes")) {
         @Override
-        public MemberTable membersForRecovery(MemberTable correct, ReplicaId node) {
-            return correct.cell().isNone() ? MemberTable.EMPTY.with(node, correct.get(node)) : correct;
-        }
-    },
-    /** A recovered cell takes the state of its old backup, which never had other users, for the end of its recovery. */
-    BACKUP_ENDS_RECOVERY(Detector.scenario("backup-joins-a-cell-recovered-by-import")) {
-        @Override
-        public CellState cellOfPeer(CellState correct, MemberTable own) {
-            return own.cell().isDropping()
-                            && !correct.initial().equals(own.cell().initial())
-                    ? own.cell().withSplitEnded()
-                    : correct;
+        public boolean savesDroppedWrite(boolean correct) {
+            return false;
         }
     },
     /** A node accepts writes from gateways before it has the map. */
     WRITES_BEFORE_THE_MAP(Detector.scenario("first-like-before-the-map")) {
         @Override
-        public boolean servesGateway(boolean hasMap) {
+        public boolean servesGateway(boolean correct) {
             return true;
         }
     },
@@ -114,7 +130,8 @@ enum CellMutation implements Mutation {
                     broken = broken.commit(
                             entry.name(),
                             Stream.concat(entry.voters().stream().map(ReplicaId::parse), Stream.of(node))
-                                    .collect(Collectors.toSet()));
+                                    .collect(Collectors.toSet()),
+                            entry.cutoverMicros());
                 }
             }
             return broken;
@@ -186,6 +203,16 @@ enum CellMutation implements Mutation {
 
     CellMutation(Detector detector) {
         this.detector = detector;
+    }
+
+    private static MemberTable inCluster(MemberTable table, ClusterId cluster) {
+        MemberTable moved = MemberTable.EMPTY
+                .with(cluster.isNone() ? table.cluster() : cluster)
+                .with(table.cell());
+        for (ReplicaId id : table.asMap().keySet()) {
+            moved = moved.with(id, table.get(id));
+        }
+        return moved;
     }
 
     @Override

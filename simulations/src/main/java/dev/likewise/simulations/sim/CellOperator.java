@@ -6,6 +6,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.replication.cells.CellIdentity;
 import dev.likewise.replication.cells.Split;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.replica.Replica.StartMode;
@@ -80,9 +81,7 @@ final class CellOperator {
     }
 
     boolean isOfInstallation(CellMap map) {
-        return map.entries().stream()
-                .anyMatch(entry -> firstMap.entries().stream()
-                        .anyMatch(first -> first.anchors().stream().anyMatch(entry.anchors()::contains)));
+        return map.isComplete() && map.installation().equals(firstMap.installation());
     }
 
     /** Returns the merge of this installation's maps on all disks and gateways. */
@@ -155,16 +154,15 @@ final class CellOperator {
         return at.process().cell.request("abort", Split::abort);
     }
 
-    /** Runs {@code likewise cells recover}, with which the operator gives up the other users' data on that node. */
+    /** Runs {@code likewise cells recover}, and returns whether the node has accepted it. */
     boolean recover(SimNode at) {
+        CellIdentity before = new CellIdentity(at.id, at.process().members());
         if (!at.process().cell.recover()) {
             return false;
         }
         world.counters.increment(Counter.CELLS_RECOVERED);
         invariants.replacedCell();
-        running().stream()
-                .filter(node -> node.store().members().isActive(at.id))
-                .forEach(node -> invariants.giveUpOtherUsers(node, stateOf(at).held()));
+        invariants.savedByRecovery(at, before);
         return true;
     }
 
@@ -237,7 +235,6 @@ final class CellOperator {
         world.trace.log(
                 node.index, () -> "OPERATOR: restores " + backup.id() + (onlyMember ? " as the only member" : ""));
         if (onlyMember) {
-            invariants.replacedCell();
             node.restoreAsOnlyMember(backup);
         } else {
             node.restore(

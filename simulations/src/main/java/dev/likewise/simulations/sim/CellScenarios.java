@@ -77,8 +77,35 @@ final class CellScenarios {
                     CellScenarios::restoredFromBeforeSplit),
             scenario(
                     "cell-restored-from-during-its-split",
-                    "The old cell is restored from a backup taken during its split, and the operator aborts that split.",
+                    "The old cell is restored from a backup taken during its split, which the copy may not abort.",
                     CellScenarios::restoredFromDuringSplit),
+            scenario(
+                    "cell-rolled-back-to-during-its-split",
+                    "The old cell's last disk is rolled back to during its split, and the operator aborts that split.",
+                    CellScenarios::rolledBackToDuringSplit),
+            scenario(
+                    "backup-joins-another-cell",
+                    "A backup of one cell is restored into another, which must not take over its users.",
+                    CellScenarios::backupJoinsAnotherCell),
+            scenario(
+                    "restore-test-beside-the-live-cell",
+                    "A backup is restored on a spare, which a gateway lists and the operator tries to recover.",
+                    CellScenarios::restoreTest),
+            scenario(
+                    "gateway-restarts-beside-an-outdated-cell",
+                    "Gateways restart while the new cell of a split is down, and the old one is from before the split.",
+                    CellScenarios::restartBesideOutdatedCell),
+            scenario(
+                    "outdated-cell-accepts-likes",
+                    "Gateways that know only a cell from before its split send it a like, which its recovery must save.",
+                    CellScenarios::outdatedCellAcceptsLikes),
+            new Scenario(
+                    "two-cells-split-into-one-name",
+                    "Two cells split into the same name, and learn of each other only afterward.",
+                    PLAN,
+                    Mode.CELLS,
+                    0,
+                    cluster -> new CellScenarios(cluster).splitIntoOneName()),
             scenario(
                     "backup-joins-a-cell-recovered-by-import",
                     "A lost cell is recovered from the archive, and a backup with a later like joins it meanwhile.",
@@ -271,8 +298,7 @@ final class CellScenarios {
         cluster.run(3_000);
 
         cluster.require(
-                "the cells stay apart",
-                !first("a").store().members().isRelatedTo(first("b").store().members()));
+                "the cells stay apart", !first("a").store().members().asMap().containsKey(first("b").id));
     }
 
     // ---- new and lost cells ----
@@ -306,6 +332,7 @@ final class CellScenarios {
                 "b",
                 cells.backups(backup -> backup.store().members().cell().name().equals("b"))
                         .get(0));
+        recover("b");
         awaitQuietCount();
     }
 
@@ -356,7 +383,94 @@ final class CellScenarios {
         awaitQuietCount();
     }
 
+    private void backupJoinsAnotherCell() {
+        simulation.install(List.of("a", "b"));
+        cells.restore(first("a"), cells.backUp(first("b")), "a", false);
+    }
+
+    private void restoreTest() {
+        simulation.install(List.of("a"));
+        SimNode spare = cells.spare(0).orElseThrow();
+        cells.restore(spare, cells.backUp(first("a")), "a", true);
+        CellMap before = gateway.map();
+        SimGateway tester = cells.gateways.get(1);
+        cells.gateways.forEach(each -> each.configured.put("a", List.of(SimGateway.urlOf(spare))));
+        tester.restart();
+        cluster.run(3_000);
+        cells.recover(spare);
+        cluster.run(1_000);
+        likesOf(UserRange.ALL).limit(20).forEach(like -> gateway.tap(like, true));
+        cluster.run(2_000);
+        cells.invariants.checkConverged(before.cellOf(0), cells.machinesOf("a"));
+        cluster.require("the map is unchanged", gateway.map().equals(before));
+        cluster.require(
+                "the copy does not lead a gateway to the live cell",
+                !tester.map().isComplete());
+    }
+
+    private void restartBesideOutdatedCell() {
+        simulation.install(List.of("a"));
+        DiskImage copy = cells.backUp(first("a"));
+        split("a", "b");
+        cells.configureGateways("b");
+        hideFromGateways(cells.machinesOf("b"));
+        gateway.restart();
+        cluster.run(1_000);
+        tapAndAwait(likeOf(state("a").held()));
+
+        rollBack("a", copy);
+        cells.gateways.forEach(SimGateway::restart);
+        cluster.run(3_000);
+        cluster.require(
+                "the gateway does not use the outdated map", !gateway.map().isComplete());
+        showToGateways();
+        recover("a");
+        awaitQuietCount();
+    }
+
+    private void outdatedCellAcceptsLikes() {
+        simulation.install(List.of("a"));
+        DiskImage copy = cells.backUp(first("a"));
+        split("a", "b");
+        rollBack("a", copy);
+        cells.gateways.forEach(SimGateway::restart);
+        cluster.await("the gateway uses the outdated map", WAIT_MILLIS, gateway::isHealthy);
+        tapAndAwait(likeOf(state("b").held()));
+        cells.configureGateways("b");
+        recover("a");
+        awaitQuietCount();
+    }
+
+    /** The operator's repairs go by the names of cells, so this scenario checks the convergence itself. */
+    private void splitIntoOneName() {
+        simulation.install(List.of("a", "b"));
+        hideFromGateways(cluster.world.nodes);
+        split("b", "c");
+        List<SimNode> upper = cells.machinesOf("c");
+        beginStalledSplit("a", "c");
+        showToGateways();
+        cluster.run(1_000);
+        cluster.healLinks();
+        awaitSplit("a", "c");
+        awaitQuietCount();
+        likesOf(UserRange.ALL).limit(20).forEach(this::tapAndAwait);
+        cluster.run(2_000);
+        List<List<SimNode>> nodes = List.of(cells.machinesOf("a"), cells.machinesOf("c"), cells.machinesOf("b"), upper);
+        for (int i = 0; i < nodes.size(); i++) {
+            cells.invariants.checkConverged(gateway.map().cells().get(i), nodes.get(i));
+        }
+    }
+
     private void restoredFromDuringSplit() {
+        restore("a", backUpDuringSplit());
+        cluster.run(3_000);
+        cluster.require("the copy refuses the abort", !cells.abort(first("a")));
+        showToGateways();
+        recover("a");
+        awaitQuietCount();
+    }
+
+    private DiskImage backUpDuringSplit() {
         simulation.install(List.of("a"));
         beginStalledSplit("a", "b");
         DiskImage backup = cells.backUp(first("a"));
@@ -364,7 +478,11 @@ final class CellScenarios {
         awaitSplit("a", "b");
 
         hideFromGateways(cells.machinesOf("a"));
-        restore("a", backup);
+        return backup;
+    }
+
+    private void rolledBackToDuringSplit() {
+        rollBack("a", backUpDuringSplit());
         cluster.await("the node accepts the abort", WAIT_MILLIS, () -> cells.abort(first("a")));
         cluster.await("the node has aborted", WAIT_MILLIS, () -> !state("a").isSplitting());
         showToGateways();
@@ -413,13 +531,8 @@ final class CellScenarios {
         nodes.forEach(node -> cells.startEmpty(node, "b", nodes, StartMode.BOOTSTRAP));
         cluster.run(3_000);
 
-        if (!cells.recover(first("b"))) {
-            cells.lose(nodes.get(1));
-            cells.retireLost();
-            cluster.require("the only member accepts the recovery", cells.recover(first("b")));
-        }
-
-        awaitSplitAt("an accepted recovery ends", List.of(first("b")));
+        recover("b");
+        awaitSplitAt("the recovery ends on both nodes", nodes);
     }
 
     // ---- the last writes before a cutover ----
@@ -760,6 +873,30 @@ final class CellScenarios {
     private void restore(String cell, DiskImage backup) {
         cells.machinesOf(cell).forEach(cells::lose);
         cells.restore(first(cell), backup, cell, true);
+    }
+
+    /** Loses all nodes of a cell, and continues with an older copy of the first one's disk as the only member. */
+    private void rollBack(String cell, DiskImage copy) {
+        SimNode node = first(cell);
+        cells.machinesOf(cell).forEach(cells::lose);
+        cluster.isolate(node.index);
+        cells.rollBack(node, copy);
+        cells.restart(node, cell, List.of());
+        node.process().members().active().stream()
+                .filter(member -> !member.equals(node.id))
+                .forEach(member -> cells.retire(node, member));
+    }
+
+    private void recover(String cell) {
+        cluster.await(
+                "the node accepts the recovery",
+                WAIT_MILLIS,
+                () -> first(cell).process() != null && cells.recover(first(cell)));
+    }
+
+    private void tapAndAwait(RegisterKey like) {
+        gateway.tap(like, true);
+        cluster.await("the like is acknowledged", WAIT_MILLIS, () -> cells.invariants.isPromised(like));
     }
 
     /** Stops the messages of all shards in one direction, while the link stays up. */

@@ -23,6 +23,7 @@ final class ClumsyOperator {
         EMPTY_RESTART,
         LOSE_CELL,
         OLD_BACKUP,
+        RESTORED_COPY,
         ROLL_BACK,
         RETIRE_LIVE_NODE,
         NEEDLESS_RECOVERY,
@@ -138,6 +139,8 @@ final class ClumsyOperator {
             }
             case OLD_BACKUP ->
                 any(cells.backups(backup -> true)).ifPresent(backup -> cells.restore(node, backup, cell, false));
+            case RESTORED_COPY ->
+                any(cells.backups(backup -> true)).ifPresent(backup -> cells.restore(node, backup, cell, true));
             case ROLL_BACK ->
                 any(cells.backups(copy -> copy.id().equals(node.id))).ifPresent(copy -> cells.rollBack(node, copy));
             case RETIRE_LIVE_NODE ->
@@ -188,7 +191,7 @@ final class ClumsyOperator {
     /** Whether a node is ready and has current data of a cell of this installation. */
     private boolean isSound(SimNode node) {
         CellState state = CellOperator.stateOf(node);
-        return node.process() != null && node.process().cell.isReady() && cells.isOfInstallation(state.map());
+        return node.process() != null && node.process().cell.servesGateways() && cells.isOfInstallation(state.map());
     }
 
     /** Whether a node is sound, and is where the operator has meant it to be. */
@@ -202,12 +205,17 @@ final class ClumsyOperator {
     void correctSettings() {
         for (SimGateway gateway : cells.gateways) {
             gateway.unreachable.clear();
-            if (!cells.isOfInstallation(gateway.map())
-                    && cells.running().stream().anyMatch(this::isSound)) {
+            if (gateway.map().isComplete() && !cells.isOfInstallation(gateway.map())) {
                 gateway.restart();
             }
         }
         cells.cells().forEach(cells::configureGateways);
+        // A gateway that waits for a cell which has never had users asks for its removal from the settings.
+        cells.gateways.stream()
+                .filter(gateway -> !gateway.map().isComplete())
+                .forEach(gateway -> gateway.configured
+                        .keySet()
+                        .removeIf(cell -> !clusterOf(cell).equals(cell)));
         world.nodes.stream()
                 .filter(node -> cells.cells().stream()
                         .noneMatch(cell -> cells.machinesOf(cell).contains(node)))

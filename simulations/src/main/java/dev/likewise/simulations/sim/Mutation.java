@@ -36,6 +36,7 @@ import dev.likewise.simulations.sim.Simulation.Mode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -274,12 +275,22 @@ interface Mutation {
     }
 
     /** Returns the member table by which a gateway, or the node itself, judges whether a node belongs to a map. */
-    default MemberTable membersForMap(MemberTable correct, CellMap map) {
+    default MemberTable membersForMap(MemberTable correct, String cell, CellMap map) {
         return correct;
     }
 
-    /** Returns the member table by which a node decides whether it may replace a lost cell. */
-    default MemberTable membersForRecovery(MemberTable correct, ReplicaId node) {
+    /** Returns the {@code cell-url} setting against which a gateway checks the first map that it finds. */
+    default SortedMap<String, List<String>> cellUrls(SortedMap<String, List<String>> correct) {
+        return correct;
+    }
+
+    /** Returns whether a gateway tells a node that another cluster serves its cell. */
+    default boolean isCellServed(boolean correct) {
+        return correct;
+    }
+
+    /** Returns whether the recovery of a cell saves a write before deleting it. */
+    default boolean savesDroppedWrite(boolean correct) {
         return correct;
     }
 
@@ -294,13 +305,13 @@ interface Mutation {
     }
 
     /** Returns a gateway's map after it has read the status of a node. */
-    default CellMap mapAtGateway(CellMap known, CellNode node) {
-        return node.mergeInto(known);
+    default CellMap mapAtGateway(CellMap correct, CellNode node) {
+        return correct;
     }
 
     /** Returns whether a node executes a gateway's request. */
-    default boolean servesGateway(boolean hasMap) {
-        return hasMap;
+    default boolean servesGateway(boolean correct) {
+        return correct;
     }
 
     /** Returns whether a node tells the other members that its initial sync is complete. */

@@ -6,6 +6,7 @@ import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.replication.cells.CellIdentity;
+import dev.likewise.replication.cells.CellIdentity.Offer;
 import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.cells.Split;
 import dev.likewise.replication.cells.SplitProgress;
@@ -27,8 +28,8 @@ final class SimCell {
     private final Split split;
     private SplitProgress progress = SplitProgress.NONE;
 
-    /** The last map that this node has refused. */
-    private Optional<CellMap> refused = Optional.empty();
+    /** The last map that a gateway has sent. */
+    private Optional<Offer> offer = Optional.empty();
 
     SimCell(World world, SimProcess process, Gossip gossip) {
         this.world = world;
@@ -83,8 +84,14 @@ final class SimCell {
     }
 
     /** Returns what the node reports to gateways. */
-    CellNode status() {
-        return new CellNode(node.cell, node.id, node.store().members());
+    CellNode status(CellMap known) {
+        return new CellNode(
+                node.cell, node.id, world.mutation.membersForMap(node.store().members(), node.cell, known), isReady());
+    }
+
+    boolean servesGateways() {
+        return isReady()
+                && world.mutation.servesGateway(status(state().map()).members().ownsCell());
     }
 
     boolean isReady() {
@@ -93,9 +100,7 @@ final class SimCell {
 
     /** Returns whether the node executes a gateway's request for a range of users. */
     boolean serves(UserRange range) {
-        return isReady()
-                && world.mutation.servesGateway(!state().isNone())
-                && (state().isNone() || range().equals(range));
+        return servesGateways() && (state().isNone() || range().equals(range));
     }
 
     /** Returns this node's part of a count. As in production, it counts registers during a split. */
@@ -109,18 +114,22 @@ final class SimCell {
         return process.reads().counterEntries(post).raw();
     }
 
-    void mergeMap(CellMap sent) {
-        CellMap map = world.mutation.mapFromGateway(sent, node.id);
+    void mergeMap(Offer sent) {
+        CellMap map = world.mutation.mapFromGateway(sent.map(), node.id);
         if (state().isNone() && !isReady()) {
             return;
         }
-        CellIdentity identity = new CellIdentity(node.id, world.mutation.membersForMap(gossip.members(), map));
+        CellIdentity identity =
+                new CellIdentity(node.id, world.mutation.membersForMap(gossip.members(), node.cell, map));
+        if (!identity.isOfAnotherInstallation(map)) {
+            offer = Optional.of(new Offer(map, world.mutation.isCellServed(sent.isCellServed())));
+        }
         try {
             gossip.merge(
                     node.clock.now(),
                     gossip.members().with(identity.accept(map, hasData()).cell()));
         } catch (IllegalStateException e) {
-            refused = Optional.of(map);
+            world.trace.log(node.index, () -> "refuses the map " + map);
         }
     }
 
@@ -130,9 +139,12 @@ final class SimCell {
 
     /** Runs {@code likewise cells recover --allow-empty}, and returns whether the node has accepted it. */
     boolean recover() {
-        CellIdentity identity = new CellIdentity(node.id, world.mutation.membersForRecovery(gossip.members(), node.id));
+        CellIdentity identity = new CellIdentity(node.id, gossip.members());
         return (isReady() || state().hasMissedCutover())
-                && command("recover", () -> gossip.merge(node.clock.now(), identity.recover(refused)));
+                && command("recover", () -> {
+                    CellIdentity.requireWritesOfPeers(gossip.stability());
+                    gossip.merge(node.clock.now(), identity.recover(offer));
+                });
     }
 
     /** Passes an operator's request to the split, and returns whether the node has accepted it. */

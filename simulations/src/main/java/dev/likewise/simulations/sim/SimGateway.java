@@ -6,7 +6,9 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.cells.gateway.KeyRegion;
+import dev.likewise.replication.cells.CellIdentity.Offer;
 import dev.likewise.replication.cells.CellNode;
+import dev.likewise.replication.cells.MapDiscovery;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.List;
@@ -26,7 +28,7 @@ final class SimGateway {
     private static final long TICK_MILLIS = 100;
 
     /** The last status of a node, and the process that has sent it. */
-    private record Link(SimProcess process, CellNode node, boolean ready) {}
+    private record Link(SimProcess process, CellNode node) {}
 
     /** The {@code cell-url} setting. */
     final SortedMap<String, List<String>> configured = new TreeMap<>();
@@ -45,13 +47,15 @@ final class SimGateway {
 
     private final World world;
     private final SeededRandom random;
-    private final SortedMap<Integer, Link> links = new TreeMap<>();
+    private final SortedMap<String, Link> links = new TreeMap<>();
+    private MapDiscovery discovery;
     private CellMap map = CellMap.EMPTY;
     private long mapChangedMillis;
 
     SimGateway(World world, SeededRandom random) {
         this.world = world;
         this.random = random;
+        restart();
     }
 
     static String urlOf(SimNode node) {
@@ -64,38 +68,38 @@ final class SimGateway {
 
     /** Forgets the map, which a gateway holds only in memory. */
     void restart() {
+        discovery = new MapDiscovery(world.mutation.cellUrls(configured));
         map = CellMap.EMPTY;
         links.clear();
     }
 
     void tick() {
-        Set<String> urls = new TreeSet<>();
-        configured.values().forEach(urls::addAll);
-        map.entries().forEach(entry -> urls.addAll(entry.urls()));
+        Set<String> urls = discovery.urls();
+        SortedMap<String, CellNode> nodes = new TreeMap<>();
         links.clear();
-        // The order in which nodes respond decides whose map a new gateway adopts.
-        int first = random.below(world.nodes.size());
-        for (int i = 0; i < world.nodes.size(); i++) {
-            SimNode node = world.node((first + i) % world.nodes.size());
+        for (SimNode node : world.nodes) {
             if (node.process() != null && urls.contains(urlOf(node)) && !unreachable.contains(node.index)) {
-                readStatus(node.process());
+                CellNode status = node.process().cell.status(map);
+                nodes.put(urlOf(node), status);
+                links.put(urlOf(node), new Link(node.process(), status));
             }
         }
-        if (map.equals(CellMap.EMPTY)) {
+        discovery.update(nodes, url -> !urls.contains(url));
+        CellMap merged = discovery.map();
+        for (CellNode node : nodes.values()) {
+            merged = world.mutation.mapAtGateway(merged, node);
+        }
+        adopt(merged);
+        if (discovery.findsNoMap()) {
             createMap();
         } else if (world.time.millis() >= mapChangedMillis + propagationMillis) {
-            links.values().stream().filter(link -> link.node().lacks(map)).forEach(link -> send(map, link));
+            discovery.offers().forEach((url, offer) -> send(offer, links.get(url)));
         }
         world.cells.invariants.checkGateway(this);
         world.time.afterMillis(random.between(TICK_MILLIS / 2, TICK_MILLIS * 3 / 2), this::tick);
     }
 
-    private void readStatus(SimProcess process) {
-        CellNode status = process.cell.status();
-        CellNode node =
-                new CellNode(status.cell(), status.replica(), world.mutation.membersForMap(status.members(), map));
-        links.put(process.node.index, new Link(process, node, process.cell.isReady()));
-        CellMap merged = world.mutation.mapAtGateway(map, node);
+    private void adopt(CellMap merged) {
         if (!merged.equals(map)) {
             CellInvariants.checkMapChange(map, merged);
             map = merged;
@@ -107,8 +111,8 @@ final class SimGateway {
     private void createMap() {
         SortedMap<String, Link> cells = new TreeMap<>();
         links.values().stream()
-                .filter(link ->
-                        link.ready() && configured.containsKey(link.node().cell()))
+                .filter(link -> link.node().ready()
+                        && configured.containsKey(link.node().cell()))
                 .forEach(link -> cells.put(link.node().cell(), link));
         boolean mayPartition = cells.size() == 1
                 || cells.values().stream().noneMatch(link -> link.process().cell.hasData());
@@ -116,14 +120,14 @@ final class SimGateway {
             Map<String, CellNode> nodes = new TreeMap<>();
             cells.forEach((cell, link) -> nodes.put(cell, link.node()));
             try {
-                send(CellNode.firstMap(configured, nodes), cells.get(cells.firstKey()));
+                send(new Offer(discovery.firstMap(nodes), false), cells.get(cells.firstKey()));
             } catch (IllegalStateException e) {
                 world.trace.log(InvariantViolation.ANY, () -> "a gateway creates no map: " + e.getMessage());
             }
         }
     }
 
-    private void send(CellMap sent, Link link) {
+    private void send(Offer sent, Link link) {
         call(link, () -> link.process().cell.mergeMap(sent));
     }
 
@@ -133,8 +137,8 @@ final class SimGateway {
 
     private List<Link> nodesOf(CellMap.Cell cell) {
         return links.values().stream()
-                .filter(link -> link.ready()
-                        && link.node().cell().equals(cell.name())
+                .filter(link -> link.node().ready()
+                        && link.node().cellIn(map).equals(cell.name())
                         && world.mutation.hasDataOfCell(link.node(), map))
                 .toList();
     }
@@ -189,8 +193,8 @@ final class SimGateway {
         return map.isComplete()
                 && map.cells().stream()
                         .allMatch(cell -> links.values().stream()
-                                .anyMatch(link -> link.ready()
-                                        && link.node().cell().equals(cell.name())
+                                .anyMatch(link -> link.node().ready()
+                                        && link.node().cellIn(map).equals(cell.name())
                                         && link.node().mismatch(map).isEmpty()));
     }
 }

@@ -2,6 +2,7 @@ package dev.likewise.node.cells.gateway;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.likewise.crdt.Canonical;
+import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.ErrorCode;
@@ -119,6 +120,7 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
     private volatile Channel channel;
     private volatile NodeState nodeState;
     private volatile boolean trusted;
+    private volatile String nameInMap;
     private volatile long lastMessageNanos = System.nanoTime();
 
     /** {@code null} until the link is closed. */
@@ -173,12 +175,13 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
 
     /** Returns the name of the node's cell. The link must have been up. */
     String cell() {
-        return nodeState.status().getCell();
+        return nameInMap == null ? nodeState.status().getCell() : nameInMap;
     }
 
     /** Records whether the node {@linkplain CellNode#hasDataOfCell has the data of its cell}. */
-    void setTrusted(boolean hasDataOfCell) {
-        trusted = hasDataOfCell;
+    void judgeBy(CellMap map) {
+        nameInMap = nodeState.node().cellIn(map);
+        trusted = nodeState.node().hasDataOfCell(map);
     }
 
     /** Returns whether the node has the data of its cell, and {@linkplain #isReady is ready}. */
@@ -330,14 +333,15 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
     }
 
     private void updateState(CellNodeStatus status) {
-        CellNode node = nodeState == null
-                ? new CellNode(status.getCell(), ReplicaId.parse(status.getReplica()), MemberTable.EMPTY)
-                : nodeState.node();
+        MemberTable members = nodeState == null ? MemberTable.EMPTY : nodeState.members();
         if (status.hasMembers()) {
-            MemberTable members =
-                    Canonical.MEMBER_TABLE.decode(status.getMembers().toByteArray());
-            node = new CellNode(node.cell(), node.replica(), members);
+            members = Canonical.MEMBER_TABLE.decode(status.getMembers().toByteArray());
         }
+        CellNode node = new CellNode(
+                status.getCell(),
+                replicaId(status.getReplica()),
+                members,
+                status.getNotReadable().isEmpty());
         nodeState = new NodeState(status, node);
         listener.statusReceived(this);
     }

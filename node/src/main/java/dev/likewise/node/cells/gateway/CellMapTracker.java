@@ -4,15 +4,17 @@ import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.replication.cells.CellIdentity.Offer;
 import dev.likewise.replication.cells.CellNode;
+import dev.likewise.replication.cells.MapDiscovery;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.wire.CellFrames;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -32,6 +34,7 @@ final class CellMapTracker {
 
     private final SortedMap<String, List<String>> configured;
     private final LinkPool links;
+    private final MapDiscovery discovery;
     private volatile CellMap map = CellMap.EMPTY;
     private volatile Optional<String> bootstrapIssue = Optional.empty();
 
@@ -46,6 +49,7 @@ final class CellMapTracker {
     CellMapTracker(SortedMap<String, List<String>> configured, LinkPool links) {
         this.configured = configured;
         this.links = links;
+        this.discovery = new MapDiscovery(configured);
     }
 
     /** Returns the latest map, which is {@link CellMap#EMPTY} until a cell has one. */
@@ -53,54 +57,53 @@ final class CellMapTracker {
         return map;
     }
 
-    /** Merges the map that a node has sent, and decides again which nodes have the data of their cells. */
-    synchronized void merge(CellNode node) {
-        CellMap merged = node.mergeInto(map);
+    /** Merges the maps that the nodes have sent, and decides again which nodes have the data of their cells. */
+    synchronized void update() {
+        SortedMap<String, CellNode> nodes = new TreeMap<>();
+        List<CellLink> up = links.all().stream().filter(CellLink::isUp).toList();
+        up.forEach(link -> nodes.put(link.url(), link.nodeState().node()));
+        discovery.update(
+                nodes, url -> !nodes.containsKey(url) && links.issue(url).isEmpty());
+        CellMap merged = discovery.map();
         // Before the map is published, so that no request finds a cell without its nodes.
-        for (CellLink link : links.all()) {
-            link.setTrusted(link.isUp() && link.nodeState().node().hasDataOfCell(merged));
-        }
+        up.forEach(link -> link.judgeBy(merged));
         if (!merged.equals(map)) {
             map = merged;
             LOG.info("The cell map is now {}", merged);
-            dial();
+            // A new cell appears in the map before it owns users, so that a link exists when their first tap arrives.
+            links.reconcile(discovery.urls());
         }
-    }
-
-    /** A new cell appears in the map before it owns users, so that a link exists when their first tap arrives. */
-    private synchronized void dial() {
-        Set<String> urls = new TreeSet<>();
-        configured.values().forEach(urls::addAll);
-        map.entries().forEach(entry -> urls.addAll(entry.urls()));
-        links.reconcile(urls);
     }
 
     /**
      * Maintains the links, and sends the map to the cells that lack it. Call it several times a second, on one thread.
      */
-    void tick() {
-        dial();
+    synchronized void tick() {
+        links.reconcile(discovery.urls());
         boolean isDue = !map.equals(sent) || System.nanoTime() - sentNanos >= SEND_INTERVAL_NANOS;
         if (isDue && sending.isDone()) {
+            update();
             sent = map;
-            List<CompletableFuture<CallReply>> calls = map.equals(CellMap.EMPTY) ? bootstrap() : propagate(map);
-            if (!calls.isEmpty()) {
+            List<CompletableFuture<CallReply>> calls = discovery.findsNoMap() ? bootstrap() : propagate();
+            if (!calls.isEmpty() || map.isComplete()) {
                 sentNanos = System.nanoTime();
                 sending = CellResponses.all(calls);
             }
         }
     }
 
-    /** Sends a map to the nodes that lack it. */
-    private List<CompletableFuture<CallReply>> propagate(CellMap newest) {
+    private List<CompletableFuture<CallReply>> propagate() {
+        Map<String, Offer> offers = discovery.offers();
         return links.all().stream()
-                .filter(link -> link.isUp() && link.nodeState().node().lacks(newest))
-                .map(link -> send(newest, link))
+                .filter(link -> link.isUp() && offers.containsKey(link.url()))
+                .map(link -> send(offers.get(link.url()), link))
                 .toList();
     }
 
-    private static CompletableFuture<CallReply> send(CellMap map, CellLink node) {
-        return node.call(Call.newBuilder().setMergeMap(CellFrames.bytes(Canonical.CELL_MAP, map)));
+    private static CompletableFuture<CallReply> send(Offer offer, CellLink node) {
+        return node.call(Call.newBuilder()
+                .setMergeMap(CellFrames.bytes(Canonical.CELL_MAP, offer.map()))
+                .setCellServed(offer.isCellServed()));
     }
 
     /**
@@ -120,16 +123,14 @@ final class CellMapTracker {
                                         .map(CellMapTracker::requireEmpty)
                                         .toList())
                 // One cell is enough, because its next status returns the map, which is then propagated.
-                .thenCompose(empty -> send(firstMap(nodes), nodes.get(0)))
+                .thenCompose(empty -> send(new Offer(firstMap(nodes), false), nodes.get(0)))
                 .whenComplete((done, failure) -> recordBootstrapResult(failure)));
     }
 
-    private CellMap firstMap(List<CellLink> nodes) {
-        return CellNode.firstMap(
-                configured,
-                nodes.stream()
-                        .collect(Collectors.toMap(
-                                CellLink::cell, link -> link.nodeState().node())));
+    private synchronized CellMap firstMap(List<CellLink> nodes) {
+        return discovery.firstMap(nodes.stream()
+                .collect(Collectors.toMap(
+                        CellLink::cell, link -> link.nodeState().node())));
     }
 
     private Optional<CellLink> nodeOf(String cell) {
@@ -158,16 +159,22 @@ final class CellMapTracker {
         bootstrapIssue = issue;
     }
 
+    private synchronized Optional<String> whyUnconfirmed() {
+        return discovery.whyUnconfirmed();
+    }
+
     /** Returns why this gateway has no map, or empty if it has one. */
     Optional<String> missingMapReason() {
         if (!map.equals(CellMap.EMPTY)) {
             return Optional.empty();
         }
         return Optional.of("the gateway has no cell map: "
-                + bootstrapIssue.orElseGet(() -> configured.keySet().stream()
-                        .filter(cell -> nodeOf(cell).isEmpty())
-                        .findFirst()
-                        .map(cell -> links.describeOutage(map, cell, configured.get(cell)))
-                        .orElse("it is being created")));
+                + whyUnconfirmed()
+                        .or(() -> bootstrapIssue)
+                        .orElseGet(() -> configured.keySet().stream()
+                                .filter(cell -> nodeOf(cell).isEmpty())
+                                .findFirst()
+                                .map(cell -> links.describeOutage(map, cell, configured.get(cell)))
+                                .orElse("it is being created")));
     }
 }

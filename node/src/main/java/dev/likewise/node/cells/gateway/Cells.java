@@ -130,7 +130,7 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
     @Override
     public void statusReceived(CellLink link) {
         if (link.nodeState().status().hasMembers()) {
-            mapTracker.merge(link.nodeState().node());
+            mapTracker.update();
         }
         if (link.serves(false)) {
             lastServingNanos.put(link.cell(), link.lastMessageNanos());

@@ -2,6 +2,7 @@ package dev.likewise.node.cells.gateway;
 
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.Cell;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
@@ -134,8 +135,12 @@ final class GatewayView implements ServerView {
         List<GatewayStatus.CellLinks> all = new ArrayList<>();
         urls.forEach((cell, own) -> {
             UserRange range = map.isComplete() ? map.rangeOf(cell) : UserRange.NONE;
+            ClusterId cluster = range.isEmpty()
+                    ? ClusterId.NONE
+                    : map.clusterOf(map.committed().cellOf(range.from()).name());
             all.add(new GatewayStatus.CellLinks(
                     cell,
+                    cluster.isNone() ? "" : cluster.toString(),
                     (double) (range.to() - range.from()) / UserRange.POSITIONS,
                     cells.links().all().stream()
                             .filter(link -> own.contains(link.url()))
@@ -193,17 +198,9 @@ final class GatewayView implements ServerView {
     }
 
     private Optional<String> identityIssue(CellLink link) {
-        if (!link.serves(false)) {
-            return link.isReady(false) ? link.nodeState().node().mismatch(cells.map()) : Optional.empty();
-        }
-        return cells.links().all().stream()
-                .filter(other -> other.serves(false)
-                        && link.nodeState()
-                                .node()
-                                .competesWith(other.nodeState().node()))
-                .findFirst()
-                .map(other -> "the node and " + other.url() + " are separate clusters of cell " + link.cell()
-                        + "; stop the one with less data, and restore a backup of it with a --peer of the other");
+        return link.isReady(false) && !link.serves(false)
+                ? link.nodeState().node().mismatch(cells.map())
+                : Optional.empty();
     }
 
     private GatewayStatus.Link status(String cell, CellLink link) {

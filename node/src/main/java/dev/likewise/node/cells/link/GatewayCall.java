@@ -74,8 +74,10 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
      */
     void serve(boolean late) {
         try {
-            if (!range().isEmpty() && backend.cell().map().equals(CellMap.EMPTY)) {
-                // A write would make this node refuse the map that is on its way.
+            if (!range().isEmpty()
+                    && (backend.cell().map().equals(CellMap.EMPTY)
+                            || backend.cell().whyOutdated().isPresent())) {
+                // A write would make this node refuse the map that is on its way, or would never reach the cell.
                 throw misdirected();
             }
             switch (call.getCallCase()) {
@@ -214,7 +216,7 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
 
     private CallReply.Builder mergeMap() {
         try {
-            backend.cell().mergeMap(Canonical.CELL_MAP.decode(call.getMergeMap().toByteArray()));
+            backend.cell().mergeMap(Canonical.CELL_MAP.decode(call.getMergeMap().toByteArray()), call.getCellServed());
             return CallReply.newBuilder();
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw new ServiceException(ErrorCode.CONFLICT, e.getMessage());

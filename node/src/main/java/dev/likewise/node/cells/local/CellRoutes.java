@@ -78,7 +78,10 @@ public record CellRoutes(OwnCell cell, ReadPool pool) implements Feature {
         String reason;
         if (map.entry(name).isEmpty() || map.rangeOf(name).isEmpty()) {
             reason = "this node's map has no such cell that owns users";
-        } else if (!name.equals(cell.name()) || !map.rangeOf(name).equals(cell.range())) {
+        } else if (cell.whyOutdated().isPresent()) {
+            reason = cell.whyOutdated().orElse("");
+        } else if (!name.equals(map.nameOf(cell.name(), cell.range()))
+                || !map.rangeOf(name).equals(cell.range())) {
             reason = "this node is in cell " + cell.name() + "; ask a node of the cell whose URLs change";
         } else if (cell.isSplitting()) {
             reason = "the cell is splitting; try again when the split has finished";

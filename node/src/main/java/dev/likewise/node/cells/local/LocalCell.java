@@ -10,12 +10,15 @@ import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Splits;
+import dev.likewise.node.api.Splits.SavedWrites;
+import dev.likewise.node.runtime.disk.DroppedWrites;
 import dev.likewise.node.runtime.engine.Availability.Cause;
 import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.cells.CellIdentity;
+import dev.likewise.replication.cells.CellIdentity.Offer;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.store.Commit;
@@ -47,7 +50,20 @@ public final class LocalCell implements OwnCell, AutoCloseable {
         }
     }
 
-    private record RefusedMap(CellMap map, String reason, boolean isEmptyReplacement, long atNanos) {}
+    /** Something that gateways repeat for as long as it is true. */
+    private static final class Recent<T> {
+        private T value;
+        private long atNanos;
+
+        synchronized void set(T latest) {
+            value = latest;
+            atNanos = System.nanoTime();
+        }
+
+        synchronized Optional<T> get() {
+            return Optional.ofNullable(value).filter(any -> System.nanoTime() - atNanos < REFUSAL_NANOS);
+        }
+    }
 
     private final String name;
     private final ShardPlacement placement;
@@ -55,7 +71,14 @@ public final class LocalCell implements OwnCell, AutoCloseable {
     private final PeerLinks links;
     private final Worker countWorker;
     private volatile State state = new State(CellState.NONE, UserRange.ALL, false, null);
-    private volatile Optional<RefusedMap> refused = Optional.empty();
+    private final Recent<String> refusal = new Recent<>();
+    private final Recent<CellMap> offered = new Recent<>();
+    private final Recent<Boolean> servedElsewhere = new Recent<>();
+    private volatile Optional<String> outdated = Optional.empty();
+
+    /** The map that expected a cell's data here while this node was empty. A gateway that restarts forgets it. */
+    private volatile CellMap lostInstallation = CellMap.EMPTY;
+
     private volatile Runnable changeListener = () -> {};
 
     /** The caller must report every durable commit and member table, and call {@link #load} before the links start. */
@@ -137,6 +160,9 @@ public final class LocalCell implements OwnCell, AutoCloseable {
         UserRange range = cell.rangeOf(name);
         boolean splitting = cell.isSplitting() && !cell.hasMissedCutover();
         Optional<UserRange> half = splitting ? Optional.of(range) : expectedHalf(cell, saved);
+        outdated = new CellIdentity(engine.self(), saved.with(cell)).whyOutdated();
+        outdated.filter(why -> cell.hasMissedCutover())
+                .ifPresent(why -> engine.availability().refuse(Cause.MISSED_CUTOVER, why));
         boolean keepsCounts = half.equals(registerCounts().map(RegisterCounts::range));
         if (cell.equals(before.cell()) && keepsCounts) {
             return false;
@@ -146,9 +172,6 @@ public final class LocalCell implements OwnCell, AutoCloseable {
                 ? before.counts()
                 : half.map(users -> new RegisterCounts(users, placement, engine))
                         .orElse(null);
-        if (cell.hasMissedCutover()) {
-            engine.availability().refuse(Cause.MISSED_CUTOVER, CellIdentity.describeMissedCutover(cell));
-        }
         // Publish the map first, because a client whose write is rejected will ask for it.
         state = new State(cell, range, splitting, counts);
         engine.writes().restrictTo(range, splitting);
@@ -170,7 +193,7 @@ public final class LocalCell implements OwnCell, AutoCloseable {
                     cell.map());
         }
         if (before.cell().isNone()) {
-            refused = Optional.empty();
+            refusal.set(null);
         }
         changeListener.run();
         return recounts;
@@ -197,62 +220,116 @@ public final class LocalCell implements OwnCell, AutoCloseable {
     }
 
     @Override
-    public void mergeMap(CellMap received) {
+    public void mergeMap(CellMap received, boolean isCellServed) {
         boolean isFirst = state.cell().isNone();
         if (isFirst) {
             // A node that is still performing its initial sync may appear to be empty.
             requireWritable();
         }
         boolean hasData = isFirst && hasData();
-        try {
-            change((gossip, now) -> gossip.merge(now, identity(gossip).accept(received, hasData)));
-        } catch (IllegalStateException e) {
-            if (mismatch().filter(e.getMessage()::equals).isEmpty()) {
-                LOG.warn("Refusing a gateway's cell map: {}", e.getMessage());
+        boolean reinstalls = isFirst
+                && lostInstallation.isComplete()
+                && received.clusterOf(name).equals(engine.members().cluster())
+                && !received.installation().equals(lostInstallation.installation());
+        CellMap map = reinstalls ? lostInstallation : received;
+        if (!new CellIdentity(engine.self(), engine.members()).isOfAnotherInstallation(map)) {
+            if (isCellServed) {
+                servedElsewhere.set(true);
             }
-            boolean isEmptyReplacement = isFirst && !hasData;
-            refused = Optional.of(new RefusedMap(received, e.getMessage(), isEmptyReplacement, System.nanoTime()));
-            throw e;
+            offered.set(map);
+        }
+        try {
+            change((gossip, now) -> gossip.merge(now, identity(gossip).accept(map, hasData)));
+        } catch (IllegalStateException e) {
+            String reason =
+                    e.getMessage() + (reinstalls ? ". To start a new installation instead, restart the node" : "");
+            if (refusal.get().filter(reason::equals).isEmpty()) {
+                LOG.warn("Refusing a gateway's cell map: {}", reason);
+            }
+            if (isFirst && !hasData) {
+                lostInstallation = map;
+            }
+            refusal.set(reason);
+            throw new IllegalStateException(reason, e);
         }
     }
 
-    /** Returns why this node is refusing the map of a gateway, which therefore cannot use it. Never blocks. */
+    /** Returns why a gateway cannot use this node. Never blocks. */
     public Optional<String> mismatch() {
-        return recentlyRefused().map(RefusedMap::reason);
+        return outdated.or(refusal::get);
     }
 
     /**
-     * Returns whether a gateway expects a cell's data on this node, which is empty and has never been part of a cell.
-     * Any other {@link #mismatch} may be the mistake of a foreign gateway. Never blocks.
+     * Returns whether this node stands in for a cell whose current data it does not have. Any other {@link #mismatch}
+     * may be the test of a backup, or the mistake of a foreign gateway. Never blocks.
      */
-    public boolean isEmptyReplacement() {
-        return recentlyRefused().filter(RefusedMap::isEmptyReplacement).isPresent();
+    public boolean lacksCellData() {
+        CellState cell = state.cell();
+        return cell.hasMissedCutover()
+                || (offered.get().isPresent()
+                        && (cell.isNone() ? lostInstallation.isComplete() : outdated.isPresent()));
+    }
+
+    @Override
+    public Optional<String> whyOutdated() {
+        return outdated;
     }
 
     @Override
     public Optional<String> outsideInstallation() {
-        return state.cell().isNone() ? mismatch() : Optional.empty();
-    }
-
-    private Optional<RefusedMap> recentlyRefused() {
-        return refused.filter(last -> System.nanoTime() - last.atNanos() < REFUSAL_NANOS);
+        return state.cell().isNone() || lacksCellData() ? mismatch() : Optional.empty();
     }
 
     /** See {@link Splits#recover}. Blocks. */
-    void recover(boolean allowEmpty) {
-        if (!state.cell().hasMissedCutover()) {
+    SavedWrites recover(boolean allowEmpty, boolean revealHidden, DroppedWrites dropped) {
+        if (engine.availability()
+                .cause()
+                .filter(cause -> cause != Cause.MISSED_CUTOVER)
+                .isPresent()) {
             requireWritable();
         }
-        boolean isEmpty = !hasData();
-        change((gossip, now) -> {
-            MemberTable recovered = identity(gossip).recover(recentlyRefused().map(RefusedMap::map));
-            if (isEmpty && !allowEmpty) {
-                throw new IllegalStateException("this node has no data, so all likes of cell " + name
-                        + " would be gone." + " Restore a backup or import the archive first, or use --allow-empty");
+        CellIdentity before = new CellIdentity(engine.self(), engine.members());
+        UserRange kept = before.recover(offer()).cell().held();
+        if (!dropped.keepsAny(kept)) {
+            requireConsent(kept, allowEmpty, revealHidden);
+        }
+        // A write that arrived after the scan would be deleted without being saved.
+        engine.writes().restrictTo(kept, state.splitting());
+        try {
+            change((gossip, now) -> CellIdentity.requireWritesOfPeers(gossip.stability()));
+            SavedWrites saved = dropped.save(before, kept);
+            change((gossip, now) -> {
+                MemberTable recovered = identity(gossip).recover(offer());
+                if (!recovered.cell().held().equals(kept)) {
+                    throw new IllegalStateException("the cell map has changed meanwhile; run the command again");
+                }
+                LOG.warn("Continuing as {} at an operator's request; other users' data is deleted", recovered.cell());
+                gossip.merge(now, recovered);
+            });
+            return saved;
+        } finally {
+            synchronized (this) {
+                engine.writes().restrictTo(state.range(), state.splitting());
             }
-            LOG.warn("Continuing as {} at an operator's request; other users' data is deleted", recovered.cell());
-            gossip.merge(now, recovered);
-        });
+        }
+    }
+
+    private Optional<Offer> offer() {
+        return offered.get().map(map -> new Offer(map, servedElsewhere.get().isPresent()));
+    }
+
+    private void requireConsent(UserRange kept, boolean allowEmpty, boolean revealHidden) {
+        boolean isFirstCell = kept.from() == 0;
+        if (!allowEmpty || (isFirstCell && !revealHidden)) {
+            throw new IllegalStateException("this node has no data of cell " + name
+                    + ", so all likes, relations and settings of its users would be gone."
+                    + (isFirstCell
+                            ? " As the first cell, it also held the comments, blocks, base counts and post settings of"
+                                    + " all users, so every hidden count would become public."
+                            : "")
+                    + " Restore a backup or import the archive first, or use --allow-empty"
+                    + (isFirstCell ? " --reveal-hidden" : ""));
+        }
     }
 
     private CellIdentity identity(Gossip gossip) {

@@ -2,6 +2,7 @@ package dev.likewise.node.cells.local;
 
 import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
 import dev.likewise.node.api.Splits;
+import dev.likewise.node.runtime.disk.DroppedWrites;
 import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
@@ -10,12 +11,14 @@ import dev.likewise.replication.cells.SplitProgress;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.store.StoreException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +36,7 @@ public final class LocalSplit implements Splits, AutoCloseable {
     private final LocalCell cell;
     private final PeerLinks links;
     private final BooleanSupplier isRecoveringWrites;
+    private final DroppedWrites dropped;
     private final Worker worker;
     private volatile SplitProgress progress = SplitProgress.NONE;
 
@@ -42,7 +46,13 @@ public final class LocalSplit implements Splits, AutoCloseable {
     /**
      * @param isRecoveringWrites whether this node is still recovering the writes of a previous incarnation; may block
      */
-    public LocalSplit(LocalCell cell, PeerLinks links, BooleanSupplier isRecoveringWrites, Supervisor supervisor) {
+    public LocalSplit(
+            LocalCell cell,
+            PeerLinks links,
+            BooleanSupplier isRecoveringWrites,
+            DroppedWrites dropped,
+            Supervisor supervisor) {
+        this.dropped = dropped;
         this.worker = supervisor.worker("split");
         this.cell = cell;
         this.links = links;
@@ -96,24 +106,28 @@ public final class LocalSplit implements Splits, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<SplitProgress> recover(boolean allowEmpty) {
-        return submit(Duration.ZERO, () -> cell.recover(allowEmpty));
+    public CompletionStage<SavedWrites> recover(boolean allowEmpty, boolean revealHidden) {
+        return submit(Duration.ZERO, () -> {
+            SavedWrites saved = cell.recover(allowEmpty, revealHidden, dropped);
+            poll();
+            return saved;
+        });
     }
 
     private CompletionStage<SplitProgress> request(Duration delay, BiConsumer<Split, Now> request) {
         return submit(delay, () -> {
             cell.requireWritable();
             cell.change((gossip, now) -> request.accept(splitOf(gossip), now));
+            poll();
+            return progress;
         });
     }
 
-    private CompletionStage<SplitProgress> submit(Duration delay, Runnable request) {
+    private <T> CompletionStage<T> submit(Duration delay, Supplier<T> request) {
         return worker.submit(delay, response -> {
             try {
-                request.run();
-                poll();
-                response.complete(progress);
-            } catch (StoreException e) {
+                response.complete(request.get());
+            } catch (StoreException | UncheckedIOException e) {
                 response.completeExceptionally(new NotWrittenException("the store has failed"));
             } catch (NotWrittenException | IllegalStateException | IllegalArgumentException e) {
                 response.completeExceptionally(e);

@@ -11,7 +11,6 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.replication.cells.SplitProgress;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
@@ -27,6 +26,7 @@ public record SplitRoutes(Splits splits) implements Feature {
     private static final String INTO = "into";
     private static final String URLS = "urls";
     private static final String ALLOW_EMPTY = "allow_empty";
+    private static final String REVEAL_HIDDEN = "reveal_hidden";
     private static final int RETRY_SECONDS = 1;
 
     @Override
@@ -60,14 +60,14 @@ public record SplitRoutes(Splits splits) implements Feature {
     /** {@code POST /v1/admin/cells:recover}. */
     void recover(Request request, Responder responder) {
         JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(ALLOW_EMPTY));
-        respond(responder, splits.recover(fields.flag(ALLOW_EMPTY, false)));
+        fields.requireOnly(Set.of(ALLOW_EMPTY, REVEAL_HIDDEN));
+        respond(responder, splits.recover(fields.flag(ALLOW_EMPTY, false), fields.flag(REVEAL_HIDDEN, false)));
     }
 
-    private static void respond(Responder responder, CompletionStage<SplitProgress> result) {
-        result.whenComplete((progress, failure) -> responder.respond(
+    private static void respond(Responder responder, CompletionStage<? extends Record> result) {
+        result.whenComplete((body, failure) -> responder.respond(
                 failure == null
-                        ? Response.uncached(HttpResponseStatus.OK, progress)
+                        ? Response.uncached(HttpResponseStatus.OK, body)
                         : Problems.response(problem(failure))));
     }
 

@@ -254,7 +254,8 @@ public final class ChangesFeature implements Feature {
         String requestedCell = request.query().text(FeedQuery.CELL);
         boolean allowed = requestedCell == null
                 ? request.isForwarded() || users.isPresent() || cell.range().isAll()
-                : requestedCell.equals(cell.name());
+                : requestedCell.equals(cell.name())
+                        || requestedCell.equals(cell.map().nameOf(cell.name(), cell.range()));
         if (!allowed) {
             throw cell.misdirected("this node has only the users of cell " + cell.name()
                     + " (expected: a request to a gateway, or cell=" + cell.name() + " for this part)");

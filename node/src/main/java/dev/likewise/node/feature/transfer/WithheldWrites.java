@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.transfer;
 
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.CommentIndex;
 import dev.likewise.node.feature.changes.Change;
 import dev.likewise.replication.replica.LostWrites.LostWrite;
@@ -20,5 +21,27 @@ public final class WithheldWrites {
         CommentIndex comments = new CommentIndex(quarantined::elementRows);
         return DumpLine.of(Change.of("", 0, write.key(), write.register(), ""), comments::locationOf)
                 .map(DumpLine::toFileJson);
+    }
+
+    /** Like {@link #importLine}, but a like or an unlike is dated by its last tap, so that it wins over older ones. */
+    public static Optional<String> lastWriteLine(NodeStore store, LostWrite write) {
+        RegisterKey key = write.key();
+        if (!key.subject().isLikesOfPost() || key.isBase()) {
+            return importLine(store, write);
+        }
+        String post = key.subject().id();
+        long micros = write.stamp().time().micros();
+        DumpLine line = write.present()
+                ? new DumpLine(
+                        post,
+                        key.element(),
+                        micros,
+                        DumpLine.NO_BASE,
+                        "",
+                        write.register().kind(),
+                        "",
+                        "")
+                : DumpLine.unlike(post, key.element(), micros);
+        return Optional.of(line.toFileJson());
     }
 }

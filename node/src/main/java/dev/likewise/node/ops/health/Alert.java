@@ -367,7 +367,7 @@ public enum Alert {
                 "two running nodes have the name {}",
                 "Stop one once no peer is behind it, retire it, and start it with another name and an empty directory.",
                 "two-nodes-have-the-same-name"),
-        CELL_MISMATCH("{} is refusing the cell map of a gateway", "", "a-node-does-not-have-the-data-of-its-cell"),
+        CELL_MISMATCH("{} does not match the cell map of a gateway", "", "a-node-does-not-have-the-data-of-its-cell"),
         CELL_WITHOUT_USERS("{} is in a cell that has no users", "", "a-node-is-in-a-cell-without-users"),
         SCRUB_FAILED("{} still has erased ids in its files", "", "a-scrub-fails"),
         SHARED_RATE_LIMIT("{} is rate-limiting many users as one client", "", "many-users-get-429-behind-a-proxy");
@@ -533,19 +533,20 @@ public enum Alert {
                 LINK_DOWN.title().toLowerCase(Locale.ROOT));
     }
 
-    /** Creates the critical variant of {@link Notice#CELL_MISMATCH} for a node that has restarted empty. */
+    /** Creates the critical variant of {@link Notice#CELL_MISMATCH} for an empty or outdated node. */
     static HealthIssue cellDataMissing(String node, String advice) {
         return new HealthIssue(
                 "",
                 CRITICAL,
                 List.of(node),
-                node + " is empty and cannot serve the users of its cell",
+                node + " cannot serve the users of its cell",
                 "Unless another node has the cell's data, these users get 503.",
                 AT_RISK,
-                "Their likes exist only on the cell's other disks, in backups or in the archive, so keep those.",
+                "Some writes may exist only on this node, on the cell's other disks, in backups or in the archive,"
+                        + " so keep all of those.",
                 advice,
                 List.of(),
-                "a-node-of-a-cell-has-restarted-empty");
+                "a-node-of-a-cell-is-empty-or-outdated");
     }
 
     private static String format(String template, Object... values) {

@@ -68,8 +68,8 @@ public final class HealthMonitor implements AutoCloseable {
      * @param backupFailure why the last backup failed
      * @param scrubFailure why the last scrub failed
      * @param damagedFiles one message for each missing or truncated store file
-     * @param cellMismatch why the node is refusing the cell map of a gateway
-     * @param isEmptyReplacement whether it does so because it has started empty in place of its cell
+     * @param cellMismatch why a gateway cannot use the node
+     * @param lacksCellData whether it stands in for a cell whose current data it does not have
      * @param incompleteRecoveries the recoveries from quarantined stores that are failing or have skipped writes
      */
     public record NodeState(
@@ -86,7 +86,7 @@ public final class HealthMonitor implements AutoCloseable {
             Optional<String> backupFailure,
             Optional<String> scrubFailure,
             Optional<String> cellMismatch,
-            boolean isEmptyReplacement,
+            boolean lacksCellData,
             List<String> damagedFiles,
             List<IncompleteRecovery> incompleteRecoveries,
             Standing standing) {

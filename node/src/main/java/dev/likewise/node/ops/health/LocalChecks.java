@@ -102,7 +102,7 @@ final class LocalChecks {
         facts.scrubFailure()
                 .ifPresent(why -> issues.add(Notice.SCRUB_FAILED.issue(node, why, List.of(diskSpaceStep()))));
         facts.cellMismatch()
-                .map(why -> facts.isEmptyReplacement()
+                .map(why -> facts.lacksCellData()
                         ? Alert.cellDataMissing(node, why)
                         : Notice.CELL_MISMATCH.issue(node, why, List.of()))
                 .ifPresent(issues::add);

@@ -34,7 +34,7 @@ import java.util.Set;
 final class WriteRecoveryReport implements AutoCloseable {
     static final String UNREPLICATED_FILE = "unreplicated.ndjson";
 
-    private static final String FILE = "report.jsonl";
+    static final String FILE = "report.jsonl";
     private static final String RECOVERED = "recovered";
     private static final String WITHHELD = "withheld";
     private static final String UNREPLICATED = "unreplicated";
@@ -151,7 +151,7 @@ final class WriteRecoveryReport implements AutoCloseable {
         line(() -> describe(tap, WITHHELD));
     }
 
-    private void unreplicated(String importLine) {
+    synchronized void unreplicated(String importLine) {
         unreplicated++;
         try {
             importLines.write((importLine + "\n").getBytes(StandardCharsets.UTF_8));

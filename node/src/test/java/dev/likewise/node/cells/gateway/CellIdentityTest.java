@@ -246,6 +246,35 @@ class CellIdentityTest {
     }
 
     @Test
+    void gatewayDoesNotChooseBetweenTwoInstallations() {
+        cells.cell("a", "eu");
+        gateway = cells.gateway("eu");
+        Node staging = cells.cell("b", "eu").get("eu");
+        cells.gateway(cells.config("eu").with("cell-url", "b=" + TestCells.adminUrl(staging)));
+
+        Gateway confused = cells.start(cells.config("eu"));
+
+        await().untilAsserted(() -> assertThat(confused.status().reasons().toString())
+                .contains(
+                        "different installations",
+                        gateway.map().installation().toString(),
+                        staging.view().members().cluster().toString()));
+        assertThat(gateway.status().isHealthy()).isTrue();
+    }
+
+    @Test
+    void firstMapWaitsForASilentUrlUnlessTheClusterHasAMemberForIt() {
+        nodes = cells.cell("a", "eu");
+        gateway = cells.start(
+                cells.config("eu").with("cell-url", "a=" + TestCells.adminUrl(a()), "a=" + TestCells.DEAD_URLS.get(0)));
+
+        await().untilAsserted(() ->
+                assertThat(gateway.status().reasons().toString()).contains("may have the data of cell a"));
+        join("a-2", a());
+        await().until(() -> gateway.status().ready());
+    }
+
+    @Test
     void separatelyBootstrappedCellsWithOneClusterNameRefuseEachOther() throws Exception {
         Node a = cells.cell("a", "eu").get("eu");
         nodes = cells.cell("b", "eu");
@@ -258,7 +287,7 @@ class CellIdentityTest {
                 .with("cell", "b")
                 .with("peer", "127.0.0.1:" + a.gossipAddress().getPort()));
 
-        awaitRefusal(b, "are in different cells");
+        awaitRefusal(b, "is in cluster " + a.view().members().cluster());
         assertThat(List.of(TestCluster.count(a, "p"), TestCluster.count(b, "p")))
                 .containsOnly(1L);
     }

@@ -3,6 +3,7 @@ package dev.likewise.node.cells.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.Node;
@@ -330,7 +331,9 @@ class GatewayTest {
 
         a.get("us")
                 .cell()
-                .mergeMap(gateway.map().propose("b", UserRange.POSITIONS, List.of(TestCells.adminUrl(added))));
+                .mergeMap(gateway.map()
+                        .with(CellMap.CellAssignment.announced(
+                                "b", UserRange.ALL.middle(), List.of(TestCells.adminUrl(added)))));
 
         await().untilAsserted(
                         () -> assertThat(gateway.view().peers()).hasSize(2).allMatch(PeerStatus::isUp));
@@ -371,7 +374,10 @@ class GatewayTest {
         Gateway gateway = cells.gateway(config.with("cell-ca-file", ca));
         assertThat(like(gateway, "p", "ann").status()).isEqualTo(201);
 
-        node.cell().mergeMap(gateway.map().propose("b", UserRange.POSITIONS, List.of("http://127.0.0.1:1")));
+        node.cell()
+                .mergeMap(gateway.map()
+                        .with(CellMap.CellAssignment.announced(
+                                "b", UserRange.ALL.middle(), List.of("http://127.0.0.1:1"))));
 
         await().untilAsserted(() -> {
             assertThat(distrustful.view().notReady().orElse("")).contains("cell-ca-file");

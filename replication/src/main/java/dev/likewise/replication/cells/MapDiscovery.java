@@ -1,0 +1,177 @@
+package dev.likewise.replication.cells;
+
+import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.ClusterId;
+import dev.likewise.replication.cells.CellIdentity.Offer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Decides which cell map a gateway uses (ADR 0050). A gateway stores nothing, so after a start it has only its settings
+ * against which to check what nodes report. It tries every URL first, and uses a map only if that map explains all the
+ * cells in the settings. Not thread-safe.
+ */
+public final class MapDiscovery {
+    private final SortedMap<String, List<String>> configured;
+    private SortedMap<String, CellNode> nodes = new TreeMap<>();
+    private CellMap reported = CellMap.EMPTY;
+    private Optional<String> doubt = Optional.empty();
+    private boolean hasTriedAll;
+    private boolean confirmed;
+
+    /** @param configured the URLs of the {@code cell-url} setting, by cell */
+    public MapDiscovery(SortedMap<String, List<String>> configured) {
+        this.configured = configured;
+    }
+
+    /** Returns the map for requests, which is {@link CellMap#EMPTY} until one is confirmed. */
+    public CellMap map() {
+        return confirmed ? reported : CellMap.EMPTY;
+    }
+
+    /** Returns the URLs to connect to. Those of an unconfirmed map may lead to a newer one. */
+    public SortedSet<String> urls() {
+        SortedSet<String> urls = new TreeSet<>();
+        configured.values().forEach(urls::addAll);
+        reported.entries().forEach(entry -> urls.addAll(entry.urls()));
+        return urls;
+    }
+
+    /**
+     * Takes in the latest reports.
+     *
+     * @param connected the nodes to which the gateway has a link, by URL
+     * @param isUntried whether the first attempt to connect to a URL has yet to end
+     */
+    public void update(SortedMap<String, CellNode> connected, Predicate<String> isUntried) {
+        nodes = connected;
+        SortedMap<String, CellNode> witnesses = listed();
+        witnesses.values().removeIf(node -> node.members().cell().isNone());
+        if (!confirmed && witnesses.values().stream().noneMatch(this::isOfInstallation)) {
+            reported = witnesses.isEmpty()
+                    ? CellMap.EMPTY
+                    : witnesses.get(witnesses.firstKey()).map().committed();
+        }
+        if (reported.isComplete()) {
+            nodes.values().forEach(node -> reported = node.mergeInto(reported));
+        }
+        hasTriedAll = urls().stream().noneMatch(isUntried);
+        if (!confirmed) {
+            doubt = witnesses.isEmpty() ? Optional.empty() : findDoubt(witnesses);
+            // A gateway that is given only a copy of a cell must not serve the installation that the copy leads it to.
+            confirmed = hasTriedAll
+                    && doubt.isEmpty()
+                    && witnesses.values().stream().anyMatch(node -> node.isInClusterOfCell(reported));
+        }
+    }
+
+    /** Returns the connected nodes whose URLs are in the settings. */
+    private SortedMap<String, CellNode> listed() {
+        SortedMap<String, CellNode> listed = new TreeMap<>(nodes);
+        listed.keySet().removeIf(url -> configured.values().stream().noneMatch(urls -> urls.contains(url)));
+        return listed;
+    }
+
+    private boolean isOfInstallation(CellNode node) {
+        return node.map().installation().equals(reported.installation());
+    }
+
+    private Optional<String> findDoubt(SortedMap<String, CellNode> witnesses) {
+        if (!witnesses.values().stream().allMatch(this::isOfInstallation)) {
+            List<String> sides = witnesses.entrySet().stream()
+                    .map(one -> one.getKey() + " to " + one.getValue().map().installation())
+                    .toList();
+            return Optional.of("the nodes belong to different installations (" + String.join(", ", sides)
+                    + "); correct cell-url. If a node was reinstalled empty, export its likes, empty it again, and"
+                    + " recover its cell");
+        }
+        return configured.keySet().stream()
+                .filter(cell -> reported.rangeOf(cell).isEmpty()
+                        && configured.get(cell).stream().noneMatch(witnesses::containsKey))
+                .findFirst()
+                .map(cell -> "the map at " + witnesses.firstKey() + " gives no users to cell " + cell
+                        + ", so it may be from before a split. Start or restore a node of that cell, or if it has"
+                        + " never had users, remove it from cell-url");
+    }
+
+    /** Returns why the gateway does not use the map that nodes report, if they report one. */
+    public Optional<String> whyUnconfirmed() {
+        if (confirmed || !reported.isComplete()) {
+            return Optional.empty();
+        }
+        return doubt.or(() -> listed().entrySet().stream()
+                        .flatMap(
+                                one -> one.getValue().mismatch(reported).map(why -> one.getKey() + ": " + why).stream())
+                        .findFirst())
+                .filter(why -> hasTriedAll)
+                .or(() -> Optional.of("it is still connecting to the nodes"));
+    }
+
+    /** Returns what to send to the nodes that lack the map or need a recovery, by URL. */
+    public SortedMap<String, Offer> offers() {
+        SortedMap<String, Offer> offers = new TreeMap<>();
+        (confirmed ? nodes : listed()).forEach((url, node) -> {
+            if (reported.isComplete()
+                    && node.needs(reported)
+                    && doubt.isEmpty()
+                    && (hasTriedAll || (confirmed && node.hasDataOfCell(reported)))) {
+                offers.put(url, new Offer(reported, isServed(node.identity().expectedCell(reported))));
+            }
+        });
+        return offers;
+    }
+
+    private boolean isServed(String cell) {
+        return nodes.values().stream()
+                .anyMatch(node -> node.ready()
+                        && node.identity().isCurrent()
+                        && node.hasDataOfCell(reported)
+                        && node.members()
+                                .cell()
+                                .held()
+                                .equals(reported.committed().rangeOf(cell)));
+    }
+
+    /** Returns whether every URL has been tried, and no node has a map. */
+    public boolean findsNoMap() {
+        return hasTriedAll && !reported.isComplete();
+    }
+
+    /**
+     * Creates the first map of an installation. Gateways with the same settings create the same map.
+     *
+     * @param cells one ready node of each cell, by name
+     * @throws IllegalStateException unless each cell is one cluster of its own. A URL for which that cluster has no
+     *     member may lead to the real cell, which an empty node must not replace.
+     */
+    public CellMap firstMap(Map<String, CellNode> cells) {
+        configured.forEach((cell, urls) -> {
+            CellNode node = cells.get(cell);
+            ClusterId cluster = node.members().cluster();
+            for (CellNode other : cells.values()) {
+                if (!other.cell().equals(cell) && other.members().cluster().equals(cluster)) {
+                    throw new IllegalStateException("cells " + cell + " and " + other.cell() + " are one cluster."
+                            + " Give the gateway only one of them and split it, or bootstrap them separately");
+                }
+            }
+            for (String url : urls) {
+                CellNode other = nodes.get(url);
+                if (other == null
+                        ? node.members().active().size() < urls.size()
+                        : other.cell().equals(cell) && other.members().cluster().conflictsWith(cluster)) {
+                    throw new IllegalStateException(
+                            url + " may have the data of cell " + cell + ", and is not known as a member of cluster "
+                                    + cluster + " of " + node.replica().fullName()
+                                    + ". Start that node, make the two one cluster, or remove it from cell-url");
+                }
+            }
+        });
+        return CellMap.even(configured, cell -> cells.get(cell).members().cluster());
+    }
+}

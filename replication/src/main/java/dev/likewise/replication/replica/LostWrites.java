@@ -99,7 +99,7 @@ public final class LostWrites {
 
     private final ShardReader old;
     private final ShardReader fresh;
-    private final Predicate<RegisterKey> hasMoved;
+    private final Predicate<RegisterKey> isOfOtherCell;
     private final Deque<Log> logs = new ArrayDeque<>();
     private final List<UnverifiedRange> unverified = new ArrayList<>();
     private final Set<ReplicaId> inconclusiveOrigins = new HashSet<>();
@@ -113,10 +113,10 @@ public final class LostWrites {
     /**
      * @param old the shard in the quarantined store
      * @param fresh the same shard in the new store, which has merged its first snapshot
-     * @param hasMoved whether a split has moved a register to another cell, so that the new store says nothing about it
+     * @param isOfOtherCell whether a register belongs to another cell, so that the new store says nothing about it
      */
-    public LostWrites(ShardReader old, ShardReader fresh, Predicate<RegisterKey> hasMoved) {
-        this.hasMoved = hasMoved;
+    public LostWrites(ShardReader old, ShardReader fresh, Predicate<RegisterKey> isOfOtherCell) {
+        this.isOfOtherCell = isOfOtherCell;
         this.old = old;
         this.fresh = fresh;
         VersionVector received = fresh.state().applied();
@@ -166,7 +166,7 @@ public final class LostWrites {
             RegisterKey key = rows.get(i).key();
             LwwRegister register = rows.get(i).stored().register();
             LwwRegister current = held.get(i).register();
-            if (hasMoved.test(key) || isInconclusive(register, current, horizon)) {
+            if (isOfOtherCell.test(key) || isInconclusive(register, current, horizon)) {
                 LostWrite write = new LostWrite(key, register, Finding.INCONCLUSIVE);
                 // A removal has usually just been purged in the new store, or else it is found in the logs. A deleted
                 // comment must not depend on them, because they may be trimmed or forked and its replies need it.
@@ -240,7 +240,7 @@ public final class LostWrites {
                     && !isRecoveredAs(register, current)
                     && current.winsOver(register);
             if (surviving.get(i).register().stamp().equals(register.stamp())
-                    && (overridden || hasMoved.test(keys.get(i)) || isInconclusive(register, current, horizon))) {
+                    && (overridden || isOfOtherCell.test(keys.get(i)) || isInconclusive(register, current, horizon))) {
                 undecided.add(writes.get(i));
             } else if (surviving.get(i).isNone() && removes(writes.get(i), current)) {
                 // The old store has purged this tombstone on its own, so only the log still has it.

@@ -129,7 +129,7 @@ interface Mutation {
 
     /** Returns the taps that exist only in a quarantined store. */
     default LostWrites lostWrites(ShardReader old, ShardReader fresh, CellState cell) {
-        return new LostWrites(old, fresh, cell::hasMoved);
+        return new LostWrites(old, fresh, key -> !cell.held().contains(key));
     }
 
     default ReplicaSettings settings(ReplicaSettings correct) {

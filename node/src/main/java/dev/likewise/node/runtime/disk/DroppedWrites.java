@@ -1,6 +1,5 @@
 package dev.likewise.node.runtime.disk;
 
-import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.Splits.SavedWrites;
@@ -39,7 +38,6 @@ public record DroppedWrites(
         BiFunction<NodeStore, LostWrite, Optional<String>> importLines,
         Runnable onSaved) {
     private static final int PAGE = 1_000;
-    private static final int TIME_DIGITS = 10;
 
     /** Returns whether the node has any register that belongs only to the cell with these users. */
     public boolean keepsAny(UserRange kept) {
@@ -74,13 +72,8 @@ public record DroppedWrites(
     private static boolean isCopied(Stamp write, CellIdentity node) {
         return node.members()
                 .founderOf(node.members().cluster())
-                .filter(founder -> write.time().micros() < createdMicros(founder))
+                .filter(founder -> write.time().micros() < Rebootstrap.createdMicros(founder))
                 .isPresent();
-    }
-
-    /** See {@link Rebootstrap#newReplica}. */
-    private static long createdMicros(ReplicaId replica) {
-        return Long.parseLong(replica.incarnation(), 0, TIME_DIGITS, Character.MAX_RADIX);
     }
 
     private SavedWrites save(Stream<LostWrite> writes, Path dir) throws IOException {

@@ -39,6 +39,7 @@ final class Rebootstrap {
 
     private static final String KEEP = "keep";
     private static final int NAME_LINE = 4;
+    private static final int TIME_DIGITS = 10;
     private static final int RADIX = 36;
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -90,6 +91,11 @@ final class Rebootstrap {
         long micros = new SystemClock().wallMicros();
         return ReplicaId.of(
                 region, node, Long.toString(micros, RADIX) + Long.toString(RANDOM.nextLong() & Long.MAX_VALUE, RADIX));
+    }
+
+    /** Returns when {@link #newReplica} created an id, in microseconds since the epoch. */
+    static long createdMicros(ReplicaId replica) {
+        return Long.parseLong(replica.incarnation(), 0, TIME_DIGITS, RADIX);
     }
 
     static ReplicaId successor(ReplicaId old) {

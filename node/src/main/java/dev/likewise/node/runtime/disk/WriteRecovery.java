@@ -62,7 +62,15 @@ public final class WriteRecovery implements AutoCloseable {
     }
 
     /** A recovery that needs an operator, with the file of any writes that the operator can import. */
-    public record IncompleteRecovery(String detail, Optional<Path> importFile) {}
+    public record IncompleteRecovery(String detail, Optional<Path> importFile) {
+        /** Whether the writes were withheld for their age, unlike {@link DroppedWrites}, which have no store. */
+        public boolean needsForce() {
+            return importFile
+                    .map(Path::getParent)
+                    .filter(RocksNodeStore::exists)
+                    .isPresent();
+        }
+    }
 
     /** The quarantined stores that are not fully recovered, each with the reason. */
     private final Map<String, IncompleteRecovery> incomplete = new ConcurrentSkipListMap<>();
@@ -83,7 +91,7 @@ public final class WriteRecovery implements AutoCloseable {
         this.engine = engine;
     }
 
-    /** Starts the recovery, and reads the reports of earlier ones. Call it once. */
+    /** Starts the recovery, and reads the reports of earlier ones. Call it again after adding a report. */
     public void start() {
         worker.retry(this::run);
     }
@@ -160,7 +168,7 @@ public final class WriteRecovery implements AutoCloseable {
                 LostWrites unsent = new LostWrites(
                         old.shard(shard).skipping(report::unreadable),
                         engine.store().shard(shard),
-                        key -> engine.members().cell().hasMoved(key));
+                        key -> !engine.members().cell().held().contains(key));
                 requireStored(resubmitAll(unsent, old, report));
                 report.unverified(shard, unsent.unverified());
             }

@@ -5,9 +5,9 @@ import dev.likewise.crdt.ClusterId;
 import dev.likewise.replication.cells.CellIdentity.Offer;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -18,15 +18,15 @@ import java.util.function.Predicate;
  * cells in the settings. Not thread-safe.
  */
 public final class MapDiscovery {
-    private final SortedMap<String, List<String>> configured;
-    private SortedMap<String, CellNode> nodes = new TreeMap<>();
+    private final Map<String, List<String>> configured;
+    private NavigableMap<String, CellNode> nodes = new TreeMap<>();
     private CellMap reported = CellMap.EMPTY;
     private Optional<String> doubt = Optional.empty();
     private boolean hasTriedAll;
     private boolean confirmed;
 
     /** @param configured the URLs of the {@code cell-url} setting, by cell */
-    public MapDiscovery(SortedMap<String, List<String>> configured) {
+    public MapDiscovery(Map<String, List<String>> configured) {
         this.configured = configured;
     }
 
@@ -36,8 +36,8 @@ public final class MapDiscovery {
     }
 
     /** Returns the URLs to connect to. Those of an unconfirmed map may lead to a newer one. */
-    public SortedSet<String> urls() {
-        SortedSet<String> urls = new TreeSet<>();
+    public NavigableSet<String> urls() {
+        NavigableSet<String> urls = new TreeSet<>();
         configured.values().forEach(urls::addAll);
         reported.entries().forEach(entry -> urls.addAll(entry.urls()));
         return urls;
@@ -49,9 +49,9 @@ public final class MapDiscovery {
      * @param connected the nodes to which the gateway has a link, by URL
      * @param isUntried whether the first attempt to connect to a URL has yet to end
      */
-    public void update(SortedMap<String, CellNode> connected, Predicate<String> isUntried) {
-        nodes = connected;
-        SortedMap<String, CellNode> witnesses = listed();
+    public void update(Map<String, CellNode> connected, Predicate<String> isUntried) {
+        nodes = new TreeMap<>(connected);
+        NavigableMap<String, CellNode> witnesses = listed();
         witnesses.values().removeIf(node -> node.members().cell().isNone());
         if (!confirmed && witnesses.values().stream().noneMatch(this::isOfInstallation)) {
             reported = witnesses.isEmpty()
@@ -72,8 +72,8 @@ public final class MapDiscovery {
     }
 
     /** Returns the connected nodes whose URLs are in the settings. */
-    private SortedMap<String, CellNode> listed() {
-        SortedMap<String, CellNode> listed = new TreeMap<>(nodes);
+    private NavigableMap<String, CellNode> listed() {
+        NavigableMap<String, CellNode> listed = new TreeMap<>(nodes);
         listed.keySet().removeIf(url -> configured.values().stream().noneMatch(urls -> urls.contains(url)));
         return listed;
     }
@@ -82,7 +82,7 @@ public final class MapDiscovery {
         return node.map().installation().equals(reported.installation());
     }
 
-    private Optional<String> findDoubt(SortedMap<String, CellNode> witnesses) {
+    private Optional<String> findDoubt(NavigableMap<String, CellNode> witnesses) {
         if (!witnesses.values().stream().allMatch(this::isOfInstallation)) {
             List<String> sides = witnesses.entrySet().stream()
                     .map(one -> one.getKey() + " to " + one.getValue().map().installation())
@@ -114,8 +114,8 @@ public final class MapDiscovery {
     }
 
     /** Returns what to send to the nodes that lack the map or need a recovery, by URL. */
-    public SortedMap<String, Offer> offers() {
-        SortedMap<String, Offer> offers = new TreeMap<>();
+    public NavigableMap<String, Offer> offers() {
+        NavigableMap<String, Offer> offers = new TreeMap<>();
         (confirmed ? nodes : listed()).forEach((url, node) -> {
             if (reported.isComplete()
                     && node.needs(reported)

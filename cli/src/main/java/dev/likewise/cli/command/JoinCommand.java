@@ -52,7 +52,7 @@ public final class JoinCommand extends ClientCommand {
         output.target(node.describe());
         String donor = node.join(cluster, force, true);
         String effect = "quarantine its store, copy the data of cluster " + cluster + " from " + donor
-                + ", and add its own writes to that cluster.";
+                + ", and add its own writes to that cluster. Those older than tap-age-limit may need an import.";
         if (confirmation.isDryRun()) {
             output.result(Map.of("donor", donor, "dry_run", true), "the node would " + effect);
             return ExitCode.OK;

@@ -127,7 +127,7 @@ public final class Gossip {
         // membership, because this node may start a cluster and purge before it learns of the other side.
         ReportedState state = new ReportedState(members.table(), views.get(), false, "", false);
         boolean replaces =
-                previousIncarnations.filter(PreviousIncarnations::isPending).isPresent();
+                previousIncarnations.filter(PreviousIncarnations::isPending).isPresent() && !own().isComplete();
         driver.write(link, added.hello(now, settings, self, run, replaces, state));
     }
 

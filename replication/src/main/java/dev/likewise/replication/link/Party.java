@@ -104,6 +104,11 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
                                 .covers(shards.get(shard).purged()));
     }
 
+    /** A joining node's own purges are in a quarantined store, and have not waited for the members that it had retired. */
+    boolean mayUndoRemovalsByJoining(Party other) {
+        return isComplete() ? hasPurgedBeyond(other) : members.isRetired(other.id);
+    }
+
     /** Whether each of two members has gone on without the other, so that neither can be told to start over. */
     boolean hasDivergedFrom(Party other) {
         return isComplete() && other.isComplete() && isAheadOf(other) && other.isAheadOf(this);
@@ -138,15 +143,15 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
     }
 
     /**
-     * Whether this node has founded a cluster only because it lost its disk and had no peer to ask. It has always been
-     * alone, and the other has reached it by dialing a member of the same name. Once that member is retired, the
-     * machine may have been reused on purpose, so the node must also be empty.
+     * Whether this node has founded a cluster only because it lost its disk and had no peer to ask. It is the only
+     * replica that this cluster ever had, which rules out a restore, and the other has reached it by dialing a member of
+     * the same name. Once that member is retired, the machine may have been reused on purpose, so the node must also be
+     * empty.
      */
     boolean hasLostItsDiskIn(Party other, String dialedAddress) {
-        return members.asMap().keySet().stream()
-                        .allMatch(member -> member.fullName().equals(id.fullName()))
+        return members.asMap().size() == 1
+                && cluster().equals(ClusterId.foundedBy(id))
                 && members.cell().isNone()
-                && !isRestoredFrom(other)
                 && !other.isRestoredFrom(this)
                 && other.namesakesAt(dialedAddress, this)
                         .anyMatch(member -> other.members.isActive(member) || isEmpty());
@@ -162,7 +167,7 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
         }
         if (isStrangerTo(other)) {
             return isRestoredFrom(other) != other.isRestoredFrom(this)
-                    ? isRestoredFrom(other)
+                    ? isRestoredFrom(other) && (!hasPurgedBeyond(other) || other.hasPurgedBeyond(this))
                     : isReinstalledIn(other) && !other.isReinstalledIn(this);
         }
         if (isForgottenBy(other) != other.isForgottenBy(this)) {

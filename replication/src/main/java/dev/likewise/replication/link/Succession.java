@@ -82,7 +82,7 @@ final class Succession {
                         met.dialed(),
                         !own.isInAnotherCellThan(met.peer()),
                         own.shouldJoin(met.peer()),
-                        own.hasPurgedBeyond(met.peer())))
+                        own.mayUndoRemovalsByJoining(met.peer())))
                 .toList();
     }
 
@@ -97,13 +97,14 @@ final class Succession {
                         + " that has a complete copy of its cell's data. Check the id with 'likewise status', and give"
                         + " this node a running --peer in that cluster"));
         if (donor.undoesRemovals() && !force) {
-            throw new IllegalStateException(
-                    node + " has purged unlikes that "
-                            + donor.peer().fullName()
-                            + " of cluster " + cluster
-                            + " never received, so joining can undo them. Run 'likewise cluster join "
-                            + own.cluster()
-                            + "' on the other side instead, or add --force to keep only those that are still in the change feed");
+            throw new IllegalStateException(node + " may have purged unlikes that "
+                    + donor.peer().fullName()
+                    + " of cluster " + cluster
+                    + " never received, so joining can undo them. "
+                    + (own.isComplete()
+                            ? "Run 'likewise cluster join " + own.cluster() + "' on the other side"
+                            : "Restore its quarantined store with --only-member")
+                    + " instead, or add --force to keep only those that are still in the change feed");
         }
         return donor.peer();
     }

@@ -123,4 +123,13 @@ class PreviousIncarnationsTest {
         link(PEER, false);
         assertThat(retiredAfterSeconds(60)).isEmpty();
     }
+
+    /** Otherwise two copies of a single node, which have never had a peer, would refuse each other forever. */
+    @Test
+    void nodeWithDataReplacesNobody() {
+        node.gossip.retirePreviousIncarnations(() -> done++);
+        link(PEER, false);
+
+        assertThat(node.driver.written.get(0).frame().getHello().getReplaces()).isFalse();
+    }
 }

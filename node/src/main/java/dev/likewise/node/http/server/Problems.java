@@ -41,7 +41,7 @@ public final class Problems {
             case REQUEST_TIMEOUT -> new Mapping(408, "The request timed out");
             case NOT_LIKED -> new Mapping(409, "There is no like to remove");
             case TAP_IN_FLIGHT -> new Mapping(409, "The same tap is already in progress");
-            case CONFLICT -> new Mapping(409, "The request conflicts with the state of the post or comment");
+            case CONFLICT -> new Mapping(409, "The request conflicts with the current state");
             case AUDIT_RUNNING -> new Mapping(409, "Another audit is in progress");
             case RETIRE_ELSEWHERE -> new Mapping(409, "The request must be sent to another node");
             case SPLIT_REFUSED -> new Mapping(409, "The request conflicts with the state of the cell");

@@ -252,7 +252,8 @@ final class LocalChecks {
         List<Step> steps = new ArrayList<>(List.of(machine.shell("list the quarantined stores:", salvage)));
         recovery.importFile().ifPresent(file -> {
             steps.add(machine.likewise(
-                    "accept these writes:", "import " + path(file) + (recovery.needsForce() ? " --force" : "")));
+                    "accept these writes, although users may have removed some elsewhere:",
+                    "import " + path(file) + (recovery.needsForce() ? " --force" : "")));
             steps.add(machine.shell(
                     "then remove the store, if its report lists nothing else:",
                     salvage + " --remove " + quoted(file.getParent().getFileName())));

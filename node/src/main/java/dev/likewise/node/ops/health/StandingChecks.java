@@ -55,7 +55,7 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
                 : cause + " To merge the other side into this one, run 'likewise cluster join " + cluster
                         + "' on each of its nodes.";
         List<Step> steps = all.stream()
-                .filter(Conflict::shouldJoin)
+                .filter(this::advisesJoining)
                 .min(Comparator.comparing(Conflict::undoesRemovals))
                 .map(this::joinStep)
                 .stream()
@@ -65,11 +65,19 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
                 : Notice.STRANGER.issue(node, detail, steps);
     }
 
+    /** A joining node can restore its quarantined store instead of risking its removals. */
+    private boolean advisesJoining(Conflict conflict) {
+        return conflict.shouldJoin()
+                && !(conflict.undoesRemovals()
+                        && standing.obstacle() == Standing.Obstacle.NO_DONOR
+                        && new DataFiles(data).oldestUnrecovered().isPresent());
+    }
+
     private Step joinStep(Conflict conflict) {
         String caveat = conflict.undoesRemovals() ? " (unlikes that have left its change feed are lost)" : "";
         return machine.likewise(
-                "only if its data belongs on the side of " + conflict.peer().fullName() + ", move it there" + caveat
-                        + ":",
+                "only if its data belongs on the side of " + conflict.peer().fullName() + " at " + conflict.address()
+                        + ", move it there" + caveat + ":",
                 "cluster join " + conflict.cluster() + (conflict.undoesRemovals() ? " --force" : ""));
     }
 
@@ -110,7 +118,7 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
     }
 
     private HealthIssue noDonor(String awaited) {
-        boolean canJoin = standing.conflicts().stream().anyMatch(Conflict::shouldJoin);
+        boolean canJoin = standing.conflicts().stream().anyMatch(this::advisesJoining);
         String advice;
         if (cluster.isNone()) {
             advice =
@@ -121,7 +129,7 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
             advice = (awaited.isEmpty()
                             ? "Give it a running --peer that has the data."
                             : "Start " + awaited + ", or repair the network.")
-                    + " If no node has the data, waiting does not help: restore the newest quarantined store or backup"
+                    + " If no active member has the data, waiting does not help: restore the newest quarantined store or backup"
                     + " with --only-member, on one node only.";
         }
         List<Step> steps = new DataFiles(data)
@@ -142,7 +150,7 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
     private Step restoreStep(Path store) {
         Path aside = Path.of(data + "." + store.getFileName());
         return machine.shell(
-                "only if no node has the data, stop it and run this as its user:",
+                "only if no active member has the data, stop it and run this as its user:",
                 "mv " + quoted(data) + " " + quoted(aside) + " && " + Formats.program() + " restore "
                         + quoted(aside.resolve(store)) + " --data " + quoted(data) + " --only-member");
     }

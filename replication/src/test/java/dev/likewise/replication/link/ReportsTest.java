@@ -3,6 +3,7 @@ package dev.likewise.replication.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
@@ -105,47 +106,36 @@ class ReportsTest {
             Reports.Writer sending = new Reports.Writer();
             Reports.Reader receiving = new Reports.Reader(SHARDS);
             MemberTable members = MemberTable.EMPTY;
-            MemberTable received = MemberTable.EMPTY;
+
             List<ShardView> views = views();
             List<ReportFrame> inFlight = new ArrayList<>();
             for (int step = 0; step < 60; step++) {
                 views = changed(views, random);
-                members = MemberTable.merge(members, Values.MEMBER_TABLE.draw(random));
+                members = members.with(
+                                Values.REPLICA.draw(random),
+                                new ClusterMember(step, List.of("host:" + step), List.of(), random.chance(10)))
+                        .with(random.chance(10) ? new ClusterId(1) : ClusterId.NONE);
                 inFlight.add(sending.next(TestNode.at(step), new ReportedState(members, views, false, "", false))
                         .build());
                 Collections.shuffle(inFlight, new Random(random.anyLong()));
                 while (random.coin() && !inFlight.isEmpty()) {
-                    received = deliver(random.coin() ? inFlight.remove(0) : inFlight.get(0), receiving, received);
+                    receiving.apply(random.coin() ? inFlight.remove(0) : inFlight.get(0), 0);
                 }
                 if (random.coin()) {
                     sending.seen(receiving.number());
                 }
             }
             sending.seen(receiving.number());
-            received = deliver(
+            receiving.apply(
                     sending.next(TestNode.at(99), new ReportedState(members, views, false, "", false))
                             .build(),
-                    receiving,
-                    received);
-            assertThat(received).isEqualTo(members);
+                    0);
+            assertThat(receiving.members()).isEqualTo(members);
             for (ShardView view : views) {
                 assertThat(receiving.view(view.shard()).applied()).isEqualTo(view.applied());
                 assertThat(receiving.view(view.shard()).includedUntil()).isEqualTo(view.includedUntil());
             }
         });
-    }
-
-    /** Invalid addresses would be rejected, and are irrelevant here. */
-    private static MemberTable deliver(ReportFrame report, Reports.Reader receiving, MemberTable received) {
-        receiving.apply(report, 0);
-        MemberTable merged = received;
-        for (var entry : report.getMembersList()) {
-            merged = merged.with(
-                    ReplicaId.parse(entry.getReplica()),
-                    new ClusterMember(
-                            entry.getAddressVersion(), entry.getGossipList(), entry.getHttpList(), entry.getRetired()));
-        }
-        return merged;
     }
 
     /** A shard's report is monotonic, because it describes durable state. */

@@ -388,7 +388,8 @@ public enum Alert {
 
         /** Creates an issue whose advice comes from the component that detected it. */
         HealthIssue issue(String node, String specificAdvice, List<Step> steps) {
-            boolean isHarmless = this == SCRUB_FAILED || this == SHARED_RATE_LIMIT || this == CELL_WITHOUT_USERS;
+            boolean isHarmless =
+                    this == STRANGER || this == SCRUB_FAILED || this == SHARED_RATE_LIMIT || this == CELL_WITHOUT_USERS;
             return new HealthIssue(
                     "",
                     WARNING,

@@ -270,6 +270,7 @@ final class RestoreScenarios {
         cluster.like(0, "stays");
         raiseHorizon(cluster, 0);
         cluster.converge();
+        cluster.require("no node has started without the others", cluster.counter(Counter.REBOOTSTRAPS) == 0);
         cluster.requireCounts(1);
     }
 

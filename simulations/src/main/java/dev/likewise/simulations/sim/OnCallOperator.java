@@ -55,10 +55,15 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
         if (standing.obstacle() == Obstacle.NAME_TAKEN) {
             intervene(node, "removes the node, because a copy of its old disk has taken its place");
             invariants.destroy(node::destroy);
-        } else if (node.isAlone()
+        } else if ((node.isAlone() || node.isJoining())
                 && standing.conflicts().isEmpty()
-                && members.stream().noneMatch(other -> other != node && other.knowsAddressOf(node))) {
-            intervene(node, "adds peers, because no member knows " + node.address());
+                && members.stream()
+                        .noneMatch(other -> other != node
+                                && (node.isAlone() ? other.knowsAddressOf(node) : node.knowsAddressOf(other)))) {
+            intervene(node, "adds the running members as peers");
+            node.peers = members.stream()
+                    .map(member -> SimNode.addressOf(member.index))
+                    .toList();
             node.addPeers();
             node.stop();
             node.boot();

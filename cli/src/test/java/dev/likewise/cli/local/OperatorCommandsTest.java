@@ -34,7 +34,7 @@ class OperatorCommandsTest {
                             () -> CommandRun.of("status", "--admin", us.admin()),
                             run -> run.out().startsWith("Healthy\nNo data is at risk."));
             assertThat(status.exitCode()).as(status.toString()).isEqualTo(ExitCode.OK);
-            assertThat(status.lines().get(3)).startsWith(replica + " of cluster dev, ");
+            assertThat(status.lines().get(3)).startsWith(replica + " of cluster dev (id ");
             assertThat(status.lines()).contains("ready").contains("members     2 active, 0 retired");
             assertThat(status.out()).containsPattern("link +eu/eu-1/\\S+ up, ");
 

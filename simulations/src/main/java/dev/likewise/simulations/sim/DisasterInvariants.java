@@ -57,8 +57,11 @@ final class DisasterInvariants implements World.Checker {
      */
     private final Map<RegisterKey, LwwRegister> excused = new HashMap<>();
 
+    /** The writes that recovery has left to the operator. Another node may have recovered an older one meanwhile. */
+    private final Set<Map.Entry<RegisterKey, Stamp>> withheld = new HashSet<>();
+
     /** For each key, the newest tombstone that any node has purged. */
-    private final Map<RegisterKey, LwwRegister> purged = new HashMap<>();
+    private final Map<RegisterKey, StoredRegister> purged = new HashMap<>();
 
     /** For each replica, those from which it received its first snapshots. */
     private final Map<ReplicaId, Set<ReplicaId>> donors = new HashMap<>();
@@ -180,12 +183,16 @@ final class DisasterInvariants implements World.Checker {
         if (node.isInAccidentalCluster()) {
             lostKeys.add(write.key());
         } else {
-            purged.merge(write.key(), write.before().register(), DisasterInvariants::newer);
+            purged.merge(write.key(), write.before(), DisasterInvariants::newer);
         }
     }
 
     private static LwwRegister newer(LwwRegister a, LwwRegister b) {
         return ExpectedShard.beats(b, a) ? b : a;
+    }
+
+    private static StoredRegister newer(StoredRegister a, StoredRegister b) {
+        return ExpectedShard.beats(b.register(), a.register()) ? b : a;
     }
 
     /** Returns the number of commits, which approximates the number of deltas. */
@@ -251,9 +258,7 @@ final class DisasterInvariants implements World.Checker {
         // The store may be closed, but a copy of it is open.
         MemoryNodeStore copy = store.copy();
         for (int shard = 0; shard < copy.shards(); shard++) {
-            copy.shard(shard)
-                    .forEachRegister((key, stored) -> newest.merge(
-                            key, stored, (a, b) -> ExpectedShard.beats(b.register(), a.register()) ? b : a));
+            copy.shard(shard).forEachRegister((key, stored) -> newest.merge(key, stored, DisasterInvariants::newer));
         }
     }
 
@@ -266,13 +271,15 @@ final class DisasterInvariants implements World.Checker {
             return;
         }
         int shard = world.shardOf(tap.key());
-        LwwRegister tombstone = purged.getOrDefault(tap.key(), LwwRegister.NEVER);
-        if (!mayBeRedated(tap) && ExpectedShard.beats(tombstone, tap.register())) {
+        StoredRegister tombstone = purged.getOrDefault(tap.key(), StoredRegister.NONE);
+        if (!mayBeRedated(tap)
+                && ExpectedShard.beats(tombstone.register(), tap.register())
+                && !hasDivergedBefore(node, shard, tombstone)) {
             throw new InvariantViolation(
                     "recovery never revives a write that a purged tombstone has removed",
                     node,
                     shard,
-                    describe(tap) + " is older than " + EventTrace.register(tombstone));
+                    describe(tap) + " is older than " + EventTrace.register(tombstone.register()));
         }
         HybridTimestamp time = result.register().stamp().time();
         boolean tied = tap.stamp().isAfter(result.before().stamp())
@@ -292,6 +299,13 @@ final class DisasterInvariants implements World.Checker {
         excused.merge(tap.key(), result.register(), DisasterInvariants::newer);
     }
 
+    /** Such a node never received the removal, which must still take effect once the two sides have been merged. */
+    private boolean hasDivergedBefore(SimNode node, int shard, StoredRegister tombstone) {
+        ReplicaId origin = tombstone.register().stamp().replica();
+        return hasSuspectData(node.id)
+                && node.store().shard(shard).state().applied().seq(origin) < tombstone.tombstoneSeq();
+    }
+
     /** Checks a tap that recovery has reported instead of applying it. A comment counts from its creation. */
     void withheld(SimNode node, LostWrites.LostWrite tap) {
         LwwRegister register = tap.register();
@@ -306,6 +320,7 @@ final class DisasterInvariants implements World.Checker {
                     describe(tap));
         }
         excused.merge(tap.key(), register, DisasterInvariants::newer);
+        withheld.add(Map.entry(tap.key(), tap.stamp()));
     }
 
     /** Removals cannot revive anything. Neither can an erasure's registers. */
@@ -394,7 +409,7 @@ final class DisasterInvariants implements World.Checker {
      */
     private void requireLastTaps(SimNode node, String invariant, Predicate<Attempt> safe) {
         Map<RegisterKey, Attempt> last =
-                Workload.winners(workload.attempts().stream().filter(safe));
+                Workload.winners(workload.attempts().stream().filter(safe).filter(attempt -> !isWithheld(attempt)));
         KindInvariants.requireDeleted(world, node, workload.attempts().stream().filter(safe));
         last.forEach((key, winner) -> {
             ShardReader store = node.store().shard(world.shardOf(key));
@@ -416,6 +431,11 @@ final class DisasterInvariants implements World.Checker {
                         invariant, key + " is " + EventTrace.register(held) + ", last tap: " + winner);
             }
         });
+    }
+
+    private boolean isWithheld(Attempt attempt) {
+        return withheld.contains(
+                Map.entry(attempt.key(), attempt.result().register().stamp()));
     }
 
     /** Recovery cannot tell whether a deleted comment was purged, and keeps its placeholder, which has no text (ADR 0046). */

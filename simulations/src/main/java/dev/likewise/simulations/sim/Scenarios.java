@@ -164,7 +164,9 @@ final class Scenarios {
                     DiscussionScenarios.ALL,
                     RegionScenarios.ALL,
                     CommentScenarios.ALL,
-                    CellScenarios.ALL)
+                    CellPeerScenarios.ALL,
+                    CellRecoveryScenarios.ALL,
+                    CellSplitScenarios.ALL)
             .flatMap(List::stream)
             .toList();
 

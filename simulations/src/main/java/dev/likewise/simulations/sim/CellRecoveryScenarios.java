@@ -1,0 +1,313 @@
+package dev.likewise.simulations.sim;
+
+import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.UserRange;
+import dev.likewise.replication.replica.Replica.StartMode;
+import dev.likewise.simulations.sim.SimNode.DiskImage;
+import dev.likewise.simulations.sim.Simulation.Mode;
+import java.util.List;
+import java.util.Set;
+
+/** Scenarios in which a cell is new, lost, rolled back or restored. */
+final class CellRecoveryScenarios extends CellSteps {
+    private static final int SLOW_DROP_LIKES = 4_000;
+
+    static final List<Scenario> ALL = List.of(
+            scenario(
+                    "first-like-before-the-map",
+                    "A like reaches the second cell of a new installation before the cell map does.",
+                    cluster -> new CellRecoveryScenarios(cluster).firstLike()),
+            scenario(
+                    "cell-restarts-empty",
+                    "A cell loses all disks and bootstraps again. Gateways refuse it until it is restored.",
+                    cluster -> new CellRecoveryScenarios(cluster).restartsEmpty()),
+            scenario(
+                    "last-data-of-a-cell-is-quarantined",
+                    "One node of a cell restarts empty while the other one is re-bootstrapping, so neither has data.",
+                    cluster -> new CellRecoveryScenarios(cluster).allJoining()),
+            scenario(
+                    "peerless-node-meets-a-joining-member",
+                    "A node restarts empty without peers, and the first member to dial it has no data either.",
+                    cluster -> new CellRecoveryScenarios(cluster).peerlessMeetsJoiner()),
+            scenario(
+                    "cell-restored-from-before-its-split",
+                    "The new cell of a split is lost, and is recovered from an earlier backup of the old cell.",
+                    cluster -> new CellRecoveryScenarios(cluster).restoredFromBeforeSplit()),
+            scenario(
+                    "cell-restored-from-during-its-split",
+                    "The old cell is restored from a backup taken during its split, which the copy may not abort.",
+                    cluster -> new CellRecoveryScenarios(cluster).restoredFromDuringSplit()),
+            scenario(
+                    "cell-rolled-back-to-during-its-split",
+                    "The old cell's last disk is rolled back to during its split, and the operator aborts that split.",
+                    cluster -> new CellRecoveryScenarios(cluster).rolledBackToDuringSplit()),
+            scenario(
+                    "backup-joins-another-cell",
+                    "A backup of one cell is restored into another, which must not take over its users.",
+                    cluster -> new CellRecoveryScenarios(cluster).backupJoinsAnotherCell()),
+            scenario(
+                    "restore-test-beside-the-live-cell",
+                    "A backup is restored on a spare, which a gateway lists and the operator tries to recover.",
+                    cluster -> new CellRecoveryScenarios(cluster).restoreTest()),
+            scenario(
+                    "gateway-restarts-beside-an-outdated-cell",
+                    "Gateways restart while the new cell of a split is down, and the old one is from before the split.",
+                    cluster -> new CellRecoveryScenarios(cluster).restartBesideOutdatedCell()),
+            scenario(
+                    "outdated-cell-accepts-likes",
+                    "Gateways that know only a cell from before its split send it a like, which its recovery must save.",
+                    cluster -> new CellRecoveryScenarios(cluster).outdatedCellAcceptsLikes()),
+            new Scenario(
+                    "two-cells-split-into-one-name",
+                    "Two cells split into the same name, and learn of each other only afterward.",
+                    PLAN,
+                    Mode.CELLS,
+                    0,
+                    cluster -> new CellRecoveryScenarios(cluster).splitIntoOneName()),
+            scenario(
+                    "backup-joins-a-cell-recovered-by-import",
+                    "A lost cell is recovered from the archive, and a backup with a later like joins it meanwhile.",
+                    cluster -> new CellRecoveryScenarios(cluster).backupAfterImport()),
+            scenario(
+                    "recovery-with-a-second-member",
+                    "Both nodes of a lost cell bootstrap again, and the operator recovers one of them.",
+                    cluster -> new CellRecoveryScenarios(cluster).recoveryWithSecondMember()));
+
+    private CellRecoveryScenarios(Cluster cluster) {
+        super(cluster);
+    }
+
+    private void firstLike() {
+        cells.gateways.forEach(each -> each.propagationMillis = 500);
+        cells.install(List.of("a", "b"));
+        cluster.await("a gateway has the map", WAIT_MILLIS, () -> gateway.map().isComplete());
+        cells.installed();
+        cluster.require("cell b has no map yet", state("b").isNone());
+
+        gateway.tap(likeOf(gateway.map().rangeOf("b")), true);
+
+        cluster.await("the gateway serves all cells", WAIT_MILLIS, gateway::isHealthy);
+    }
+
+    private void restartsEmpty() {
+        simulation.install(List.of("a", "b"));
+
+        cells.machinesOf("b").forEach(node -> cells.startEmpty(node, "b", cells.machinesOf("b"), StartMode.BOOTSTRAP));
+        cluster.await(
+                "the empty cell is ready",
+                WAIT_MILLIS,
+                () -> first("b").process().cell.isReady());
+        cluster.run(2_000);
+
+        cluster.require(
+                "the gateway refuses the empty cell",
+                !gateway.isHealthy() && gateway.count(CellInvariants.QUIET).isEmpty());
+        restore(
+                "b",
+                cells.backups(backup -> backup.store().members().cell().name().equals("b"))
+                        .get(0));
+        recover("b");
+        awaitQuietCount();
+    }
+
+    private void allJoining() {
+        simulation.install(List.of("a"));
+        List<SimNode> nodes = cells.machinesOf("a");
+        ReplicaId lost = first("a").id;
+        stall(nodes.get(1), first("a"));
+        cells.startEmpty(first("a"), "a", nodes, StartMode.BOOTSTRAP);
+        cells.retire(nodes.get(1), lost);
+        cluster.run(1_000);
+
+        cells.restore(nodes.get(1), cells.backUp(nodes.get(1)), "a", false);
+        cluster.healLinks();
+        cluster.run(5_000);
+
+        cluster.require(
+                "the cell does not start empty",
+                nodes.stream().noneMatch(node -> node.process().cell.isReady()));
+    }
+
+    private void peerlessMeetsJoiner() {
+        simulation.install(List.of("a"));
+        SimNode peerless = cells.machinesOf("a").get(1);
+        SimNode guest = cells.spare(0).orElseThrow();
+        cluster.partition(first("a").index, peerless.index);
+        stall(first("a"), guest);
+        cells.startEmpty(peerless, "a", List.of(), StartMode.INITIALIZED);
+
+        cells.startEmpty(guest, "a", List.of(first("a")), StartMode.JOINING);
+        cluster.run(3_000);
+
+        cluster.require(
+                "the empty node does not become the cell",
+                CellOperator.stateOf(peerless).isNone());
+    }
+
+    private void restoredFromBeforeSplit() {
+        simulation.install(List.of("a"));
+        DiskImage backup = cells.backUp(first("a"));
+        split("a", "b");
+
+        restore("b", backup);
+        cluster.await(
+                "the node learns of the split", WAIT_MILLIS, () -> state("b").hasMissedCutover());
+        cluster.await("the gateway reports the outage", WAIT_MILLIS, () -> !gateway.isHealthy());
+        cluster.require("the node accepts the recovery", cells.recover(first("b")));
+        awaitQuietCount();
+    }
+
+    private void backupJoinsAnotherCell() {
+        simulation.install(List.of("a", "b"));
+        cells.restore(first("a"), cells.backUp(first("b")), "a", false);
+    }
+
+    private void restoreTest() {
+        simulation.install(List.of("a"));
+        SimNode spare = cells.spare(0).orElseThrow();
+        cells.restore(spare, cells.backUp(first("a")), "a", true);
+        CellMap before = gateway.map();
+        SimGateway tester = cells.gateways.get(1);
+        cells.gateways.forEach(each -> each.configured.put("a", List.of(SimGateway.urlOf(spare))));
+        tester.restart();
+        cluster.run(3_000);
+        cells.recover(spare);
+        cluster.run(1_000);
+        likesOf(UserRange.ALL).limit(20).forEach(like -> gateway.tap(like, true));
+        cluster.run(2_000);
+        cells.invariants.checkConverged(before.cellOf(0), cells.machinesOf("a"));
+        cluster.require("the map is unchanged", gateway.map().equals(before));
+        cluster.require(
+                "the copy does not lead a gateway to the live cell",
+                !tester.map().isComplete());
+    }
+
+    private void restartBesideOutdatedCell() {
+        simulation.install(List.of("a"));
+        DiskImage copy = cells.backUp(first("a"));
+        split("a", "b");
+        cells.configureGateways("b");
+        hideFromGateways(cells.machinesOf("b"));
+        gateway.restart();
+        cluster.run(1_000);
+        tapAndAwait(likeOf(state("a").held()));
+
+        rollBack("a", copy);
+        cells.gateways.forEach(SimGateway::restart);
+        cluster.run(3_000);
+        cluster.require(
+                "the gateway does not use the outdated map", !gateway.map().isComplete());
+        showToGateways();
+        recover("a");
+        awaitQuietCount();
+    }
+
+    private void outdatedCellAcceptsLikes() {
+        simulation.install(List.of("a"));
+        DiskImage copy = cells.backUp(first("a"));
+        split("a", "b");
+        rollBack("a", copy);
+        cells.gateways.forEach(SimGateway::restart);
+        cluster.await("the gateway uses the outdated map", WAIT_MILLIS, gateway::isHealthy);
+        tapAndAwait(likeOf(state("b").held()));
+        cells.configureGateways("b");
+        recover("a");
+        awaitQuietCount();
+    }
+
+    /** The operator's repairs go by the names of cells, so this scenario checks the convergence itself. */
+    private void splitIntoOneName() {
+        simulation.install(List.of("a", "b"));
+        hideFromGateways(cluster.world.nodes);
+        split("b", "c");
+        List<SimNode> upper = cells.machinesOf("c");
+        beginStalledSplit("a", "c");
+        showToGateways();
+        cluster.run(1_000);
+        cluster.healLinks();
+        awaitSplit("a", "c");
+        awaitQuietCount();
+        likesOf(UserRange.ALL).limit(20).forEach(this::tapAndAwait);
+        cluster.run(2_000);
+        List<List<SimNode>> nodes = List.of(cells.machinesOf("a"), cells.machinesOf("c"), cells.machinesOf("b"), upper);
+        for (int i = 0; i < nodes.size(); i++) {
+            cells.invariants.checkConverged(gateway.map().cells().get(i), nodes.get(i));
+        }
+    }
+
+    private void restoredFromDuringSplit() {
+        restore("a", backUpDuringSplit());
+        cluster.run(3_000);
+        cluster.require("the copy refuses the abort", !cells.abort(first("a")));
+        showToGateways();
+        recover("a");
+        awaitQuietCount();
+    }
+
+    private DiskImage backUpDuringSplit() {
+        simulation.install(List.of("a"));
+        beginStalledSplit("a", "b");
+        DiskImage backup = cells.backUp(first("a"));
+        cluster.healLinks();
+        awaitSplit("a", "b");
+
+        hideFromGateways(cells.machinesOf("a"));
+        return backup;
+    }
+
+    private void rolledBackToDuringSplit() {
+        rollBack("a", backUpDuringSplit());
+        cluster.await("the node accepts the abort", WAIT_MILLIS, () -> cells.abort(first("a")));
+        cluster.await("the node has aborted", WAIT_MILLIS, () -> !state("a").isSplitting());
+        showToGateways();
+        cluster.await(
+                "the node learns of the cutover", WAIT_MILLIS, () -> state("a").hasMissedCutover());
+
+        cluster.require("cell b keeps its users", !gateway.map().rangeOf("b").isEmpty());
+        cluster.require("the node accepts the recovery", cells.recover(first("a")));
+        awaitQuietCount();
+    }
+
+    private void backupAfterImport() {
+        simulation.install(List.of("a", "b"));
+        Set<RegisterKey> archive = CellInvariants.likesIn(first("b").store());
+        // The other cell's likes keep the recovered node dropping until the backup has joined.
+        likesOf(state("a").held()).limit(SLOW_DROP_LIKES).forEach(archive::add);
+        SimNode second = cells.machinesOf("b").get(1);
+        RegisterKey later = likeOf(state("b").held());
+        writeAt(second, later);
+        DiskImage backup = cells.backUp(second);
+        cells.lose(second);
+        cells.startEmpty(first("b"), "b", List.of(), StartMode.BOOTSTRAP);
+        cluster.run(2_000);
+        cells.importLikes(first("b"), archive);
+        cluster.await(
+                "the import ends",
+                WAIT_MILLIS,
+                () -> first("b").process().cell.count(later.subject()) == SLOW_DROP_LIKES);
+        cluster.require("the node accepts the recovery", cells.recover(first("b")));
+
+        cells.restore(second, backup, "b", false);
+
+        cluster.await("the backup contributes its like", WAIT_MILLIS, () -> {
+            cluster.require(
+                    "the other cell's users are never counted",
+                    gateway.count(later.subject()).orElse(0) <= 1);
+            return cells.invariants.has(first("b").store(), later)
+                    && !state("b").isSplitting();
+        });
+        awaitQuietCount();
+    }
+
+    private void recoveryWithSecondMember() {
+        simulation.install(List.of("a", "b"));
+        List<SimNode> nodes = cells.machinesOf("b");
+        nodes.forEach(node -> cells.startEmpty(node, "b", nodes, StartMode.BOOTSTRAP));
+        cluster.run(3_000);
+
+        recover("b");
+        awaitSplitAt("the recovery ends on both nodes", nodes);
+    }
+}

@@ -18,7 +18,6 @@ import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Now;
-import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.wire.Frames;
@@ -718,11 +717,11 @@ public final class Gossip {
     public List<LinkStatus> status() {
         List<LinkStatus> all = new ArrayList<>();
         for (ReplicaId peer : links.peers()) {
-            links.to(peer).ifPresent(link -> all.add(up(peer, link)));
+            links.to(peer).ifPresent(link -> all.add(LinkStatus.of(peer, link)));
         }
         for (PeerDialer.Target target : dialer.targets()) {
             if (isDown(target)) {
-                all.add(down(target));
+                all.add(LinkStatus.of(target, members.table()));
             }
         }
         return all;
@@ -736,80 +735,6 @@ public final class Gossip {
     /** Whether this node announces the address itself. It is then not reported as down, even if dialling it fails. */
     private boolean isOwn(String address) {
         return members.table().get(self).gossip().contains(address);
-    }
-
-    private static LinkStatus up(ReplicaId peer, Link link) {
-        return new LinkStatus(
-                peer.toString(),
-                link.address,
-                true,
-                false,
-                "",
-                link.dialled,
-                link.id,
-                link.pings.roundTripMicros(),
-                link.pings.offsetMicros(),
-                link.lastReceivedTicks(),
-                link.peerReports.views());
-    }
-
-    /** Returns the id of the only active member with this address, or else the address. Names inbound-only peers. */
-    private String nameOf(String address) {
-        MemberTable table = members.table();
-        List<ReplicaId> there = table.active().stream()
-                .filter(member -> table.get(member).gossip().contains(address))
-                .toList();
-        return there.size() == 1 ? there.get(0).toString() : address;
-    }
-
-    private LinkStatus down(PeerDialer.Target target) {
-        String name =
-                target.peer() == null ? nameOf(target.address) : target.peer().toString();
-        return new LinkStatus(
-                name, target.address, false, target.isRefused(), target.reason(), true, -1, -1, 0, -1, List.of());
-    }
-
-    /**
-     * A peer's report of its cell.
-     *
-     * @param confirmed see {@link #confirm}
-     * @param scanned see {@link ShardView#scanned}
-     */
-    public record CellReport(CellState state, boolean confirmed, long scanned) {}
-
-    /**
-     * The status of one peer or address, for operators. Immutable.
-     *
-     * @param peer the replica id, or the address while the id is unknown
-     * @param address the dialled address, or the remote address of an accepted connection
-     * @param up whether the link is up
-     * @param refused whether the link is down because either side refused it
-     * @param reason why the link is down; empty if it is up
-     * @param dialled whether this side dialled
-     * @param link the driver's id of the link; −1 if there is none
-     * @param roundTripMicros the shortest recent round trip; −1 if there is none
-     * @param clockOffsetMicros the peer's wall clock minus the local one, measured in that round trip
-     * @param lastReceivedTicks when the last frame arrived, see {@link Now#ticks}
-     * @param views the peer's report of each shard, by number; empty if the link is down
-     */
-    public record LinkStatus(
-            String peer,
-            String address,
-            boolean up,
-            boolean refused,
-            String reason,
-            boolean dialled,
-            long link,
-            long roundTripMicros,
-            long clockOffsetMicros,
-            long lastReceivedTicks,
-            List<PeerView> views) {
-        /** The reason until the first attempt has ended. */
-        public static final String NOT_DIALLED = "not dialled yet";
-
-        public LinkStatus {
-            views = List.copyOf(views);
-        }
     }
 
     /** Truncates a reason to one short line before it is logged, shown or sent, because it may quote a peer. */

@@ -1,7 +1,6 @@
 package dev.likewise.replication.link;
 
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.link.Gossip.LinkStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -8,7 +8,6 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.invariants.Corruptions;
 import dev.likewise.crdt.invariants.Property;
-import dev.likewise.replication.link.Gossip.LinkStatus;
 import dev.likewise.replication.proto.AckFrame;
 import dev.likewise.replication.proto.DeltasFrame;
 import dev.likewise.replication.proto.Frame;

@@ -8,7 +8,6 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.link.Gossip.LinkStatus;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.replica.Input;

@@ -115,7 +115,7 @@ class PreviousIncarnationsTest {
         link(PEER, true);
 
         assertThat(retiredAfterSeconds(1)).isEmpty();
-        assertThat(node.gossip.status()).anyMatch(Gossip.LinkStatus::up);
+        assertThat(node.gossip.status()).anyMatch(LinkStatus::up);
     }
 
     @Test

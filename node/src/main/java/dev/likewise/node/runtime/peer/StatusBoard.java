@@ -4,7 +4,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.runtime.peer.Connection.Traffic;
 import dev.likewise.node.runtime.peer.PeerLinks.LocalNode;
-import dev.likewise.replication.link.Gossip.LinkStatus;
+import dev.likewise.replication.link.LinkStatus;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.ShardView.PeerProgress;
 import java.util.ArrayList;

@@ -1,0 +1,74 @@
+package dev.likewise.replication.link;
+
+import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.link.Links.Link;
+import dev.likewise.replication.replica.Now;
+import dev.likewise.replication.replica.PeerView;
+import java.util.List;
+
+/**
+ * The status of one peer or address, for operators. Immutable.
+ *
+ * @param peer the replica id, or the address while the id is unknown
+ * @param address the dialled address, or the remote address of an accepted connection
+ * @param up whether the link is up
+ * @param refused whether the link is down because either side refused it
+ * @param reason why the link is down; empty if it is up
+ * @param dialled whether this side dialled
+ * @param link the driver's id of the link; −1 if there is none
+ * @param roundTripMicros the shortest recent round trip; −1 if there is none
+ * @param clockOffsetMicros the peer's wall clock minus the local one, measured in that round trip
+ * @param lastReceivedTicks when the last frame arrived, see {@link Now#ticks}
+ * @param views the peer's report of each shard, by number; empty if the link is down
+ */
+public record LinkStatus(
+        String peer,
+        String address,
+        boolean up,
+        boolean refused,
+        String reason,
+        boolean dialled,
+        long link,
+        long roundTripMicros,
+        long clockOffsetMicros,
+        long lastReceivedTicks,
+        List<PeerView> views) {
+    /** The reason until the first attempt has ended. */
+    public static final String NOT_DIALLED = "not dialled yet";
+
+    public LinkStatus {
+        views = List.copyOf(views);
+    }
+
+    static LinkStatus of(ReplicaId peer, Link link) {
+        return new LinkStatus(
+                peer.toString(),
+                link.address,
+                true,
+                false,
+                "",
+                link.dialled,
+                link.id,
+                link.pings.roundTripMicros(),
+                link.pings.offsetMicros(),
+                link.lastReceivedTicks(),
+                link.peerReports.views());
+    }
+
+    static LinkStatus of(PeerDialer.Target target, MemberTable table) {
+        String name = target.peer() == null
+                ? nameOf(target.address, table)
+                : target.peer().toString();
+        return new LinkStatus(
+                name, target.address, false, target.isRefused(), target.reason(), true, -1, -1, 0, -1, List.of());
+    }
+
+    /** Returns the id of the only active member with this address, or else the address. Names inbound-only peers. */
+    private static String nameOf(String address, MemberTable table) {
+        List<ReplicaId> there = table.active().stream()
+                .filter(member -> table.get(member).gossip().contains(address))
+                .toList();
+        return there.size() == 1 ? there.get(0).toString() : address;
+    }
+}

@@ -45,6 +45,7 @@ import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.ShardReader.PresentElement;
+import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -111,6 +112,7 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
     final AtomicInteger failedReads = new AtomicInteger();
     volatile boolean likesInMemory;
     volatile RuntimeException readFault;
+    volatile RegisterKey unreadable;
     volatile Blocking beforeReads = () -> {};
     volatile Blocking afterRegisters = () -> {};
     volatile Optional<String> notReady = Optional.empty();
@@ -320,7 +322,8 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
     public List<StoredRegister> registersInMemory(List<RegisterKey> keys) {
         List<StoredRegister> found = stored(keys);
         for (int i = 0; i < keys.size(); i++) {
-            if (!likesInMemory && keys.get(i).subject().relation() == Relation.LIKE) {
+            if ((!likesInMemory && keys.get(i).subject().relation() == Relation.LIKE)
+                    || keys.get(i).equals(unreadable)) {
                 found.set(i, null);
             }
         }
@@ -330,6 +333,9 @@ final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblings, Nod
     @Override
     public List<StoredRegister> registers(List<RegisterKey> keys) {
         failIfInjected();
+        if (keys.stream().anyMatch(key -> key.equals(unreadable))) {
+            throw new StoreException("the row is unreadable", null);
+        }
         List<StoredRegister> found = stored(keys);
         wait(afterRegisters);
         return found;

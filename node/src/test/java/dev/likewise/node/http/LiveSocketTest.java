@@ -5,11 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.CounterEntry;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.testkit.Slow;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -101,8 +103,29 @@ class LiveSocketTest {
     }
 
     @Test
+    void countIsShownAgainOnceTheViewersSettingCanBeRead() {
+        try (RunningNode quick = TestNodes.withFastHeartbeats();
+                SocketClient client = SocketClient.of(quick, "u9").subscribe("a")) {
+            client.untilCount(0);
+            quick.node.unreadable = RegisterKey.hideAllCounts("u9");
+            AtomicLong count = new AtomicLong();
+            await().until(() -> {
+                quick.node.setEntry("a", new CounterEntry(count.incrementAndGet(), 0));
+                return !client.next("count").has("count");
+            });
+            for (int heartbeat = 0; heartbeat < 5; heartbeat++) {
+                assertThat(client.next("count").has("count")).isFalse();
+            }
+            quick.node.unreadable = null;
+            await().until(() -> client.next("count").path("count").asLong() == count.get());
+        }
+    }
+
+    @Test
     void countIsSentOnceAFailedReadSucceeds() {
-        try (SocketClient client = SocketClient.of(running, "u9").subscribe("a")) {
+        try (SocketClient client = SocketClient.to(running, "")) {
+            client.next("hello");
+            client.subscribe("a");
             client.untilCount(0);
             running.node.readFault = new StoreException("the disk fails", null);
             setCount("a", 1);

@@ -282,14 +282,14 @@ final class LiveClient {
         Optional<CompletableFuture<Boolean>> check =
                 reader.offer(request.chargedTo(), loop, from -> from.isHidden(subject, user));
         subscription.checkingHidden = check.isPresent();
-        // Fails closed: if the read fails, the count is treated as hidden.
+
         check.ifPresentOrElse(
-                read -> read.whenCompleteAsync(
-                        (isHidden, failure) -> onHiddenChecked(subscription, failure != null || isHidden), loop),
+                read -> read.whenCompleteAsync((isHidden, failure) -> onHiddenChecked(subscription, isHidden), loop),
                 () -> pending.add(subscription));
     }
 
-    private void onHiddenChecked(Subscription subscription, boolean isHidden) {
+    /** @param isHidden {@code null} if the read has failed, which hides the count until the next push checks again */
+    private void onHiddenChecked(Subscription subscription, Boolean isHidden) {
         subscription.checkingHidden = false;
         if (watched.get(subscription.topic.subject()) != subscription) {
             return;
@@ -297,6 +297,9 @@ final class LiveClient {
         if (subscription.recheckHidden) {
             subscription.recheckHidden = false;
             send(subscription);
+        } else if (isHidden == null) {
+            sendIfChanged(subscription, true);
+            pending.add(subscription);
         } else {
             sendIfChanged(subscription, isHidden);
         }

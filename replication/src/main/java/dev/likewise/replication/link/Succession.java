@@ -113,8 +113,16 @@ final class Succession {
     boolean isDonor(Party own, Party peer) {
         return peer.canDonateTo(own)
                 && chosenDonor
-                        .map(peer.id()::equals)
+                        .map(donor -> donor.equals(peer.id()) || canStandIn(own, peer, donor))
                         .orElseGet(() -> !own.isStrangerTo(peer) && !own.hasPurgedBeyond(peer));
+    }
+
+    /** Any member of another cluster will do. Two sides of one cluster share its id, which cannot tell them apart. */
+    private boolean canStandIn(Party own, Party peer, ReplicaId donor) {
+        return own.isStrangerTo(peer)
+                && !own.mayUndoRemovalsByJoining(peer)
+                && encounters.containsKey(donor)
+                && encounters.get(donor).peer().cluster().equals(peer.cluster());
     }
 
     /** The successor takes the donor's table, because this node's may retire the very members that it is to join. */

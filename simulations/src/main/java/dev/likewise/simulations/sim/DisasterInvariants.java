@@ -57,8 +57,8 @@ final class DisasterInvariants implements World.Checker {
      */
     private final Map<RegisterKey, LwwRegister> excused = new HashMap<>();
 
-    /** The writes that recovery has left to the operator. Another node may have recovered an older one meanwhile. */
-    private final Set<Map.Entry<RegisterKey, Stamp>> withheld = new HashSet<>();
+    /** The writes that recovery has left to the operator, by time, because an earlier recovery changes the replica. */
+    private final Set<Map.Entry<RegisterKey, HybridTimestamp>> withheld = new HashSet<>();
 
     /** For each key, the newest tombstone that any node has purged. */
     private final Map<RegisterKey, StoredRegister> purged = new HashMap<>();
@@ -320,7 +320,7 @@ final class DisasterInvariants implements World.Checker {
                     describe(tap));
         }
         excused.merge(tap.key(), register, DisasterInvariants::newer);
-        withheld.add(Map.entry(tap.key(), tap.stamp()));
+        withheld.add(Map.entry(tap.key(), tap.stamp().time()));
     }
 
     /** Removals cannot revive anything. Neither can an erasure's registers. */
@@ -435,7 +435,7 @@ final class DisasterInvariants implements World.Checker {
 
     private boolean isWithheld(Attempt attempt) {
         return withheld.contains(
-                Map.entry(attempt.key(), attempt.result().register().stamp()));
+                Map.entry(attempt.key(), attempt.result().register().stamp().time()));
     }
 
     /** Recovery cannot tell whether a deleted comment was purged, and keeps its placeholder, which has no text (ADR 0046). */

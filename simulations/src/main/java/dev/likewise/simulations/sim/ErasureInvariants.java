@@ -115,7 +115,9 @@ final class ErasureInvariants {
         completed.add(erasure);
         membersAtCompletion.put(erasure, worker.process().members());
         for (SimNode node : world.nodes) {
-            if (!node.isAbsent() && !disasters.isSuspect(node)) {
+            if (!node.isAbsent()
+                    && !disasters.isSuspect(node)
+                    && !node.cluster().conflictsWith(worker.cluster())) {
                 requireNoData("when an erasure completes, no member has data of its id", node, erasure);
                 // A joining node that the worker did not know when it decided may still be waiting for its snapshots.
                 if (membersAtPass

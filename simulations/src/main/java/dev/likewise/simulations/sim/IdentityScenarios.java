@@ -42,6 +42,11 @@ final class IdentityScenarios {
                     Scenarios.purged(2),
                     IdentityScenarios::peerlessElsewhere),
             Scenario.ofDisasters(
+                    "peerless-node-loses-its-donor",
+                    "the member that has found a node after its disk loss is lost too, before it offers a snapshot",
+                    Scenarios.purged(3),
+                    IdentityScenarios::peerlessLosesDonor),
+            Scenario.ofDisasters(
                     "region-reinstalled-during-a-partition",
                     "two siblings that list only each other start a new cluster, and purge",
                     Scenarios.purged(3).with(Plan.Regions.of(2)),
@@ -133,6 +138,22 @@ final class IdentityScenarios {
         cluster.requireCounts(2);
     }
 
+    private static void peerlessLosesDonor(Cluster cluster) {
+        likeEverywhere(cluster, "x");
+        SimNode node = cluster.world.node(0);
+        cluster.isolate(2);
+        cluster.retire(2, node.id);
+        cluster.restartEmpty(0, StartMode.INITIALIZED);
+        cluster.like(0, "alone");
+        cluster.await(
+                "the node retires itself",
+                LIMIT_MILLIS,
+                () -> node.process().members().isRetired(node.id));
+        cluster.lose(1);
+        cluster.retire(2, cluster.world.node(1).id);
+        convergeUnattended(cluster, 2);
+    }
+
     private static void reinstalledRegion(Cluster cluster) {
         likeEverywhere(cluster, "a", "b");
         ReplicaId survivor = cluster.world.node(1).id;
@@ -214,6 +235,6 @@ final class IdentityScenarios {
     private static void convergeUnattended(Cluster cluster, long count) {
         cluster.converge();
         cluster.require("no operator is needed", cluster.counter(Counter.INTERVENTIONS) == 0);
-        cluster.requireCounts(count);
+        cluster.requireMemberCounts(count);
     }
 }

@@ -408,7 +408,7 @@ final class NodeInstance implements AutoCloseable {
         }
 
         // Compare clocks before the first write, because bad timestamps distort conflict resolution for a long time.
-        if (!links.awaitClockCompared(CLOCK_COMPARISON_MILLIS)) {
+        if (!links.awaitClockCompared(CLOCK_COMPARISON_MILLIS) && !joining) {
             LOG.warn("Accepting writes although not all peers have responded, so the clock is unverified");
         }
         engine.open();

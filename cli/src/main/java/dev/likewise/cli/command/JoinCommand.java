@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
         name = "join",
         description = "Moves a node to the other side of a conflict that 'likewise status' reports: to another cluster,"
                 + " or to a part of its own that has diverged. The node quarantines its store, copies that side's data"
-                + " and adds its own writes to it, which cannot be undone. Run it on every node that is to move.",
+                + " and applies its own likes, unlikes and erasures there, which cannot be undone. Run it on every node"
+                + " that is to move, but never on a staging node or a backup test.",
         footer = {
             "",
             "Examples:",
@@ -52,7 +53,8 @@ public final class JoinCommand extends ClientCommand {
         output.target(node.describe());
         String donor = node.join(cluster, force, true);
         String effect = "quarantine its store, copy the data of cluster " + cluster + " from " + donor
-                + ", and add its own writes to that cluster. Those older than tap-age-limit may need an import.";
+                + ", and permanently apply its own likes, unlikes and erasures to that cluster. Writes older than"
+                + " tap-age-limit may need an import.";
         if (confirmation.isDryRun()) {
             output.result(Map.of("donor", donor, "dry_run", true), "the node would " + effect);
             return ExitCode.OK;

@@ -39,7 +39,7 @@ import picocli.CommandLine.Unmatched;
             "  --admin H:P      the admin port's address (default: 127.0.0.1:7080)",
             "  --gossip H:P     the gossip port's address (default: 127.0.0.1:9080)",
             "  --peer H:P       gossip address of another node; may be given several times",
-            "  --bootstrap      start a new cluster if the data directory is empty",
+            "  --bootstrap      start a new cluster if this node and its peers are empty",
             "  --config FILE    a properties file with settings",
             "",
             "docs/reference/configuration.md lists all settings. The command line overrides"

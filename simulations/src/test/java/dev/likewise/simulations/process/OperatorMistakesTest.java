@@ -123,6 +123,7 @@ class OperatorMistakesTest {
 
         staging.start(both);
         awaitHealth(staging, production, "remove the --peer");
+        assertThat(admin(staging, "health").toString()).doesNotContain("join " + status(staging, "cluster_id"));
         assertThat(admin(us, "health").findValuesAsText("command"))
                 .noneMatch(command -> command.contains("cluster join"));
         awaitCount(100, us, eu);
@@ -150,7 +151,7 @@ class OperatorMistakesTest {
         awaitCount(100, eu);
         followAdvice(us, "cluster join");
         awaitCount(119, us);
-        awaitHealth(us, "run 'likewise cluster join " + production + "' on each of its nodes");
+        awaitHealth(us, production, "run 'likewise cluster join' with its id on each node of the other side");
         await().ignoreExceptions()
                 .untilAsserted(
                         () -> shell("likewise cluster join " + production + " --yes --admin " + sibling.adminUrl()));

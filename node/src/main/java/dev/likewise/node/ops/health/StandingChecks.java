@@ -49,11 +49,13 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
                 ? "Cluster " + cluster + " has diverged: this node and " + peers
                         + " have each gone on without the other."
                 : "This node is in cluster " + cluster + ", and has met " + peers + " of cluster " + other
-                        + ". If they are meant to be separate, remove the --peer that connects them.";
+                        + ". If they are meant to be separate, as a backup test or staging is, remove the --peer that"
+                        + " connects them and restart that node.";
+        // A node cannot tell whether it is the stray one, so it never asks the other side to join it.
         String detail = all.stream().noneMatch(Conflict::mergeable)
                 ? cause
-                : cause + " To merge the other side into this one, run 'likewise cluster join " + cluster
-                        + "' on each of its nodes.";
+                : cause + " Only if both sides serve the same users, choose the side to keep, and run"
+                        + " 'likewise cluster join' with its id on each node of the other side.";
         List<Step> steps = all.stream()
                 .filter(this::advisesJoining)
                 .min(Comparator.comparing(Conflict::undoesRemovals))

@@ -1,5 +1,6 @@
 package dev.likewise.replication.link;
 
+import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
@@ -73,6 +74,21 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
         return members.cell().isElsewhere(other.cell()) || other.members.cell().isElsewhere(cell());
     }
 
+    /** Whether the cell map, as both know it, gives this node's cluster the cell of which the other's is a copy. */
+    boolean ownsCellOf(Party other) {
+        CellMap theirs = other.members.cell().map();
+        return isStrangerTo(other)
+                && isComplete()
+                && members.ownsCell()
+                && members.cell().map().installation().equals(theirs.installation())
+                && members.cell().with(theirs).owner().equals(cluster());
+    }
+
+    /** Names need to be unique only within a cell. */
+    boolean hasNameOf(Party other) {
+        return id.fullName().equals(other.id.fullName()) && cell().equals(other.cell());
+    }
+
     private boolean isEmpty() {
         return sum(PeerView::applied) == 0;
     }
@@ -130,6 +146,7 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
         return isComplete()
                 && !isRetired()
                 && !isInAnotherCellThan(other)
+                && !other.ownsCellOf(this)
                 && (isStrangerTo(other)
                         || other.members.cell().held().encloses(members.cell().held()));
     }
@@ -159,7 +176,7 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
 
     /** Whether to advise an operator that this side of a conflict joins the other. Never true of both sides. */
     boolean shouldJoin(Party other) {
-        if (!other.canDonateTo(this) || !isComplete()) {
+        if (!other.canDonateTo(this) || !isComplete() || other.ownsCellOf(this)) {
             return other.canDonateTo(this);
         }
         if (isStrangerTo(other) && isEmpty() != other.isEmpty()) {

@@ -89,6 +89,10 @@ final class Succession {
     /** See {@link Gossip#donorIn}. */
     ReplicaId chooseDonor(Party own, List<Conflict> conflicts, ClusterId cluster, boolean force) {
         String node = own.id().fullName() + " of cluster " + own.cluster();
+        conflicts.stream()
+                .filter(conflict -> conflict.cluster().equals(cluster))
+                .forEach(conflict -> requireAdmissible(
+                        node, own, encounters.get(conflict.peer()).peer()));
         Conflict donor = conflicts.stream()
                 .filter(conflict -> conflict.cluster().equals(cluster)
                         && encounters.get(conflict.peer()).peer().canDonateTo(own))
@@ -101,12 +105,34 @@ final class Succession {
                     + donor.peer().fullName()
                     + " of cluster " + cluster
                     + " never received, so joining can undo them. "
-                    + (own.isComplete()
-                            ? "Run 'likewise cluster join " + own.cluster() + "' on the other side"
-                            : "Restore its quarantined store with --only-member")
+                    + howToKeep(own, encounters.get(donor.peer()).peer())
                     + " instead, or add --force to keep only those that are still in the change feed");
         }
         return donor.peer();
+    }
+
+    /** Refuses before the node gives up its store, if it could not serve afterward. */
+    private static void requireAdmissible(String node, Party own, Party peer) {
+        if (own.ownsCellOf(peer)) {
+            throw new IllegalStateException(node + " serves its cell, and gateways do not use cluster " + peer.cluster()
+                    + ". Run 'likewise cluster join " + own.cluster() + "' on "
+                    + peer.id().fullName() + " of that cluster instead");
+        }
+        if (own.isStrangerTo(peer) && own.hasNameOf(peer)) {
+            throw new IllegalStateException(
+                    node + " cannot join cluster " + peer.cluster()
+                            + " while a node with its name is running there. To take its place, give this node another member of that"
+                            + " cluster as a --peer (add one if there is none), stop the node with the same name, and repeat the command");
+        }
+    }
+
+    private static String howToKeep(Party own, Party donor) {
+        if (!own.isComplete()) {
+            return "Restore its quarantined store with --only-member";
+        }
+        return donor.ownsCellOf(own)
+                ? "Stop the other side and run 'likewise cells recover' on this one"
+                : "Run 'likewise cluster join " + own.cluster() + "' on the other side";
     }
 
     /** Whether a retired node may give up its store for a peer's. On its own, it never accepts an older copy. */

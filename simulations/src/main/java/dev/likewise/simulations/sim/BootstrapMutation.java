@@ -1,6 +1,7 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.CellState;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.Gossip;
@@ -69,6 +70,19 @@ enum BootstrapMutation implements Mutation {
                                                     at.view(shard.getShard()).applied()))));
         }
     },
+    /** A recovered cell takes the cluster that it has replaced for the original, and yields to it. */
+    RECOVERED_CELL_YIELDS(Detector.scenario("survivor-meets-the-recovered-cell")) {
+        @Override
+        public Frame received(Frame frame, SimProcess at) {
+            boolean isStranger = at.members()
+                    .cluster()
+                    .conflictsWith(new ClusterId(frame.getHello().getReport().getClusterId()));
+            return isStranger
+                    ? withHello(frame, hello -> hello.getReportBuilder().clearCell())
+                    : frame;
+        }
+    },
+
     /** A retired node quarantines its store although no member has offered a snapshot. */
     LAST_COPY_GIVEN_UP(Detector.scenario("all-nodes-distrust-their-disks")) {
         @Override

@@ -1,9 +1,11 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.replication.link.Standing.Conflict;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.simulations.sim.SimNode.DiskImage;
 import dev.likewise.simulations.sim.Simulation.Mode;
@@ -51,6 +53,10 @@ final class CellRecoveryScenarios extends CellSteps {
                     "restore-test-beside-the-live-cell",
                     "A backup is restored on a spare, which a gateway lists and the operator tries to recover.",
                     cluster -> new CellRecoveryScenarios(cluster).restoreTest()),
+            scenario(
+                    "survivor-meets-the-recovered-cell",
+                    "A node of a lost cell returns after its recovery, and the operator follows each node's advice.",
+                    cluster -> new CellRecoveryScenarios(cluster).survivorReturns()),
             scenario(
                     "gateway-restarts-beside-an-outdated-cell",
                     "Gateways restart while the new cell of a split is down, and the old one is from before the split.",
@@ -182,6 +188,29 @@ final class CellRecoveryScenarios extends CellSteps {
         cluster.require(
                 "the copy does not lead a gateway to the live cell",
                 !tester.map().isComplete());
+    }
+
+    private void survivorReturns() {
+        simulation.install(List.of("a"));
+        SimNode recovered = first("a");
+        SimNode survivor = cells.machinesOf("a").get(1);
+        DiskImage backup = cells.backUp(recovered);
+        survivor.stop();
+        cells.lose(recovered);
+        cells.restore(recovered, backup, "a", true);
+        recover("a");
+        ClusterId owner = recovered.cluster();
+        survivor.boot();
+        cluster.run(3_000);
+        for (SimNode node : List.of(recovered, survivor)) {
+            node.process().standing().conflicts().stream()
+                    .filter(Conflict::shouldJoin)
+                    .forEach(conflict -> node.process().join(conflict.cluster(), false));
+        }
+        cluster.await(
+                "both nodes are in the cluster that the map names",
+                WAIT_MILLIS,
+                () -> recovered.cluster().equals(owner) && survivor.cluster().equals(owner));
     }
 
     private void restartBesideOutdatedCell() {

@@ -53,8 +53,7 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
                 .filter(member -> members.stream().noneMatch(other -> other.id.equals(member)))
                 .forEach(process::retire);
         if (standing.obstacle() == Obstacle.NAME_TAKEN) {
-            intervene(node, "removes the node, because a copy of its old disk has taken its place");
-            invariants.destroy(node::destroy);
+            removeNamesake(node);
         } else if ((node.isAlone() || node.isJoining())
                 && standing.conflicts().isEmpty()
                 && members.stream()
@@ -79,11 +78,22 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
     }
 
     private void join(SimNode node, Conflict conflict) {
+        if (!conflict.cluster().equals(node.cluster())
+                && node.process().standing().conflicts().stream()
+                        .anyMatch(other -> other.peer().fullName().equals(node.id.fullName()))) {
+            removeNamesake(node);
+            return;
+        }
         intervene(node, "ends " + conflict);
         if (conflict.undoesRemovals()) {
             invariants.giveUpPurges(node);
         }
         node.process().join(conflict.cluster(), conflict.undoesRemovals());
+    }
+
+    private void removeNamesake(SimNode node) {
+        intervene(node, "removes the node, because a copy of its old disk has taken its place");
+        invariants.destroy(node::destroy);
     }
 
     private void intervene(SimNode node, String action) {

@@ -112,7 +112,8 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
                         "",
                         Danger.SAFE,
                         "That cluster is not affected.",
-                        "To replace that node, stop it and restart this one. To test a backup, restore it with --only-member."
+                        "To replace that node, stop it and restart this one with another member as its --peer (add one"
+                                + " first if there is none). To test a backup, restore it with --only-member."
                                 + " To add a node, use another name and an empty directory.",
                         List.of(),
                         "two-nodes-have-the-same-name"));

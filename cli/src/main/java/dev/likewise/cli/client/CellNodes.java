@@ -91,7 +91,8 @@ public record CellNodes(List<Part> parts) {
         return elsewhere.stream()
                 .findFirst()
                 .orElseThrow(() -> Failure.refused("this command needs all cells, but no node of cell " + cell.name()
-                        + " responds (" + String.join("; ", silent) + "): start one, or see 'likewise cells list'"));
+                        + " responds (" + String.join("; ", silent)
+                        + "): start one, or if they have moved, run 'likewise cells urls'"));
     }
 
     private static boolean isOfCell(CellStatus node, CellMap.Cell cell, CellMap known) {

@@ -10,6 +10,7 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Text;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.node.api.CellStatus;
 import dev.likewise.node.api.Splits.SavedWrites;
@@ -316,6 +317,11 @@ public abstract class SplitCommand extends ClientCommand {
                 output.warning("saved " + saved.importable()
                         + " writes that other cells may lack. To deliver them, run on the node's machine: likewise import "
                         + saved.file() + " --as-of " + saved.asOf() + " --admin " + node.url());
+            }
+            if (saved.imported() > 0) {
+                output.warning("deleting " + Text.count(saved.imported(), "imported row")
+                        + " of other cells' users. Unless they came from this installation's"
+                        + " archive or export, run the import again, which now delivers them to their cells");
             }
             if (saved.other() > 0) {
                 output.warning(saved.other()

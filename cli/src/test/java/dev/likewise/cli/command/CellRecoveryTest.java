@@ -292,8 +292,7 @@ class CellRecoveryTest {
         gateway = cells.start(listing(a, restored));
         awaitRecovery(restored);
 
-        Node survivor = nodes.start(
-                ofB.with("peer", "127.0.0.1:" + restored.gossipAddress().getPort()));
+        Node survivor = nodes.start(ofB.with("peer", gossip(restored)));
 
         await().untilAsserted(
                         () -> assertThat(gateway.status().settingMismatches().toString())
@@ -309,6 +308,80 @@ class CellRecoveryTest {
                                 "http://127.0.0.1:" + gateway.adminAddress().getPort())
                         .out())
                 .contains(clusterOf(a), clusterOf(restored));
+    }
+
+    @Test
+    void survivorWithTheNameOfItsReplacementIsToldHowToJoin() throws Exception {
+        split();
+        succeeds("backup", "after", "--yes", "--admin", admin(b));
+        TestCluster.tap(b, "late", usersOf("b").get(0), true).join();
+        NodeConfig ofB = stopB();
+        NodeConfig config = replacements.config("eu", "eu-b").with("cell", "b");
+        restore("after", config);
+        Node restored = replacements.start(config);
+        gateway = cells.start(listing(a, restored));
+        awaitRecovery(restored);
+        String owner = clusterOf(restored);
+        Node survivor = nodes.start(ofB.with("peer", gossip(restored)));
+
+        await().untilAsserted(
+                        () -> assertThat(join(restored, clusterOf(survivor)).err())
+                                .contains("serves its cell", "cluster join " + owner));
+        await().untilAsserted(() -> assertThat(join(survivor, owner).err())
+                .contains("a node with its name is running", "add one if there is none"));
+
+        Node added = replacements.start(replacements.config("us").with("cell", "b"));
+        await().until(() -> added.view().notReady().isEmpty());
+        nodes.stop("eu-b");
+        replacements.stop("eu-b");
+        Node restarted = nodes.start(ofB.with("peer", gossip(added)));
+        await().until(() -> join(restarted, owner).exitCode() == 0);
+        await().until(() -> TestCluster.count(added, "late") == 1);
+    }
+
+    private static String gossip(Node node) {
+        return "127.0.0.1:" + node.gossipAddress().getPort();
+    }
+
+    private static CommandRun join(Node node, String cluster) {
+        return CommandRun.withNodes("cluster", "join", cluster, "--yes", "--admin", admin(node));
+    }
+
+    @Test
+    void nodeThatJoinsACellSavesTheLikesOfOtherCellsForAnImport() throws Exception {
+        split();
+        NodeConfig config = replacements.config("eu", "stray").with("cell", "b");
+        Node alone = replacements.start(config.with("bootstrap", "true"));
+        for (String cell : List.of("a", "b")) {
+            TestCluster.tap(alone, "new", usersOf(cell).get(0), true).join();
+        }
+        replacements.stop("stray");
+        Node stray = replacements.start(config.with("peer", gossip(b)));
+
+        await().until(() -> join(stray, clusterOf(b)).exitCode() == 0);
+
+        await().ignoreExceptions()
+                .untilAsserted(() -> succeeds(commandIn(stray.view().health().toString(), "import [^,\\]]*")
+                        .split(" ")));
+        await().until(() -> TestCluster.count(a, "new") == 1 && TestCluster.count(b, "new") == 1);
+    }
+
+    @Test
+    void recoveryReportsTheImportedLikesThatItDeletes() throws IOException {
+        split();
+        Node empty = restartEmpty();
+        String rows = "post,user,date\nold,%s,2020-01-01T00:00:00Z\nold,%s,2020-01-01T00:00:00Z\n";
+        String dump = Files.writeString(
+                        dir.resolve("old.csv"),
+                        rows.formatted(usersOf("a").get(0), usersOf("b").get(0)))
+                .toString();
+        succeeds("import", dump, "--admin", admin(empty));
+
+        assertThat(awaitRecovery(empty).err()).contains("deleting 1 imported row", "run the import again");
+
+        succeeds("import", dump, "--admin", admin(empty));
+        assertThat(TestCluster.count(a, "old") + TestCluster.count(empty, "old"))
+                .isEqualTo(2);
     }
 
     @Test
@@ -338,7 +411,7 @@ class CellRecoveryTest {
         for (Node host : List.of(b, a)) {
             Node c = nodes.start(nodes.config("eu", "c-of-" + host.cell().name())
                     .with("cell", "c")
-                    .with("peer", "127.0.0.1:" + host.gossipAddress().getPort()));
+                    .with("peer", gossip(host)));
             await().untilAsserted(() -> succeeds(
                     "cells",
                     "split",
@@ -481,7 +554,10 @@ class CellRecoveryTest {
                 replacements.start(replacements.config("us").with("cell", "b").with("bootstrap", "true"));
         TestCluster.likes(first, 0, LIKES);
 
-        awaitRecovery(first);
+        await().untilAsserted(() -> assertThat(recover(first).err())
+                .as("its own likes are not the data of the cell")
+                .contains("--allow-empty"));
+        await().untilAsserted(() -> succeeds("cells", "recover", "--allow-empty", "--yes", "--admin", admin(first)));
         awaitAllLikes(a, second);
         awaitAllLikes(a, first);
     }
@@ -524,9 +600,7 @@ class CellRecoveryTest {
     @Test
     void splitRefusesTheUrlOfANodeThatHasJoinedAnotherCell() {
         split();
-        Node stray = nodes.start(nodes.config("eu", "eu-c")
-                .with("cell", "c")
-                .with("peer", "127.0.0.1:" + b.gossipAddress().getPort()));
+        Node stray = nodes.start(nodes.config("eu", "eu-c").with("cell", "c").with("peer", gossip(b)));
         await().until(() -> stray.view().notReady().isEmpty());
 
         CommandRun run = CommandRun.withNodes(

@@ -37,11 +37,12 @@ public interface Splits {
      *
      * @param importable the number of lines in {@code file}
      * @param other the number of writes that no import can express, such as an unfollow, which {@code report} lists
+     * @param imported the number of rows that were deleted unsaved, because they came from an import
      * @param file a path on the node; empty if nothing was saved, as are {@code report} and {@code asOf}
      * @param asOf the time of the oldest write, with which an import can tell whether it might revive a removed like
      */
-    record SavedWrites(long importable, long other, String file, String report, String asOf) {
-        public static final SavedWrites NONE = new SavedWrites(0, 0, "", "", "");
+    record SavedWrites(long importable, long other, long imported, String file, String report, String asOf) {
+        public static final SavedWrites NONE = new SavedWrites(0, 0, 0, "", "", "");
     }
 
     /** Returns this node's progress as of its last poll. */

@@ -289,8 +289,14 @@ public final class LocalCell implements OwnCell, AutoCloseable {
             requireWritable();
         }
         CellIdentity before = new CellIdentity(engine.self(), engine.members());
-        UserRange kept = before.recover(offer()).cell().held();
-        if (!dropped.keepsAny(kept)) {
+        Optional<Offer> offer = offer();
+        UserRange kept = before.recover(offer).cell().held();
+        boolean isReplacement = state.cell().isNone()
+                && !offer.orElseThrow()
+                        .map()
+                        .clusterOf(name)
+                        .equals(before.members().cluster());
+        if (!dropped.keepsAny(before, kept, isReplacement)) {
             requireConsent(kept, allowEmpty, revealHidden);
         }
         // A write that arrived after the scan would be deleted without being saved.
@@ -321,8 +327,8 @@ public final class LocalCell implements OwnCell, AutoCloseable {
     private void requireConsent(UserRange kept, boolean allowEmpty, boolean revealHidden) {
         boolean isFirstCell = kept.from() == 0;
         if (!allowEmpty || (isFirstCell && !revealHidden)) {
-            throw new IllegalStateException("this node has no data of cell " + name
-                    + ", so all likes, relations and settings of its users would be gone."
+            throw new IllegalStateException("this node has no data that cell " + name
+                    + " had before, so all likes, relations and settings of its users would be gone."
                     + (isFirstCell
                             ? " As the first cell, it also held the comments, blocks, base counts and post settings of"
                                     + " all users, so every hidden count would become public."

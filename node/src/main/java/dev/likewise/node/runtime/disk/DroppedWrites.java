@@ -39,15 +39,21 @@ public record DroppedWrites(
         Runnable onSaved) {
     private static final int PAGE = 1_000;
 
-    /** Returns whether the node has any register that belongs only to the cell with these users. */
-    public boolean keepsAny(UserRange kept) {
+    /**
+     * Returns whether the node has any register that belongs only to the cell with these users.
+     *
+     * @param isReplacement whether the node was bootstrapped in place of the cell, so that its own writes do not count
+     */
+    public boolean keepsAny(CellIdentity node, UserRange kept, boolean isReplacement) {
         return registers()
+                .filter(row ->
+                        !isReplacement || isCopied(row.stored().register().stamp(), node))
                 .anyMatch(row -> kept.contains(row.key()) && UserRange.positionOf(row.key()) != UserRange.ANYWHERE);
     }
 
     /**
-     * Saves the writes outside a range. Those that were handed over, or imported from an archive, are left out, because
-     * their users may have removed them since.
+     * Saves the writes outside a range. Those that were handed over are left out, because their users may have removed
+     * them since. Imported ones are only counted, for the same reason and because their source still has them.
      *
      * @throws UncheckedIOException if they cannot be saved
      */
@@ -59,10 +65,9 @@ public record DroppedWrites(
         Stream<LostWrite> writes = registers()
                 .filter(row -> held.contains(row.key()) && !kept.contains(row.key()))
                 .map(row -> new LostWrite(row.key(), row.stored().register(), Finding.UNREPLICATED))
-                .filter(write -> node.mayBeOnlyHere(write.stamp())
-                        && !(node.members().cell().isNone() && isCopied(write.stamp(), node)));
+                .filter(write -> node.mayBeOnlyHere(write.stamp()));
         try {
-            return save(writes, files.quarantineDir(node.self().incarnation() + "-" + kept));
+            return save(writes, node, files.quarantineDir(node.self().incarnation() + "-" + kept));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -76,12 +81,17 @@ public record DroppedWrites(
                 .isPresent();
     }
 
-    private SavedWrites save(Stream<LostWrite> writes, Path dir) throws IOException {
+    private SavedWrites save(Stream<LostWrite> writes, CellIdentity node, Path dir) throws IOException {
         LongSummaryStatistics times = new LongSummaryStatistics();
         LongAdder other = new LongAdder();
+        LongAdder imported = new LongAdder();
         PrivateFiles.createDirectories(dir);
         try (WriteRecoveryReport report = WriteRecoveryReport.open(dir, engine.self(), engine.self())) {
             writes.forEach(write -> {
+                if (node.members().cell().isNone() && isCopied(write.stamp(), node)) {
+                    imported.increment();
+                    return;
+                }
                 times.accept(write.stamp().time().micros());
                 importLines.apply(engine.store(), write).ifPresentOrElse(report::unreplicated, () -> {
                     other.increment();
@@ -92,7 +102,7 @@ public record DroppedWrites(
         }
         if (times.getCount() == 0) {
             Trees.remove(dir);
-            return SavedWrites.NONE;
+            return new SavedWrites(0, 0, imported.sum(), "", "", "");
         }
         Instant asOf = Instant.EPOCH.plus(times.getMin(), ChronoUnit.MICROS);
         Path file = dir.toAbsolutePath().resolve(WriteRecoveryReport.UNREPLICATED_FILE);
@@ -112,6 +122,7 @@ public record DroppedWrites(
         return new SavedWrites(
                 times.getCount() - other.sum(),
                 other.sum(),
+                imported.sum(),
                 file.toString(),
                 file.resolveSibling(WriteRecoveryReport.FILE).toString(),
                 asOf.toString());

@@ -141,8 +141,9 @@ public final class WriteRecovery implements AutoCloseable {
     private static Optional<IncompleteRecovery> omissions(QuarantinedStore.RecoveryReport report) {
         List<String> sentences = new ArrayList<>();
         if (report.unreplicated() > 0) {
-            sentences.add("Writes that never reached the cluster and are too old to recover safely: "
-                    + report.unreplicated() + ". To accept them, import " + report.unreplicatedFile() + ".");
+            sentences.add(
+                    "Writes that may exist only here, and are too old to recover safely or belong to another cell:  "
+                            + report.unreplicated() + ". To accept them, import " + report.unreplicatedFile() + ".");
         }
         if (report.skipped() + report.unverifiedDeltas() > 0) {
             sentences.add("Skipped rows: " + report.skipped() + ", deltas that could not be compared: "
@@ -260,7 +261,7 @@ public final class WriteRecovery implements AutoCloseable {
                     report.recordWrite(tap, result, importLine);
                 } else if (tap.finding() == LostWrites.Finding.UNREPLICATED) {
                     // The other cell has received all remaining writes of the moved users, which this cell has dropped.
-                    report.misdirected(tap);
+                    importLine.ifPresentOrElse(report::unreplicated, () -> report.misdirected(tap));
                 }
             } catch (UncheckedIOException e) {
                 // The disk may be full. The write is recovered, but the report must start again.

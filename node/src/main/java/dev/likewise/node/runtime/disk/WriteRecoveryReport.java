@@ -160,7 +160,7 @@ final class WriteRecoveryReport implements AutoCloseable {
         }
     }
 
-    /** Adds a write of a user who now belongs to another cell. It is lost unless an operator resubmits it. */
+    /** Adds a write for another cell's user that no import can express. It is lost unless an operator repeats it. */
     synchronized void misdirected(LostWrites.LostWrite tap) {
         misdirected++;
         line(() -> describe(tap, MISDIRECTED));
@@ -230,7 +230,7 @@ final class WriteRecoveryReport implements AutoCloseable {
         Trees.force(unfinished);
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
         return recovered + " writes recovered, " + superseded + " superseded, " + withheld + " withheld, "
-                + (unreplicated > 0 ? "of which " + unreplicated + " NEVER REACHED THE CLUSTER, " : "")
+                + (unreplicated > 0 ? unreplicated + " TO IMPORT because they never reached the cluster, " : "")
                 + (misdirected > 0 ? misdirected + " NOT RECOVERED because their users belong to another cell, " : "")
                 + (unreadable.isEmpty() ? "" : unreadable.size() + " unreadable rows SKIPPED, ")
                 + unverified

@@ -637,6 +637,11 @@ paths:
     post:
       operationId: exportAfter
       tags: [Change feed]
+      x-also-on-admin-port: true
+      security:
+        - {}
+        - token: []
+        - adminToken: []
       summary: Export, with the cursor in the body
       description: |
         Returns the same page as `GET /v1/export`. Use it if the cursor is too long for a request line.
@@ -5362,13 +5367,16 @@ components:
     SavedWrites:
       description: The writes for other cells' users that those cells may lack. The strings are empty if there are none.
       type: object
-      required: [importable, other, file, report, as_of]
+      required: [importable, other, imported, file, report, as_of]
       properties:
         importable:
           description: The number of lines in `file`.
           type: integer
         other:
           description: The number of removals, such as unfollows, that only `report` lists.
+          type: integer
+        imported:
+          description: The number of rows that were deleted unsaved, because they came from an import.
           type: integer
         file:
           description: The path of an import file on the node.

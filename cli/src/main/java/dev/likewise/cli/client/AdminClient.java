@@ -41,6 +41,7 @@ import java.util.stream.Collectors;
  */
 public final class AdminClient implements AutoCloseable {
     private static final int NOT_FOUND = 404;
+    private static final int MISDIRECTED = 421;
     private static final Duration IMPORT_TIMEOUT = Duration.ofSeconds(60);
     private static final Map<String, ImportOutcome> OUTCOMES =
             Arrays.stream(ImportOutcome.values()).collect(Collectors.toMap(ImportOutcome::label, outcome -> outcome));
@@ -327,6 +328,35 @@ public final class AdminClient implements AutoCloseable {
         }
         after.ifPresent(cursor -> call.withQuery("after", cursor));
         return caller.sendForText(call, FeedPage::of);
+    }
+
+    /** Returns a clause that names both clusters, if a cursor of the change feed was issued by another one. */
+    public Optional<String> whyForeign(String cursor) {
+        HttpCall call = who.call("POST", "v1", "export").withQuery("limit", "1");
+        try {
+            caller.sendForText(call.withJson(JsonText.of(Map.of("not_before", cursor))), FeedPage::of);
+            return Optional.empty();
+        } catch (Refused e) {
+            // The node compares the clusters before it refuses a cursor for any other reason.
+            return Refused.isWrongCluster(e) ? Optional.of(e.getMessage().split(";", 2)[0]) : Optional.empty();
+        }
+    }
+
+    /** Returns whether the node has any like. */
+    public boolean hasLikes(String cell) {
+        try {
+            FeedPage page = export("likes", false, cell, Optional.empty());
+            while (page.lines().isEmpty() && page.more()) {
+                page = export("likes", false, cell, Optional.of(page.next()));
+            }
+            return !page.lines().isEmpty();
+        } catch (Refused e) {
+            if (e.status() == MISDIRECTED) {
+                // An empty node in the place of a cell refuses to export.
+                return false;
+            }
+            throw e;
+        }
     }
 
     /**

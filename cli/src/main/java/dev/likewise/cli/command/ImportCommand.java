@@ -104,6 +104,12 @@ public final class ImportCommand extends ClientCommand {
     @Option(names = "--force", description = "Import an old dump, even though it may restore likes that users removed.")
     boolean force;
 
+    @Option(
+            names = "--merge",
+            description = "Import the archive of another cluster although this one has likes, as after a restore or an"
+                    + " interrupted rebuild.")
+    boolean merge;
+
     @Option(names = "--until", paramLabel = "DATE", description = "Ignore what was archived after this time.")
     String until;
 
@@ -138,6 +144,7 @@ public final class ImportCommand extends ClientCommand {
         if (until != null && !archived) {
             throw Failure.usage("--until is only for an archive: specify a directory, or s3://BUCKET/PREFIX");
         }
+        rejectUnless(archived, "without an archive", "--merge");
         rejectUnless(input.startsWith("s3://"), "without an s3:// archive", ArchiveOptions.names());
         Path file = Path.of(input);
         // Like standard input, a named pipe has no useful modification time.
@@ -149,14 +156,14 @@ public final class ImportCommand extends ClientCommand {
             dumpOptions.resolve(made, latestMicros());
             List<AdminClient> given = admins.clients();
             List<NodeResponse<NodeStatus>> statuses = Unreachable.callAll(given, AdminClient::status);
-            requireOneCluster(statuses);
+            List<CellNodes> nodes = given.stream().map(admins::discoverCells).toList();
+            requireOneCluster(nodes);
             NodeResponse.requireDistinct(statuses, NodeResponse::label);
             List<String> names = NodeResponse.labels(statuses);
-            List<CellNodes> nodes = given.stream().map(admins::discoverCells).toList();
             nodes.get(0).parts().forEach(part -> output.target(part.node().describe()));
             Path source = copied ? directory.resolve("lines") : file;
             if (archived) {
-                made = rebuild(source, output);
+                made = rebuild(source, nodes.get(0), output);
             } else if (copied) {
                 copyInput(source);
             }
@@ -172,9 +179,11 @@ public final class ImportCommand extends ClientCommand {
         }
     }
 
-    private static void requireOneCluster(List<NodeResponse<NodeStatus>> statuses) {
-        List<String> clusters = statuses.stream()
-                .map(status -> status.value().cluster())
+    /** Compares the first cells, because the cells of one installation may have different ids. */
+    private static void requireOneCluster(List<CellNodes> regions) {
+        List<String> clusters = regions.stream()
+                .map(cells -> cells.parts().get(0).node().status().value())
+                .map(status -> status.cluster() + " (" + status.clusterId() + ")")
                 .distinct()
                 .toList();
         if (clusters.size() > 1) {
@@ -193,13 +202,15 @@ public final class ImportCommand extends ClientCommand {
     /**
      * Converts an archive to a dump and returns its time, so that a damaged archive fails before anything is written.
      */
-    private Instant rebuild(Path dump, Output output) throws IOException {
+    private Instant rebuild(Path dump, CellNodes target, Output output) throws IOException {
         Optional<Instant> limit = Optional.ofNullable(until)
                 .map(date -> Instant.EPOCH.plus(dumpOptions.micros("--until", date), ChronoUnit.MICROS));
         try (MergedRegisters registers = MergedRegisters.in(dump.resolveSibling("registers"));
                 Writer out = new BufferedWriter(new OutputStreamWriter(
                         new GZIPOutputStream(Files.newOutputStream(dump)), StandardCharsets.UTF_8))) {
-            Instant last = new Rebuild(registers)
+            Instant last = new Rebuild(
+                            registers,
+                            cursor -> requireOwnOrEmpty(target.parts().get(0), cursor))
                     .read(
                             archive.open(input, trust(), shell.environment()),
                             limit,
@@ -214,6 +225,15 @@ public final class ImportCommand extends ClientCommand {
             }
             // The archiver's clock may be ahead.
             return Collections.min(List.of(last, Instant.now()));
+        }
+    }
+
+    private void requireOwnOrEmpty(CellNodes.Part target, String cursor) {
+        Optional<String> foreign =
+                merge || check ? Optional.empty() : target.node().whyForeign(cursor);
+        if (foreign.isPresent() && target.node().hasLikes(target.cell())) {
+            throw Failure.refused("this cluster has likes, and the archive is of another one (" + foreign.get()
+                    + "): correct the archive or --admin, or use --merge to add its likes and erasures permanently");
         }
     }
 

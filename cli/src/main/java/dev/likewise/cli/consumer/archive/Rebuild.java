@@ -17,8 +17,9 @@ import java.util.function.Consumer;
  * Reads the latest complete export of an archive and the changes after it, one file at a time. Not thread-safe.
  *
  * @param registers receives everything that is read
+ * @param originCheck first receives the archive's cursor, which identifies its cluster, and may throw
  */
-public record Rebuild(MergedRegisters registers) {
+public record Rebuild(MergedRegisters registers, Consumer<String> originCheck) {
     /**
      * Reads and verifies all files that the rebuild needs.
      *
@@ -49,6 +50,7 @@ public record Rebuild(MergedRegisters registers) {
                                 ? " of that time: specify a later --until"
                                 : ": let 'likewise archive' finish one"));
             }
+            originCheck.accept(head.cursor());
             lastGoodTime = Optional.of(head.exportedAt());
             long changes = 0;
             for (long number = head.exportFirst(); number <= head.number(); number++) {

@@ -337,6 +337,14 @@ class ColdStorageTest {
 
         assertThat(rebuild(rebuilt, "--until", until).exitCode()).isEqualTo(ExitCode.OK);
         assertThat(rebuilt.ok("export").out()).contains("ann", "bob").doesNotContain("cy");
+
+        assertThat(rebuild(rebuilt, "--until", until).err())
+                .containsPattern("belongs to cluster \\w{16}, but this is cluster \\w{16}.*--merge");
+        assertThat(rebuild(rebuilt, "--until", until, "--merge").exitCode()).isZero();
+        assertThat(rebuild(us, "--admin", rebuilt.admin()).err()).contains("expected: one cluster");
+        assertThat(rebuild(us, "--until", until).exitCode())
+                .as("its own archive")
+                .isZero();
     }
 
     @Test
@@ -401,7 +409,7 @@ class ColdStorageTest {
         }
         assertThat(newest()).isEqualTo(before);
 
-        assertThat(rebuild(other).exitCode()).isZero();
+        assertThat(rebuild(other, "--merge").exitCode()).isZero();
         place = dir.resolve("new location").toString();
         target = new Directory(Path.of(place));
         catchUp(other);
@@ -602,7 +610,7 @@ class ColdStorageTest {
         Set<DumpLine> lines = new HashSet<>();
         try (MergedRegisters registers =
                 MergedRegisters.in(Files.createTempDirectory(dir, "fold").resolve("db"))) {
-            new Rebuild(registers).read(openPlace(), until, note -> {}, progress -> {});
+            new Rebuild(registers, cursor -> {}).read(openPlace(), until, note -> {}, progress -> {});
             registers.writeTo(new DumpConverter(lines::add));
         }
         return lines;

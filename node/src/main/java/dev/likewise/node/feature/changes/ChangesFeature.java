@@ -95,7 +95,7 @@ public final class ChangesFeature implements Feature {
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        return List.of(exportSpec());
+        return List.of(exportSpec(), FeedQuery.withCursorInBody(exportSpec()));
     }
 
     @Override

@@ -111,7 +111,8 @@ public final class GatewayChanges implements Feature {
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        return List.of(RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, CellResponses.nodeOnly()));
+        RouteSpec export = RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, CellResponses.nodeOnly());
+        return List.of(export, FeedQuery.withCursorInBody(export));
     }
 
     @Override

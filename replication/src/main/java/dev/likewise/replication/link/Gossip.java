@@ -244,6 +244,11 @@ public final class Gossip {
             drop(now, link, "this node is empty, and asks its own peers first");
             return;
         }
+        if (own().hasPurgedBeyond(peer)) {
+            // The peer may have caught up over another connection since. If not, it sees that in this node's Hello.
+            drop(now, link, "the Hello of " + peer.id() + " is older than the tombstones that this node has purged");
+            return;
+        }
         dialer.identified(link.id, peer.id()).ifPresent(unmet::remove);
         link.identified(peer.id());
         if (links.wins(link)) {

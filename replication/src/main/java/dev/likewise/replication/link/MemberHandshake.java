@@ -66,10 +66,8 @@ record MemberHandshake(Links links, Succession succession) {
         if (hello.getReplaces() && isNameTaken(own, peer)) {
             return new Judgment(members, Handshake.nameTaken(own, peer));
         }
-        Optional<Refused> refusal = cells.checkHello()
-                .or(() -> checkRetirements(own, peer))
-                .or(() -> checkPurges(own, peer))
-                .or(() -> checkPurges(peer, own));
+        Optional<Refused> refusal =
+                cells.checkHello().or(() -> checkRetirements(own, peer)).or(() -> checkPurges(own, peer));
         boolean isLeftBehind =
                 cells.hasMissedCutover() || peer.members().isRetired(own.id()) || peer.hasPurgedBeyond(own);
         if (isLeftBehind && succession.isDonor(own, peer)) {

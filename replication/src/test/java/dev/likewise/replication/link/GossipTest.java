@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.likewise.crdt.ClusterMember;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.VersionVector;
 import dev.likewise.crdt.invariants.Corruptions;
 import dev.likewise.crdt.invariants.Property;
 import dev.likewise.replication.proto.AckFrame;
@@ -17,9 +20,11 @@ import dev.likewise.replication.proto.RefusalFrame;
 import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.proto.ShardReport;
 import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.wire.Frames;
 import dev.likewise.replication.wire.Message;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -92,6 +97,23 @@ class GossipTest {
 
         assertThat(a.gossip.members().isRetired(a.id)).isTrue();
         assertThat(a.driver.lastWritten().getRefusal().getCode()).isEqualTo(RefusalFrame.Code.COPY);
+    }
+
+    @Test
+    void delayedHelloFromBeforeAPurgeIsNotReportedAsAFault() {
+        establish(B);
+        VersionVector purged = VersionVector.EMPTY.with(a.id, new LogPosition(1, 1));
+        a.views.set(0, new ShardView(0, purged, purged, HybridTimestamp.ZERO, HybridTimestamp.ZERO, Map.of(), 0));
+        a.driver.clear();
+        link = a.gossip.nextLinkId();
+
+        connect();
+        receive(hello(B, report(1)));
+
+        assertThat(a.driver.closed).containsExactly(link);
+        assertThat(a.driver.lastWritten().hasRefusal()).isFalse();
+        assertThat(a.driver.notes).isEmpty();
+        assertThat(peersUp()).containsExactly(B.toString());
     }
 
     @Test

@@ -62,7 +62,7 @@ class SimCommandTest {
                 .contains("Invariant  " + INVARIANT)
                 .anyMatch(
                         line -> line.matches(
-                                "Found      likes of p\\d+( for kind \\d+)?: the counter entry is -?\\d+, but the credits sum to -?\\d+"))
+                                "Found      (likes|comments) of p\\d+( for kind \\d+)?: the counter entry is -?\\d+, but the credits sum to -?\\d+"))
                 .anyMatch(line ->
                         line.matches(" +[0-9.]+  [a-z]{2} +" + found.violation().shard() + " +.+"))
                 .endsWith("FAILED: seed " + found.seed() + " (reliable disks) violates the invariant \"" + INVARIANT

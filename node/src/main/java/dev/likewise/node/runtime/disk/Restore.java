@@ -279,6 +279,9 @@ public final class Restore {
         } catch (StoreRefusedException e) {
             throw DiskException.refused("the backup cannot be read: " + e.getMessage());
         } catch (StoreException e) {
+            if (e.isDiskFull()) {
+                throw failed(new IOException("no space left on device", e));
+            }
             throw DiskException.failed("the backup cannot be read: " + e.getMessage(), e);
         }
     }

@@ -100,6 +100,10 @@ class CrossFileSystemBackupTest {
                     .hasMessage("'" + data
                             + "' cannot be written (no space left on device): check the disk, then restore again");
             Files.delete(filler);
+            // The files fit now, but the write-ahead log that records the new cluster does not.
+            assertThatThrownBy(() -> new Restore(dir.resolve("backup"), data, Optional.empty()).run())
+                    .hasMessageEndingWith("(no space left on device): check the disk, then restore again");
+            run("mount", "-o", "remount,size=128m", disk.toString());
             new Restore(dir.resolve("backup"), data, Optional.empty()).run();
 
             assertThat(data.resolve("db/CURRENT")).exists();

@@ -652,6 +652,11 @@ final class NodeInstance implements AutoCloseable {
         }
 
         @Override
+        public boolean isIntactSince(long ticks) {
+            return true;
+        }
+
+        @Override
         public void replaceWith(Successor successor) {
             onRetired.accept(NodeInstance.this, successor);
         }

@@ -10,7 +10,6 @@ import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.link.Links.Link;
 import dev.likewise.replication.link.Reports.ReportedState;
-import dev.likewise.replication.link.Standing.Obstacle;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.RefusalFrame;
@@ -31,7 +30,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 
 /**
  * The state machine for all links of one node. Not thread-safe: the {@link LinkDriver} calls every method from one
@@ -127,7 +125,7 @@ public final class Gossip {
         ReportedState state = new ReportedState(members.table(), views.get(), false, "", false);
         boolean replaces =
                 previousIncarnations.filter(PreviousIncarnations::isPending).isPresent() && !own().isComplete();
-        driver.write(link, added.hello(now, settings, self, run, replaces, state));
+        driver.write(link, added.hello(now, settings, own(), run, replaces, state));
     }
 
     private boolean isInactive() {
@@ -136,7 +134,7 @@ public final class Gossip {
     }
 
     private Party own() {
-        return Party.local(self, members.table(), views.get());
+        return Party.local(self, members.table(), views.get(), succession.isDamaged());
     }
 
     private boolean isRetired() {
@@ -210,6 +208,7 @@ public final class Gossip {
         }
         // This throws if the report is malformed, so it comes before any other change.
         link.applyReport(now, hello.getReport());
+        link.isPeerDamaged = hello.getDamaged();
         Party peer = link.party(ReplicaId.parse(hello.getReplica()));
         MemberHandshake.Judgment judgment =
                 new MemberHandshake(links, succession).check(own(), peer, hello, link, now.ticks());
@@ -228,7 +227,14 @@ public final class Gossip {
         } else if (isRetired() && succession.isDonor(own(), peer)) {
             link.donor = Optional.of(peer);
         } else {
-            refuse(now, link, refused.get(), peer.isRetired() && own().canDonateTo(peer) && region.isServing());
+            boolean offersSnapshot = peer.isRetired()
+                    && own().canDonateTo(peer)
+                    && region.isServing()
+                    && succession
+                            .askingSince(peer, link, now.ticks())
+                            .filter(driver::isIntactSince)
+                            .isPresent();
+            refuse(now, link, refused.get(), offersSnapshot);
         }
     }
 
@@ -346,7 +352,8 @@ public final class Gossip {
                 links.to(retired).ifPresent(link -> dismiss(now, link, table));
             }
             if (isRetired() && !wasRetired) {
-                List.copyOf(links.open()).forEach(link -> refuse(now, link, Handshake.retired(self, table)));
+                Refused why = succession.isDamaged() ? Handshake.damaged(self) : Handshake.retired(self, table);
+                List.copyOf(links.open()).forEach(link -> refuse(now, link, why));
                 dialer.resetBackoff();
             }
             links.up().forEach(link -> announceCluster(now, link));
@@ -610,19 +617,7 @@ public final class Gossip {
      * @throws IllegalStateException if it may have the only complete copy; the message includes the remedy
      */
     public void requestRetirement(Now now, ReplicaId replica) {
-        boolean leavesCopy = own().isComplete()
-                || links.up().stream()
-                        .anyMatch(link -> !link.peer().equals(replica)
-                                && link.party(link.peer()).isComplete());
-        if (!leavesCopy
-                && !members.table().cluster().isNone()
-                && !members.table().isRetired(replica)) {
-            throw new IllegalStateException(
-                    self.fullName() + " is still joining, so " + replica
-                            + " may have the only complete copy of cluster "
-                            + members.table().cluster()
-                            + ". Repeat the command once this node is ready; if it does not become ready, see 'likewise status'");
-        }
+        succession.checkRetirement(own(), links, replica);
         retire(now, replica);
     }
 
@@ -634,6 +629,32 @@ public final class Gossip {
         if (!isRetired()) {
             succession.begin(reason, Optional.empty());
             retire(now, self);
+        }
+    }
+
+    /**
+     * Makes this node act as a retired one that never continues with its store. The driver need not persist tables
+     * from now on. Idempotent.
+     */
+    public void storeDamaged(Now now, String reason) {
+        succession.damaged(reason);
+        retire(now, self);
+    }
+
+    /** Throws what {@link #acceptLoss} would throw, and changes nothing. */
+    public void checkLoss(boolean force) {
+        succession.founding(own(), force);
+    }
+
+    /**
+     * Founds a new cluster on what is readable in a damaged store, at an operator's request.
+     *
+     * @param force whether to do so although another node may have a better copy
+     * @throws IllegalStateException if the loss may be avoidable; the message includes the remedy
+     */
+    public void acceptLoss(Now now, boolean force) {
+        if (!stopped) {
+            replaceWith(now, succession.founding(own(), force));
         }
     }
 
@@ -665,25 +686,11 @@ public final class Gossip {
 
     /** Returns the problems with this node's membership that may need an operator. */
     public Standing standing() {
-        Party own = own();
-        if (own.isRetired()) {
-            return new Standing(Obstacle.RETIRED, succession.awaited(own), succession.conflicts(own, false));
-        }
-        if (previousIncarnations.filter(PreviousIncarnations::isRefused).isPresent()) {
-            return new Standing(Obstacle.NAME_TAKEN, List.of(), List.of());
-        }
-        boolean lacksDonor = (founding.isEmpty() || !own.cluster().isNone())
-                && IntStream.range(0, own.shards().size())
-                        .anyMatch(shard -> own.shards().get(shard).awaitsFirstSnapshot()
-                                && links.up().stream()
-                                        .allMatch(link ->
-                                                link.peerReports.view(shard).awaitsFirstSnapshot()));
-        List<ReplicaId> awaited = own.members().active().stream()
-                .filter(member ->
-                        lacksDonor && !member.equals(self) && !links.peers().contains(member))
-                .toList();
-        return new Standing(
-                lacksDonor ? Obstacle.NO_DONOR : Obstacle.NONE, awaited, succession.conflicts(own, lacksDonor));
+        return succession.standing(
+                own(),
+                links,
+                previousIncarnations.filter(PreviousIncarnations::isRefused).isPresent(),
+                founding.isPresent());
     }
 
     /**

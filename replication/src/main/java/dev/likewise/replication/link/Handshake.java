@@ -99,6 +99,12 @@ final class Handshake {
                         + " does not have, so the latter re-bootstraps");
     }
 
+    static Refused damaged(ReplicaId replica) {
+        return new Refused(
+                RefusalFrame.Code.RETIRED,
+                "the store of " + replica.fullName() + " is damaged; see 'likewise status' on that node");
+    }
+
     static Refused nameTaken(Party own, Party peer) {
         return new Refused(
                 RefusalFrame.Code.NAME_TAKEN,

@@ -33,6 +33,12 @@ public interface LinkDriver {
     /** Reports an event to operators. */
     void reportEvent(LinkEvent event);
 
+    /**
+     * Returns whether a verification of all files of the store has passed that began at or after the given tick. If
+     * not, the driver starts one, and calls {@link Gossip#storeDamaged} if that fails.
+     */
+    boolean isIntactSince(long ticks);
+
     /** Stops this replica, which is retired, and restarts the node as a new one. Called at most once. */
     void replaceWith(Successor successor);
 
@@ -41,10 +47,21 @@ public interface LinkDriver {
      *
      * @param reason why it was retired, for operators
      * @param members the first member table of the new replica
-     * @param keepsStore whether the store is the last copy. Otherwise it is quarantined, and the node joins with an empty
-     *     one.
      */
-    record Successor(String reason, MemberTable members, boolean keepsStore) {}
+    record Successor(String reason, MemberTable members, Mode mode) {
+        /** What becomes of the store. */
+        public enum Mode {
+            /** It is quarantined, and the node joins with an empty one. */
+            JOIN,
+            /** It is the last copy, so the new replica keeps it. */
+            KEEP,
+            /**
+             * It is damaged and is quarantined. The new replica {@linkplain MemberTable#foundedBy founds} a cluster on an
+             * empty store, into which it recovers what is readable.
+             */
+            FOUND
+        }
+    }
 
     /**
      * A link event, for operators.

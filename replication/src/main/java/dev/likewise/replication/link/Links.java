@@ -92,6 +92,8 @@ final class Links {
         /** The peer whose offer of a snapshot a retired node awaits on this connection. */
         Optional<Party> donor = Optional.empty();
 
+        boolean isPeerDamaged;
+
         private final Reports.Writer reports = new Reports.Writer();
         private ReplicaId peer;
         private ClusterId announcedCluster = ClusterId.NONE;
@@ -117,7 +119,7 @@ final class Links {
 
         /** The other side, as of its last report. */
         Party party(ReplicaId replica) {
-            return new Party(replica, peerReports.members(), peerReports.views());
+            return new Party(replica, peerReports.members(), peerReports.views(), isPeerDamaged);
         }
 
         void markActivity(long ticks) {
@@ -129,14 +131,15 @@ final class Links {
         }
 
         /** Builds the first frame of the handshake. */
-        Frame hello(Now now, GossipSettings settings, ReplicaId self, long run, boolean replaces, ReportedState known) {
+        Frame hello(Now now, GossipSettings settings, Party own, long run, boolean replaces, ReportedState known) {
             return Frame.newBuilder()
                     .setHello(HelloFrame.newBuilder()
                             .setProtocol(Handshake.PROTOCOL)
                             .setCluster(settings.cluster())
                             .setShards(settings.placement().shards())
                             .setSpread(settings.placement().spread())
-                            .setReplica(self.toString())
+                            .setReplica(own.id().toString())
+                            .setDamaged(own.isDamaged())
                             .setRun(run)
                             .setDialedAddress(dialled ? address : "")
                             .setReplaces(replaces)

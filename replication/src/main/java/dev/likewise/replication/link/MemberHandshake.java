@@ -36,7 +36,7 @@ record MemberHandshake(Links links, Succession succession) {
             return new Judgment(cells.hasPeerSettledElsewhere() ? without(peer, members) : members, cells.checkCells());
         }
         succession.met(peer, link, ticks);
-        return checkMember(new Party(own.id(), members, own.shards()), peer, hello, cells);
+        return checkMember(new Party(own.id(), members, own.shards(), own.isDamaged()), peer, hello, cells);
     }
 
     private MemberTable meetStranger(Party own, Party peer, HelloFrame hello) {
@@ -52,6 +52,10 @@ record MemberHandshake(Links links, Succession succession) {
 
     private Judgment checkMember(Party own, Party peer, HelloFrame hello, CellHandshake cells) {
         MemberTable members = own.members();
+        if (own.isDamaged() || peer.isDamaged()) {
+            // It stays a member until its successor joins, because its files may be the best that are left.
+            return new Judgment(members, Handshake.damaged(peer.isDamaged() ? peer.id() : own.id()));
+        }
         if (own.isRetired()) {
             return new Judgment(members, Handshake.retired(own.id(), members));
         }

@@ -22,22 +22,24 @@ import java.util.stream.Stream;
  *
  * @param members its table, which includes its own entry
  * @param shards its shards, by number
+ * @param isDamaged whether its store is damaged. If it cannot even be opened, the shards look like a joining node's.
  */
-record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
+record Party(ReplicaId id, MemberTable members, List<PeerView> shards, boolean isDamaged) {
     /** Orders stores by how much would be lost with them. Purges come first, because they cannot be recovered. */
     static final Comparator<Party> BY_PROGRESS = Comparator.comparing(Party::isComplete)
             .thenComparingLong(party -> party.sum(PeerView::purged))
             .thenComparingLong(party -> party.sum(PeerView::applied))
             .thenComparing(Party::id);
 
-    static Party local(ReplicaId self, MemberTable members, List<ShardView> views) {
+    static Party local(ReplicaId self, MemberTable members, List<ShardView> views, boolean isDamaged) {
         return new Party(
                 self,
                 members,
                 views.stream()
                         .map(view -> new PeerView(
                                 view.applied(), view.purged(), view.includedUntil(), view.pending(), Set.of(), false))
-                        .toList());
+                        .toList(),
+                isDamaged);
     }
 
     ClusterId cluster() {
@@ -79,6 +81,7 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
         CellMap theirs = other.members.cell().map();
         return isStrangerTo(other)
                 && isComplete()
+                && !isDamaged
                 && members.ownsCell()
                 && members.cell().map().installation().equals(theirs.installation())
                 && members.cell().with(theirs).owner().equals(cluster());
@@ -90,7 +93,7 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
     }
 
     private boolean isEmpty() {
-        return sum(PeerView::applied) == 0;
+        return !isDamaged && sum(PeerView::applied) == 0;
     }
 
     private boolean sharesDataWith(Party other) {
@@ -101,7 +104,8 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
                                 other.shards.get(shard).applied().asMap().keySet()));
     }
 
-    private boolean isRestoredFrom(Party other) {
+    /** Whether this cluster was founded on a backup of the other, or on the remains of a damaged store. */
+    boolean isRestoredFrom(Party other) {
         return members.founderOf(other.cluster()).isPresent();
     }
 
@@ -122,7 +126,17 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
 
     /** A joining node's own purges are in a quarantined store, and have not waited for the members that it had retired. */
     boolean mayUndoRemovalsByJoining(Party other) {
-        return isComplete() ? hasPurgedBeyond(other) : members.isRetired(other.id);
+        return isComplete()
+                ? hasPurgedBeyond(other)
+                : members.isRetired(other.id) || (isDamaged && hasRetiredNodeOf(other));
+    }
+
+    /** A retired replica that finds only damaged members keeps its old store under an id that they do not know. */
+    private boolean hasRetiredNodeOf(Party other) {
+        List<ReplicaId> incarnations = members.asMap().keySet().stream()
+                .filter(member -> member.fullName().equals(other.id.fullName()))
+                .toList();
+        return !incarnations.isEmpty() && incarnations.stream().allMatch(members::isRetired);
     }
 
     /** Whether each of two members has gone on without the other, so that neither can be told to start over. */
@@ -176,7 +190,7 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards) {
 
     /** Whether to advise an operator that this side of a conflict joins the other. Never true of both sides. */
     boolean shouldJoin(Party other) {
-        if (!other.canDonateTo(this) || !isComplete() || other.ownsCellOf(this)) {
+        if (!other.canDonateTo(this) || !isComplete() || isDamaged || other.ownsCellOf(this)) {
             return other.canDonateTo(this);
         }
         if (isStrangerTo(other) && isEmpty() != other.isEmpty()) {

@@ -10,10 +10,17 @@ import java.util.List;
  * @param obstacle what keeps the node itself from being a full member
  * @param awaited the unreachable members that could remove the obstacle by providing a snapshot
  * @param conflicts the nodes of other clusters, or of a diverged part of this one, that it has met recently
+ * @param donors if the node is retired or damaged, the members in sight that it can copy once they offer a snapshot
+ * @param damaged the other members whose stores are damaged
  */
-public record Standing(Obstacle obstacle, List<ReplicaId> awaited, List<Conflict> conflicts) {
+public record Standing(
+        Obstacle obstacle,
+        List<ReplicaId> awaited,
+        List<Conflict> conflicts,
+        List<ReplicaId> donors,
+        List<ReplicaId> damaged) {
     /** No problem. */
-    public static final Standing GOOD = new Standing(Obstacle.NONE, List.of(), List.of());
+    public static final Standing GOOD = new Standing(Obstacle.NONE, List.of(), List.of(), List.of(), List.of());
 
     public enum Obstacle {
         NONE,
@@ -21,6 +28,8 @@ public record Standing(Obstacle obstacle, List<ReplicaId> awaited, List<Conflict
         NO_DONOR,
         /** The node is retired, and keeps its store until it knows whether that is the last copy. */
         RETIRED,
+        /** The node's store is damaged, and it keeps it until an intact member offers a snapshot. */
+        DAMAGED,
         /** The node is to replace a member that is still running. */
         NAME_TAKEN
     }
@@ -52,5 +61,7 @@ public record Standing(Obstacle obstacle, List<ReplicaId> awaited, List<Conflict
     public Standing {
         awaited = List.copyOf(awaited);
         conflicts = List.copyOf(conflicts);
+        donors = List.copyOf(donors);
+        damaged = List.copyOf(damaged);
     }
 }

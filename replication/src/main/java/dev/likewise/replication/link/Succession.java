@@ -5,25 +5,31 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.link.Standing.Conflict;
+import dev.likewise.replication.link.Standing.Obstacle;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Remembers the nodes with which a link was refused, and decides from them how a retired replica continues (ADR 0055).
  *
  * <p>A node gives up its store in two phases. It first retires itself and says so in its Hellos, and then waits until a
- * <i>donor</i> responds to such a Hello: a member that is complete, serving and not retired. The last node to retire
- * itself therefore never finds a donor. Once it has heard from all members, it keeps its store under a new replica id.
+ * <i>donor</i> responds to such a Hello: a member that is complete, serving and not retired, and that has verified its
+ * files since. The last node to retire itself therefore never finds a donor. Once it has heard from all members, it
+ * keeps its store under a new replica id.
+ *
+ * <p>A node with a damaged store takes the same two phases, but without a donor it waits for an operator (ADR 0056).
  */
 final class Succession {
     /** Bounds memory, because any number of strangers can connect. */
     private static final int ENCOUNTERS_MAX = 256;
 
-    private record Encounter(Party peer, String address, boolean dialed, long ticks) {}
+    private record Encounter(Party peer, String address, boolean dialed, long ticks, long askingSince) {}
 
     private final long memoryMillis;
     private final Map<ReplicaId, Encounter> encounters = new TreeMap<>();
@@ -32,6 +38,7 @@ final class Succession {
     private Optional<ReplicaId> chosenDonor = Optional.empty();
 
     private String reason;
+    private boolean damaged;
 
     Succession(ReplicaId self, GossipSettings settings) {
         // A node that is still there is met again with every redial.
@@ -41,19 +48,35 @@ final class Succession {
 
     /** Records why this node retires itself. */
     void begin(String why, Optional<ReplicaId> donor) {
-        reason = why;
+        reason = damaged ? reason : why;
         chosenDonor = donor;
+    }
+
+    void damaged(String why) {
+        begin(why, chosenDonor);
+        damaged = true;
+    }
+
+    boolean isDamaged() {
+        return damaged;
     }
 
     void met(Party peer, Links.Link link, long ticks) {
         Encounter last = encounters.get(peer.id());
+        long since = last != null && last.peer().isRetired() ? last.askingSince() : ticks;
         if (last != null && last.dialed() && !link.dialled) {
-            encounters.put(peer.id(), new Encounter(peer, last.address(), true, ticks));
+            encounters.put(peer.id(), new Encounter(peer, last.address(), true, ticks, since));
         } else if (last != null || encounters.size() < ENCOUNTERS_MAX) {
             // The source port changes with every connection.
             String address = link.dialled ? link.address : link.address.replaceFirst(":[0-9]+$", "");
-            encounters.put(peer.id(), new Encounter(peer, address, link.dialled, ticks));
+            encounters.put(peer.id(), new Encounter(peer, address, link.dialled, ticks, since));
         }
+    }
+
+    /** Records a retired peer's request for a snapshot, and returns the tick of its first one. */
+    Optional<Long> askingSince(Party peer, Links.Link link, long ticks) {
+        met(peer, link, ticks);
+        return Optional.ofNullable(encounters.get(peer.id())).map(Encounter::askingSince);
     }
 
     void linked(ReplicaId peer) {
@@ -66,12 +89,68 @@ final class Succession {
                 encounters.containsKey(donor) && !encounters.get(donor).peer().isRetired());
     }
 
+    /** See {@link Gossip#standing}. */
+    Standing standing(Party own, Links links, boolean isNameTaken, boolean mayFound) {
+        List<ReplicaId> damagedMembers = ofOwnCluster(own)
+                .filter(Party::isDamaged)
+                .map(Party::id)
+                .filter(own.members()::isActive)
+                .toList();
+        if (own.isRetired()) {
+            return new Standing(
+                    damaged ? Obstacle.DAMAGED : Obstacle.RETIRED,
+                    awaited(own),
+                    conflicts(own, false),
+                    donors(own),
+                    damagedMembers);
+        }
+        if (isNameTaken) {
+            return new Standing(Obstacle.NAME_TAKEN, List.of(), List.of(), List.of(), List.of());
+        }
+        boolean lacksDonor = (!mayFound || !own.cluster().isNone())
+                && IntStream.range(0, own.shards().size())
+                        .anyMatch(shard -> own.shards().get(shard).awaitsFirstSnapshot()
+                                && links.up().stream()
+                                        .allMatch(link ->
+                                                link.peerReports.view(shard).awaitsFirstSnapshot()));
+        List<ReplicaId> awaited = own.members().active().stream()
+                .filter(member -> lacksDonor && !member.equals(own.id()))
+                .filter(member -> !links.peers().contains(member) && !damagedMembers.contains(member))
+                .toList();
+        return new Standing(
+                lacksDonor ? Obstacle.NO_DONOR : Obstacle.NONE,
+                awaited,
+                conflicts(own, lacksDonor),
+                List.of(),
+                damagedMembers);
+    }
+
+    /** See {@link Gossip#requestRetirement}. */
+    void checkRetirement(Party own, Links links, ReplicaId replica) {
+        if (damaged) {
+            throw new IllegalStateException(
+                    own.id().fullName() + " cannot retire " + replica
+                            + ", because its own store is damaged. Run the command on an intact member, or see 'likewise status'");
+        }
+        boolean leavesCopy = own.isComplete()
+                || links.up().stream()
+                        .anyMatch(link -> !link.peer().equals(replica)
+                                && link.party(link.peer()).isComplete());
+        if (!leavesCopy && !own.cluster().isNone() && !own.members().isRetired(replica)) {
+            throw new IllegalStateException(
+                    own.id().fullName() + " is still joining, so " + replica
+                            + " may have the only complete copy of cluster " + own.cluster()
+                            + ". Repeat the command once this node is ready; if it does not become ready, see 'likewise status'");
+        }
+    }
+
     /** @param lacksDonor whether this node is joining without a donor, so that it may need one that it has retired */
-    List<Conflict> conflicts(Party own, boolean lacksDonor) {
+    private List<Conflict> conflicts(Party own, boolean lacksDonor) {
         return encounters.values().stream()
                 .filter(met -> !met.peer().isRetired())
                 .filter(met -> own.isStrangerTo(met.peer())
                         || (!own.isRetired() && own.hasDivergedFrom(met.peer()))
+                        || (damaged && met.peer().canDonateTo(own) && isOlder(met.peer(), own))
                         || (lacksDonor
                                 && own.members().isRetired(met.peer().id())
                                 && met.peer().canDonateTo(own)))
@@ -127,6 +206,9 @@ final class Succession {
     }
 
     private static String howToKeep(Party own, Party donor) {
+        if (own.isDamaged()) {
+            return "Run 'likewise cluster accept-loss --force'";
+        }
         if (!own.isComplete()) {
             return "Restore its quarantined store with --only-member";
         }
@@ -140,7 +222,27 @@ final class Succession {
         return peer.canDonateTo(own)
                 && chosenDonor
                         .map(donor -> donor.equals(peer.id()) || canStandIn(own, peer, donor))
-                        .orElseGet(() -> !own.isStrangerTo(peer) && !own.hasPurgedBeyond(peer));
+                        .orElseGet(() -> !own.isStrangerTo(peer) && !isOlder(peer, own));
+    }
+
+    /** A store that cannot be opened does not say what it has purged. */
+    private static boolean isOlder(Party peer, Party own) {
+        return own.isDamaged() ? own.mayUndoRemovalsByJoining(peer) : own.hasPurgedBeyond(peer);
+    }
+
+    /** A damaged node also counts on an intact store that is retired, because that continues as the last copy. */
+    private List<ReplicaId> donors(Party own) {
+        return encounters.values().stream()
+                .map(Encounter::peer)
+                .filter(peer -> isDonor(own, peer)
+                        || (damaged
+                                && peer.isRetired()
+                                && peer.isComplete()
+                                && !peer.isDamaged()
+                                && !own.isStrangerTo(peer)
+                                && !isOlder(peer, own)))
+                .map(Party::id)
+                .toList();
     }
 
     /** Any member of another cluster will do. Two sides of one cluster share its id, which cannot tell them apart. */
@@ -158,21 +260,58 @@ final class Succession {
                 own.isStrangerTo(donor)
                         ? donor.members()
                         : donor.members().with(own.id(), own.members().get(own.id())),
-                false);
+                Successor.Mode.JOIN);
+    }
+
+    /** See {@link Gossip#acceptLoss}. */
+    Successor founding(Party own, boolean force) {
+        String node = own.id().fullName() + " of cluster " + own.cluster();
+        if (!damaged) {
+            throw new IllegalStateException(
+                    node
+                            + " has found no damage in its store, so there is no loss to accept. Run the command on a node whose 'likewise status' advises it");
+        }
+        if (!donors(own).isEmpty()) {
+            throw new IllegalStateException(
+                    node + " can be rebuilt from " + names(donors(own))
+                            + ". Wait until that node has verified its files, and see 'likewise status' there if it does not accept writes");
+        }
+        Optional<Party> other = encounters.values().stream()
+                .map(Encounter::peer)
+                .filter(peer -> peer.canDonateTo(own) && (!own.isStrangerTo(peer) || peer.isRestoredFrom(own)))
+                .findFirst();
+        if (!force && other.isPresent()) {
+            throw new IllegalStateException(
+                    other.get().id().fullName() + " already continues with a copy of the data of " + node
+                            + ". Run 'likewise cluster join " + other.get().cluster()
+                            + "' to add this node's readable writes to it, or add --force to found a separate cluster");
+        }
+        if (!force && !awaited(own).isEmpty()) {
+            throw new IllegalStateException(
+                    node + " has not heard from " + names(awaited(own))
+                            + ", which may have an intact copy. Start that node or repair the network, or add --force if its disk is permanently lost");
+        }
+        return new Successor(reason, own.members(), Successor.Mode.FOUND);
+    }
+
+    private static String names(List<ReplicaId> replicas) {
+        return replicas.stream().map(ReplicaId::fullName).distinct().collect(Collectors.joining(" or "));
     }
 
     /** Returns a successor that keeps the store, if all members have shown that they have no better one. */
     Optional<Successor> lastCopy(Party own) {
-        boolean isLast = chosenDonor.isEmpty()
+        boolean isLast = !damaged
+                && chosenDonor.isEmpty()
                 && awaited(own).isEmpty()
                 && ofOwnCluster(own)
+                        .filter(peer -> !peer.isDamaged())
                         .noneMatch(peer ->
                                 peer.isRetired() ? Party.BY_PROGRESS.compare(peer, own) > 0 : isDonor(own, peer));
-        return isLast ? Optional.of(new Successor(reason, own.members(), true)) : Optional.empty();
+        return isLast ? Optional.of(new Successor(reason, own.members(), Successor.Mode.KEEP)) : Optional.empty();
     }
 
     /** Returns the members from which a retired node has not heard. */
-    List<ReplicaId> awaited(Party own) {
+    private List<ReplicaId> awaited(Party own) {
         return knownMembers(own).active().stream()
                 .filter(member -> !encounters.containsKey(member))
                 .toList();

@@ -24,6 +24,9 @@ final class FakeDriver implements LinkDriver {
     final List<LinkEvent> notes = new ArrayList<>();
     final List<Successor> successors = new ArrayList<>();
 
+    /** The tick at which the last successful verification began. */
+    long verifiedFrom = Long.MAX_VALUE;
+
     @Override
     public void dial(long link, String address) {
         dials.put(link, address);
@@ -47,6 +50,11 @@ final class FakeDriver implements LinkDriver {
     @Override
     public void membersChanged(MemberTable table) {
         members.add(table);
+    }
+
+    @Override
+    public boolean isIntactSince(long ticks) {
+        return verifiedFrom >= ticks;
     }
 
     @Override

@@ -27,7 +27,7 @@ class PartyTest {
     private static final Party SURVIVOR = complete(EU, MEMBERS, SHARED, VersionVector.EMPTY);
 
     private static Party complete(ReplicaId id, MemberTable members, VersionVector applied, VersionVector purged) {
-        return new Party(id, members, List.of(new PeerView(applied, purged, HybridTimestamp.ZERO)));
+        return new Party(id, members, List.of(new PeerView(applied, purged, HybridTimestamp.ZERO)), false);
     }
 
     private static Party joining(MemberTable members) {
@@ -35,7 +35,8 @@ class PartyTest {
                 NEW,
                 members.with(NEW, ClusterMember.UNKNOWN),
                 List.of(new PeerView(
-                        VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, true, Set.of(), false)));
+                        VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, true, Set.of(), false)),
+                false);
     }
 
     @Test

@@ -87,21 +87,21 @@ enum BootstrapMutation implements Mutation {
     LAST_COPY_GIVEN_UP(Detector.scenario("all-nodes-distrust-their-disks")) {
         @Override
         public Successor successor(Successor correct) {
-            return new Successor(correct.reason(), correct.members(), false);
+            return new Successor(correct.reason(), correct.members(), Successor.Mode.JOIN);
         }
     },
     /** Health ignores the nodes that are not members. */
     DIVERGENCE_UNREPORTED(Detector.scenario("regions-retire-each-other")) {
         @Override
         public Standing standing(Standing correct) {
-            return new Standing(correct.obstacle(), correct.awaited(), List.of());
+            return new Standing(correct.obstacle(), correct.awaited(), List.of(), correct.donors(), correct.damaged());
         }
     },
     /** Health takes every initial sync for progress. */
     DEADLOCK_UNREPORTED(Detector.scenario("every-node-is-joining")) {
         @Override
         public Standing standing(Standing correct) {
-            return new Standing(Standing.Obstacle.NONE, List.of(), correct.conflicts());
+            return new Standing(Standing.Obstacle.NONE, List.of(), correct.conflicts(), List.of(), List.of());
         }
     },
     /** A node tells a stranger that it has met all its peers, so the stranger may start a cluster without being known. */

@@ -292,7 +292,7 @@ final class SimNode {
     /** Runs {@code likewise restore --join}. No process may be running. */
     void restore(DiskImage backup, ClusterId cluster) {
         provisionWith(backup.store().copy(), backup.id());
-        rebootstrap(new Successor("restored", store.members().toJoin(cluster, id), false));
+        rebootstrap(new Successor("restored", store.members().toJoin(cluster, id), Successor.Mode.JOIN));
         retiresPreviousIncarnations = true;
     }
 
@@ -327,7 +327,7 @@ final class SimNode {
     void rebootstrap(Successor successor) {
         MemberTable members = successor.members();
         retiresPreviousIncarnations |= !members.cluster().equals(cluster());
-        if (successor.keepsStore()) {
+        if (successor.mode() == Successor.Mode.KEEP) {
             boolean duplicated = world.duplicated.contains(id);
             begin(store.reopen(), id, startMode);
             if (duplicated) {

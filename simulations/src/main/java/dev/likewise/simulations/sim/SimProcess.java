@@ -274,6 +274,11 @@ final class SimProcess implements LinkDriver {
     }
 
     @Override
+    public boolean isIntactSince(long ticks) {
+        return true;
+    }
+
+    @Override
     public void replaceWith(Successor successor) {
         if (world.disasters != null) {
             world.disasters.replace(this, world.mutation.successor(successor));

@@ -88,7 +88,7 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
         String awaited =
                 standing.awaited().stream().map(ReplicaId::fullName).distinct().collect(Collectors.joining(", "));
         return switch (standing.obstacle()) {
-            case NONE -> Optional.empty();
+            case NONE, DAMAGED -> Optional.empty();
             case NO_DONOR -> Optional.of(noDonor(awaited));
             case RETIRED ->
                 Optional.of(notWritable(

@@ -58,7 +58,7 @@ final class Rebootstrap {
                 List.of(
                         old.toString(),
                         successor.reason(),
-                        successor.keepsStore() ? KEEP : "join",
+                        successor.mode() == Successor.Mode.KEEP ? KEEP : "join",
                         Base64.getEncoder().encodeToString(Canonical.MEMBER_TABLE.encode(successor.members()))));
     }
 

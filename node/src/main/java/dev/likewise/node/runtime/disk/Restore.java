@@ -296,7 +296,7 @@ public final class Restore {
     private MemberTable prepareJoin(RocksNodeStore store, ClusterId cluster) {
         MemberTable members = store.members().toJoin(cluster, source.replica());
         data.markStartedEmpty();
-        Rebootstrap.begin(data, source.replica(), new Successor(source.reason(), members, false));
+        Rebootstrap.begin(data, source.replica(), new Successor(source.reason(), members, Successor.Mode.JOIN));
         return members;
     }
 

@@ -144,6 +144,11 @@ final class LinkTable implements LinkDriver {
     }
 
     @Override
+    public boolean isIntactSince(long ticks) {
+        return inbox.isIntactSince(ticks);
+    }
+
+    @Override
     public void replaceWith(Successor successor) {
         inbox.replaceWith(successor);
     }

@@ -340,6 +340,14 @@ public final class PeerLinks implements Retirements {
         onLoop(() -> gossip.retireSelf(clock.get(), reason));
     }
 
+    /** See {@link Gossip#storeDamaged}. Does not wait for the result, and does nothing before the links have started. */
+    public void storeDamaged(String reason) {
+        onLoop(() -> {
+            gossip.storeDamaged(clock.get(), reason);
+            standing = gossip.standing();
+        });
+    }
+
     /** Retires a replica whose log has forked. Does not wait for the result. */
     public void retireForked(ReplicaId replica) {
         onLoop(() -> gossip.retire(clock.get(), replica));

@@ -24,6 +24,11 @@ public interface ShardInbox {
     /** Called when a link comes up, goes down or is refused. Must not block. */
     void linkEvent(LinkEvent event);
 
+    /** See {@link LinkDriver#isIntactSince}. Must not block. */
+    default boolean isIntactSince(long ticks) {
+        return false;
+    }
+
     /** See {@link LinkDriver#replaceWith}. Must not block. */
     default void replaceWith(Successor successor) {}
 

@@ -73,7 +73,7 @@ class QuarantinedStoreTest {
         Rebootstrap.begin(
                 new DataFiles(data),
                 ReplicaId.parse("eu/eu-1/0a"),
-                new Successor("restored", MemberTable.EMPTY, false));
+                new Successor("restored", MemberTable.EMPTY, Successor.Mode.JOIN));
 
         assertThat(QuarantinedStore.all(data).get(0).recovery()).isEqualTo(RecoveryState.NOT_YET);
         assertThatThrownBy(() -> QuarantinedStore.remove(data, "0a")).isInstanceOf(DiskException.class);

@@ -385,14 +385,31 @@ groups:
           summary: "{{ $labels.instance }} has skipped unreadable rows (rows: {{ $value }})"
           description: "Exports, lists and counts of this node may lack these rows. Run an audit to find the rows, and check the disk."
           runbook_url: docs/how-to/operate/runbooks/integrity.md#likewiserowsunreadable
-      - alert: LikewiseStoreFilesDamaged
-        expr: likewise_damaged_store_files > 0
+      - alert: LikewiseStoreDamaged
+        expr: likewise_store_damaged > 0
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} has missing or truncated store files (files: {{ $value }})"
-          description: "The node may still serve requests, but its next start will fail or lose data. Do not restart the node until its peers have all its writes or you have an export. Then rebuild it."
-          runbook_url: docs/how-to/operate/runbooks/disks.md#likewisestorefilesdamaged
+          summary: "{{ $labels.instance }} has a damaged store"
+          description: "The node rejects writes, and keeps its files. It rebuilds itself once it reaches an intact member. Otherwise follow the runbook."
+          runbook_url: docs/how-to/operate/runbooks/disks.md#likewisestoredamaged
+      - alert: LikewiseStoreRebuilt
+        expr: likewise_quarantined_damaged_stores > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has replaced a damaged store"
+          description: "The damaged files are in quarantine, and the disk may fail again. Check the disk, then remove the quarantined store."
+          runbook_url: docs/how-to/operate/runbooks/disks.md#likewisestorerebuilt
+      - alert: LikewiseVerificationOverdue
+        expr: likewise_verification_age_seconds > 3 * (likewise_verification_interval_seconds > 0)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has not verified its files for {{ $value | humanizeDuration }}"
+          description: "Damage to them may go unnoticed. Check whether the disk is slow or failing."
+          runbook_url: docs/how-to/operate/runbooks/disks.md#likewiseverificationoverdue
       - alert: LikewiseClusterConflict
         expr: likewise_cluster_conflicts > 0
         for: 1m

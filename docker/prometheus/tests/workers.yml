@@ -65,26 +65,76 @@ tests:
               runbook_url: docs/how-to/operate/runbooks/integrity.md#likewiserowsunreadable
       - eval_time: 15m
         alertname: LikewiseRowsUnreadable
-  - name: likewise_damaged_store_files rises and falls
+  - name: likewise_store_damaged rises and falls
     interval: 1m
     input_series:
-      - series: 'likewise_damaged_store_files{instance="us-1"}'
-        values: '0 0 1x10 0x5'
+      - series: 'likewise_store_damaged{instance="us-1"}'
+        values: '0 0 1x20 0x5'
     alert_rule_test:
       - eval_time: 1m
-        alertname: LikewiseStoreFilesDamaged
-      - eval_time: 10m
-        alertname: LikewiseStoreFilesDamaged
+        alertname: LikewiseStoreDamaged
+      - eval_time: 20m
+        alertname: LikewiseStoreDamaged
         exp_alerts:
           - exp_labels:
               instance: 'us-1'
               severity: 'critical'
             exp_annotations:
-              summary: 'us-1 has missing or truncated store files (files: 1)'
-              description: "The node may still serve requests, but its next start will fail or lose data. Do not restart the node until its peers have all its writes or you have an export. Then rebuild it."
-              runbook_url: docs/how-to/operate/runbooks/disks.md#likewisestorefilesdamaged
-      - eval_time: 15m
-        alertname: LikewiseStoreFilesDamaged
+              summary: 'us-1 has a damaged store'
+              description: "The node rejects writes, and keeps its files. It rebuilds itself once it reaches an intact member. Otherwise follow the runbook."
+              runbook_url: docs/how-to/operate/runbooks/disks.md#likewisestoredamaged
+      - eval_time: 25m
+        alertname: LikewiseStoreDamaged
+  - name: likewise_quarantined_damaged_stores rises and falls
+    interval: 1m
+    input_series:
+      - series: 'likewise_quarantined_damaged_stores{instance="us-1"}'
+        values: '0 0 1x20 0x5'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: LikewiseStoreRebuilt
+      - eval_time: 20m
+        alertname: LikewiseStoreRebuilt
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'us-1 has replaced a damaged store'
+              description: "The damaged files are in quarantine, and the disk may fail again. Check the disk, then remove the quarantined store."
+              runbook_url: docs/how-to/operate/runbooks/disks.md#likewisestorerebuilt
+      - eval_time: 25m
+        alertname: LikewiseStoreRebuilt
+  - name: a larger store has more time for its verification
+    interval: 1m
+    input_series:
+      - series: 'likewise_verification_age_seconds{instance="us-1"}'
+        values: '0 0 14400x20 0x5'
+      - series: 'likewise_verification_interval_seconds{instance="us-1"}'
+        values: '3600x30'
+      - series: 'likewise_verification_age_seconds{instance="large"}'
+        values: '0 0 14400x20 0x5'
+      - series: 'likewise_verification_interval_seconds{instance="large"}'
+        values: '7200x30'
+      - series: 'likewise_verification_age_seconds{instance="disabled"}'
+        values: '0 0 14400x20 0x5'
+      - series: 'likewise_verification_interval_seconds{instance="disabled"}'
+        values: '0x30'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: LikewiseVerificationOverdue
+      - eval_time: 20m
+        alertname: LikewiseVerificationOverdue
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'us-1 has not verified its files for 4h 0m 0s'
+              description: "Damage to them may go unnoticed. Check whether the disk is slow or failing."
+              runbook_url: docs/how-to/operate/runbooks/disks.md#likewiseverificationoverdue
+      - eval_time: 25m
+        alertname: LikewiseVerificationOverdue
   - name: likewise_incomplete_recoveries rises and falls
     interval: 1m
     input_series:

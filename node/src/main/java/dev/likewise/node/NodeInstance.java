@@ -35,6 +35,7 @@ import dev.likewise.node.runtime.disk.DataHome;
 import dev.likewise.node.runtime.disk.DataWatch;
 import dev.likewise.node.runtime.disk.DiskException;
 import dev.likewise.node.runtime.disk.DroppedWrites;
+import dev.likewise.node.runtime.disk.FileVerifier;
 import dev.likewise.node.runtime.disk.SiblingIdempotencyRecords;
 import dev.likewise.node.runtime.disk.StoreBackups;
 import dev.likewise.node.runtime.disk.WriteRecovery;
@@ -52,6 +53,7 @@ import dev.likewise.node.runtime.peer.PeerSettings;
 import dev.likewise.node.runtime.peer.ShardInbox;
 import dev.likewise.node.runtime.peer.SiblingLinks;
 import dev.likewise.node.runtime.store.RocksNodeStore;
+import dev.likewise.node.runtime.store.StoreDamagedException;
 import dev.likewise.node.security.TlsKeyPair.CertificateValidity;
 import dev.likewise.node.security.WatchedFiles.FileIssue;
 import dev.likewise.node.work.Supervisor;
@@ -78,6 +80,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -102,6 +105,8 @@ final class NodeInstance implements AutoCloseable {
 
     private static final Optional<String> SHUTTING_DOWN = Optional.of("the node is shutting down");
 
+    private static final String DAMAGED = "the store is damaged: ";
+
     private final NodeConfig config;
     private final Optional<LocalRegions> regions;
     private final Supervisor supervisor = new Supervisor();
@@ -120,11 +125,15 @@ final class NodeInstance implements AutoCloseable {
     private final StoreBackups backups;
     private final Eraser eraser;
     private final DataWatch dataWatch;
+    private final FileVerifier verifier;
     private final HealthMonitor health;
 
     private final NodeMetrics metrics;
     private final NodeBackend backend;
     private final AtomicBoolean closing = new AtomicBoolean();
+    /** Completes with the first damage that is found in the store. */
+    private final CompletableFuture<String> damage = new CompletableFuture<>();
+
     private volatile boolean joining;
 
     private volatile boolean catchingUp = true;
@@ -153,9 +162,9 @@ final class NodeInstance implements AutoCloseable {
                 self,
                 clock,
                 Stepper.Factory.replicas(
-                        config.replica(), self, () -> joining ? home.files().startMode() : StartMode.INITIALIZED),
-                store.supervisedBy(supervisor),
-                () -> home.reopen().supervisedBy(supervisor),
+                        config.replica(), self, () -> joining ? home.startMode() : StartMode.INITIALIZED),
+                supervise(store),
+                this::reopen,
                 new Listener(),
                 supervisor);
         availability = engine.availability();
@@ -164,7 +173,7 @@ final class NodeInstance implements AutoCloseable {
                 home.files(),
                 config.settings().node().backupDir(),
                 engine::store,
-                () -> joining,
+                this::isIncomplete,
                 Clock.systemUTC(),
                 supervisor);
         dataWatch = new DataWatch(
@@ -173,10 +182,15 @@ final class NodeInstance implements AutoCloseable {
                 reason -> availability.refuse(Cause.DISK_GONE, reason),
                 supervisor);
 
-        StartMode startMode = home.files().startMode();
+        verifier = new FileVerifier(
+                () -> (RocksNodeStore) engine.store(),
+                config.settings().audit().intervalMillis(),
+                clock::ticks,
+                supervisor);
+        StartMode startMode = home.startMode();
         if (startMode != StartMode.INITIALIZED) {
             joining = true;
-            availability.refuse(Cause.JOINING, joiningReason(startMode));
+            availability.refuse(Cause.JOINING, home.isOnStandIn() ? "the store is damaged" : joiningReason(startMode));
         }
         LocalNode local = new LocalNode(self, engine::members, engine::views);
         links = new PeerLinks(
@@ -264,6 +278,32 @@ final class NodeInstance implements AutoCloseable {
                 Clock.systemUTC());
     }
 
+    private RocksNodeStore supervise(RocksNodeStore store) {
+        store.damage().thenAccept(damage::complete);
+        return store.supervisedBy(supervisor);
+    }
+
+    private RocksNodeStore reopen() {
+        try {
+            return supervise(home.reopen());
+        } catch (StoreDamagedException e) {
+            damage.complete(e.getMessage());
+            throw e;
+        }
+    }
+
+    /** Takes the node out of service until it is rebuilt (ADR 0056). Runs on the thread that has found the damage. */
+    private void onDamage(String found) {
+        LOG.error(
+                "The store is damaged; rejecting writes, and looking for an intact member to rebuild from: {}", found);
+        engine.halt(DAMAGED + found);
+        dataWatch.execute(() -> home.markDamaged(found));
+    }
+
+    private boolean isIncomplete() {
+        return joining || writeRecovery.isRestoring();
+    }
+
     private String healthSummary() {
         return health.report();
     }
@@ -293,7 +333,7 @@ final class NodeInstance implements AutoCloseable {
                 backups::newest,
                 () -> backups.failure().isPresent(),
                 supervisor,
-                () -> dataWatch.damagedFiles().size(),
+                verifier,
                 () -> writeRecovery.incomplete().size(),
                 () -> clock.now().wallMicros(),
                 Clock.systemUTC());
@@ -315,7 +355,7 @@ final class NodeInstance implements AutoCloseable {
                 eraser.scrubFailure(),
                 cell.mismatch(),
                 cell.lacksCellData(),
-                dataWatch.damagedFiles(),
+                home.files().damagedStores(),
                 writeRecovery.incomplete(),
                 view.standing());
     }
@@ -347,7 +387,14 @@ final class NodeInstance implements AutoCloseable {
     static NodeInstance start(
             NodeConfig config, Optional<LocalRegions> regions, BiConsumer<NodeInstance, Successor> onRetired) {
         requireKeys(config);
-        NodeInstance node = assemble(config, regions, onRetired);
+        try {
+            return start(assemble(config, regions, onRetired, Optional.empty()));
+        } catch (StoreDamagedException e) {
+            return start(assemble(config, regions, onRetired, Optional.of(e.getMessage())));
+        }
+    }
+
+    private static NodeInstance start(NodeInstance node) {
         try {
             node.startComponents();
             return node;
@@ -356,7 +403,7 @@ final class NodeInstance implements AutoCloseable {
             throw new StartException(e.getMessage(), e);
         } catch (RuntimeException e) {
             node.stopNow();
-            throw e;
+            throw node.damage.isDone() ? new StoreDamagedException(node.damage.join(), e) : e;
         }
     }
 
@@ -372,11 +419,14 @@ final class NodeInstance implements AutoCloseable {
     }
 
     private static NodeInstance assemble(
-            NodeConfig config, Optional<LocalRegions> regions, BiConsumer<NodeInstance, Successor> onRetired) {
+            NodeConfig config,
+            Optional<LocalRegions> regions,
+            BiConsumer<NodeInstance, Successor> onRetired,
+            Optional<String> unusable) {
         DataHome home = new DataHome(config);
         RocksNodeStore store;
         try {
-            store = home.open();
+            store = home.open(unusable);
         } catch (DiskException e) {
             throw new StartException(e.getMessage(), e);
         }
@@ -393,32 +443,36 @@ final class NodeInstance implements AutoCloseable {
         boolean needsInitialSync = joining;
         engine.start();
         cell.load();
+        var unused = damage.thenAccept(this::onDamage);
         http = backend.serve(config.api(), regions.map(LocalServers.class::cast), System::nanoTime);
-        if (joining) {
+        if (joining && !damage.isDone()) {
             LOG.info(
-                    home.files().startMode() == StartMode.BOOTSTRAP
+                    home.startMode() == StartMode.BOOTSTRAP
                             ? "bootstrapping: waiting for a peer with data, or until all peers are known to be empty;"
                                     + " dialling {}"
                             : "joining: waiting for a peer to provide a snapshot; dialling {}",
                     config.peers().isEmpty() ? "the known members" : String.join(", ", config.peers()));
         }
         gossipAddress = links.start();
+        unused = damage.thenAccept(found -> links.storeDamaged(DAMAGED + found));
         if (!joining) {
             links.announceSynced();
         }
 
         // Compare clocks before the first write, because bad timestamps distort conflict resolution for a long time.
-        if (!links.awaitClockCompared(CLOCK_COMPARISON_MILLIS) && !joining) {
+        if (!damage.isDone() && !links.awaitClockCompared(CLOCK_COMPARISON_MILLIS) && !joining) {
             LOG.warn("Accepting writes although not all peers have responded, so the clock is unverified");
         }
         engine.open();
-        siblings.catchUp(this::caughtUpWithSiblings, joining ? 0 : CATCH_UP_MILLIS);
-        auditor.start();
-
-        split.start();
-        dataWatch.start();
+        siblings.catchUp(this::caughtUpWithSiblings, joining || damage.isDone() ? 0 : CATCH_UP_MILLIS);
+        if (!damage.isDone()) {
+            auditor.start();
+            split.start();
+            dataWatch.start();
+            verifier.start();
+        }
         health.start(Addresses.advertised(adminAddress()));
-        if (!needsInitialSync) {
+        if (!needsInitialSync && !damage.isDone()) {
             writeRecovery.start();
         }
         LOG.info(
@@ -492,11 +546,14 @@ final class NodeInstance implements AutoCloseable {
                 new SplittableRandom(),
                 driver,
                 siblings.region());
-        if (home.files().startMode() == StartMode.BOOTSTRAP) {
+        if (home.startMode() == StartMode.BOOTSTRAP) {
             gossip.allowFounding(config.replica().relayGraceMillis());
         }
         if (retiringPreviousIncarnations) {
             gossip.retirePreviousIncarnations(this::previousIncarnationsRetired);
+        }
+        if (damage.isDone()) {
+            gossip.storeDamaged(clock.now(), DAMAGED + damage.join());
         }
         return gossip;
     }
@@ -610,6 +667,7 @@ final class NodeInstance implements AutoCloseable {
     void stopNow() {
         serving = false;
         dataWatch.close();
+        verifier.close();
         health.close();
         writeRecovery.close();
         backups.close();
@@ -653,7 +711,7 @@ final class NodeInstance implements AutoCloseable {
 
         @Override
         public boolean isIntactSince(long ticks) {
-            return true;
+            return !damage.isDone() && verifier.isIntactSince(ticks);
         }
 
         @Override
@@ -727,7 +785,7 @@ final class NodeInstance implements AutoCloseable {
 
         @Override
         public boolean isJoining() {
-            return joining || (catchingUp && engine.members().hasSiblingOf(engine.self()));
+            return isIncomplete() || (catchingUp && engine.members().hasSiblingOf(engine.self()));
         }
 
         @Override

@@ -24,7 +24,6 @@ import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.node.runtime.disk.QuarantinedStore;
-import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.Tampering;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.replication.store.UnreadableRowException;
@@ -35,7 +34,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -251,7 +249,8 @@ class DamagedRowsTest {
                 },
                 config -> config);
 
-        assertThat(awaitAlert(again, "LikewiseRecoveryIncomplete").detail()).contains("Skipped rows: 1");
+        assertThat(awaitAlert(again, "LikewiseRecoveryIncomplete").detail())
+                .contains("Skipped rows or damaged files: 1");
         TestCluster.awaitTotals(99, us, again);
         QuarantinedStore.remove(dir.resolve("eu"), old.incarnation());
         assertThat(MeasuredCluster.scrape(again).sum("likewise_incomplete_recoveries"))
@@ -268,27 +267,5 @@ class DamagedRowsTest {
         assertThat(awaitAlert(us, "LikewiseWorkerFailing").detail()).contains("no store in");
         assertThat(MeasuredCluster.scrape(us).sum("likewise_worker_failing", "worker", "recovery"))
                 .isOne();
-    }
-
-    @Test
-    void tableFilesThatAreDeletedUnderARunningNodeAreReported() throws Exception {
-        likes(cluster.bootstrap("us"), 0, 20);
-        cluster.stop("us");
-        // A compaction would replace a deleted file from its open descriptor, which repairs the damage.
-        try (RocksNodeStore store = RocksNodeStore.open(
-                dir.resolve("us"), cluster.config("us").settings().store())) {
-            store.rewriteFiles();
-        }
-        Node us = cluster.start(cluster.config("us"));
-        try (Stream<Path> files = Files.list(dir.resolve("us/db"))) {
-            for (Path table :
-                    files.filter(file -> file.toString().endsWith(".sst")).toList()) {
-                Files.deleteIfExists(table);
-            }
-        }
-
-        assertThat(awaitAlert(us, "LikewiseStoreFilesDamaged").detail()).contains(".sst is missing");
-        assertThat(MeasuredCluster.scrape(us).sum("likewise_damaged_store_files"))
-                .isPositive();
     }
 }

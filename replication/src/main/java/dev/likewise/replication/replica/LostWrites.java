@@ -110,6 +110,8 @@ public final class LostWrites {
     private Optional<RegisterKey> lastRegister = Optional.empty();
     private boolean registersRemain = true;
 
+    private final List<LostWrite> tombstones = new ArrayList<>();
+
     /**
      * @param old the shard in the quarantined store
      * @param fresh the same shard in the new store, which has merged its first snapshot
@@ -128,9 +130,7 @@ public final class LostWrites {
         long trimmed = first == 0 ? last : first - 1;
         if (received == 0 && trimmed > 0) {
             foreignOrigins.add(origin);
-            return;
-        }
-        if (trimmed > received) {
+        } else if (trimmed > received) {
             unverified.add(new UnverifiedRange(origin, received + 1, trimmed));
         }
         long after = Math.max(received, trimmed);
@@ -140,15 +140,20 @@ public final class LostWrites {
     }
 
     /**
-     * Reads the next lost writes, first from the registers and then from the deltas. Blocks on disk I/O.
+     * Reads the next lost writes, first from the registers and then from the deltas. Tombstones come last,
+     * because purging one would make all older writes inconclusive. Blocks on disk I/O.
      *
      * @return empty at the end; a batch before the end may be an empty list
      */
     public Optional<List<LostWrite>> next() {
-        if (registersRemain) {
-            return Optional.of(nextRegisters());
+        if (registersRemain || !logs.isEmpty()) {
+            List<LostWrite> found = registersRemain ? nextRegisters() : nextDeltas(logs.removeFirst());
+            found.stream().filter(write -> !write.present()).forEach(tombstones::add);
+            return Optional.of(found.stream().filter(LostWrite::present).toList());
         }
-        return Optional.ofNullable(logs.pollFirst()).map(this::nextDeltas);
+        List<LostWrite> rest = List.copyOf(tombstones);
+        tombstones.clear();
+        return rest.isEmpty() ? Optional.empty() : Optional.of(rest);
     }
 
     private List<LostWrite> nextRegisters() {
@@ -211,10 +216,23 @@ public final class LostWrites {
             lost.addAll(undecidedWrites(delta));
             after = delta.seq();
         }
-        if (after > log.after() && after < log.last()) {
+        if (after == log.after()) {
+            // A damaged store's log has gaps.
+            markUnverified(log.origin(), ++after);
+        }
+        if (after < log.last()) {
             logs.addFirst(new Log(log.origin(), after, log.last()));
         }
         return lost;
+    }
+
+    private void markUnverified(ReplicaId origin, long seq) {
+        int last = unverified.size() - 1;
+        boolean continues = last >= 0
+                && unverified.get(last).origin().equals(origin)
+                && unverified.get(last).last() == seq - 1;
+        long first = continues ? unverified.remove(last).first() : seq;
+        unverified.add(new UnverifiedRange(origin, first, seq));
     }
 
     /** Returns the writes of a delta that survive in the old store, except those that the registers have decided. */
@@ -225,13 +243,14 @@ public final class LostWrites {
                     .map(write -> new LostWrite(write.key(), write.register(), Finding.UNREPLICATED))
                     .toList();
         } catch (IllegalArgumentException unreadable) {
-            unverified.add(new UnverifiedRange(delta.origin(), delta.seq(), delta.seq()));
+            markUnverified(delta.origin(), delta.seq());
             return List.of();
         }
         List<RegisterKey> keys = writes.stream().map(LostWrite::key).toList();
         List<StoredRegister> surviving = old.registers(keys);
         List<StoredRegister> held = fresh.registers(keys);
         HybridTimestamp horizon = fresh.state().horizon();
+        HybridTimestamp oldHorizon = old.state().horizon();
         List<LostWrite> undecided = new ArrayList<>();
         for (int i = 0; i < writes.size(); i++) {
             LwwRegister register = writes.get(i).register();
@@ -239,7 +258,21 @@ public final class LostWrites {
             boolean overridden = !current.stamp().equals(register.stamp())
                     && !isRecoveredAs(register, current)
                     && current.winsOver(register);
-            if (surviving.get(i).register().stamp().equals(register.stamp())
+            LwwRegister kept = surviving.get(i).register();
+            if (!kept.stamp().equals(register.stamp())
+                    && register.winsOver(kept)
+                    && !isInconclusive(register, kept, oldHorizon)
+                    && !isOfOtherCell.test(keys.get(i))) {
+                // Neither replaced nor purged, so the register was lost to damage.
+                boolean wins = register.winsOver(current) && !isRecoveredAs(register, current);
+                if (wins) {
+                    undecided.add(
+                            isInconclusive(register, current, horizon)
+                                    ? writes.get(i)
+                                    : new LostWrite(keys.get(i), register, Finding.NEWER));
+                }
+            } else if (kept.stamp().equals(register.stamp())
+                    && !foreignOrigins.contains(delta.origin())
                     && (overridden || isOfOtherCell.test(keys.get(i)) || isInconclusive(register, current, horizon))) {
                 undecided.add(writes.get(i));
             } else if (surviving.get(i).isNone() && removes(writes.get(i), current)) {
@@ -258,10 +291,14 @@ public final class LostWrites {
                 && !write.key().subject().relation().isSafeToRevive();
     }
 
-    /** Returns the deltas that could not be read and whose origin has inconclusive writes. Call it at the end. */
-    public List<UnverifiedRange> unverified() {
+    /**
+     * Returns the deltas that could not be read and may hide a lost write. Call it at the end.
+     *
+     * @param hasAllRegisters false for a damaged store; otherwise only origins with inconclusive writes matter
+     */
+    public List<UnverifiedRange> unverified(boolean hasAllRegisters) {
         return unverified.stream()
-                .filter(range -> inconclusiveOrigins.contains(range.origin()))
+                .filter(range -> !hasAllRegisters || inconclusiveOrigins.contains(range.origin()))
                 .toList();
     }
 }

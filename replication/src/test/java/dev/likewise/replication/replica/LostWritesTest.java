@@ -137,7 +137,7 @@ class LostWritesTest {
         LostWrites lost = lost();
 
         assertThat(findings(lost)).containsExactly("v INCONCLUSIVE", "w INCONCLUSIVE", "x NEWER", "w UNREPLICATED");
-        assertThat(lost.unverified()).isEmpty();
+        assertThat(lost.unverified(true)).isEmpty();
     }
 
     @Test
@@ -160,12 +160,12 @@ class LostWritesTest {
         old.draft().trim(old.id, 2).commit();
         LostWrites conclusive = lost();
         assertThat(findings(conclusive)).hasSize(2);
-        assertThat(conclusive.unverified()).isEmpty();
+        assertThat(conclusive.unverified(true)).isEmpty();
 
         purge();
         LostWrites lost = lost();
         assertThat(findings(lost)).containsExactly("v INCONCLUSIVE", "w INCONCLUSIVE", "w UNREPLICATED");
-        assertThat(lost.unverified()).containsExactly(new LostWrites.UnverifiedRange(old.id, 2, 2));
+        assertThat(lost.unverified(true)).containsExactly(new LostWrites.UnverifiedRange(old.id, 2, 2));
     }
 
     @Test

@@ -271,13 +271,27 @@ public enum Alert {
             DAMAGED,
             "Exports, lists and counts of this node may lack these rows.",
             "Run an audit to find the rows, and check the disk."),
-    STORE_FILES_DAMAGED(
+    STORE_DAMAGED(
             CRITICAL,
             ZERO,
-            "{} has missing or truncated store files (files: {})",
+            "{} has a damaged store",
             DAMAGED,
-            "The node may still serve requests, but its next start will fail or lose data.",
-            "Do not restart the node until its peers have all its writes or you have an export. Then rebuild it."),
+            "The node rejects writes, and keeps its files.",
+            "It rebuilds itself once it reaches an intact member. Otherwise follow the runbook."),
+    STORE_REBUILT(
+            WARNING,
+            ZERO,
+            "{} has replaced a damaged store",
+            SAFE,
+            "The damaged files are in quarantine, and the disk may fail again.",
+            "Check the disk, then remove the quarantined store."),
+    VERIFICATION_OVERDUE(
+            WARNING,
+            ofMinutes(15),
+            "{} has not verified its files for {}",
+            SAFE,
+            "Damage to them may go unnoticed.",
+            "Check whether the disk is slow or failing."),
     RECOVERY_INCOMPLETE(
             WARNING,
             ofMinutes(5),
@@ -298,6 +312,7 @@ public enum Alert {
     enum Threshold {
         SINGLE_DISK_SHARE(0.01, DURABILITY_DEGRADED),
         FAILED_FORWARD_SHARE(0.01, FORWARDS_FAILING),
+        VERIFICATION_AGE_INTERVALS(3, VERIFICATION_OVERDUE),
         STALENESS_SECONDS(10, VIEW_STALE),
         /** The busiest shard's tap rate, as a multiple of the median. */
         SHARD_IMBALANCE_FACTOR(3, SHARD_IMBALANCE),
@@ -470,6 +485,7 @@ public enum Alert {
                 "Fix the cause that the node reports. It then resumes automatically.";
             case JOINING ->
                 "Waiting helps only while it has a link to a node that is ready. Otherwise follow the runbook.";
+            case RESTORING -> "It becomes ready once all readable writes are recovered.";
             case STOPPING -> "Start it again once it has stopped.";
             case BROKEN -> WORKER_STOPPED.advice;
             default -> NOT_WRITABLE.advice;

@@ -67,7 +67,7 @@ public final class HealthMonitor implements AutoCloseable {
      * @param rateLimitHint present if many users share the rate limit of one address
      * @param backupFailure why the last backup failed
      * @param scrubFailure why the last scrub failed
-     * @param damagedFiles one message for each missing or truncated store file
+     * @param damagedStores the names of the quarantined stores that were damaged
      * @param cellMismatch why a gateway cannot use the node
      * @param lacksCellData whether it stands in for a cell whose current data it does not have
      * @param incompleteRecoveries the recoveries from quarantined stores that are failing or have skipped writes
@@ -87,7 +87,7 @@ public final class HealthMonitor implements AutoCloseable {
             Optional<String> scrubFailure,
             Optional<String> cellMismatch,
             boolean lacksCellData,
-            List<String> damagedFiles,
+            List<String> damagedStores,
             List<IncompleteRecovery> incompleteRecoveries,
             Standing standing) {
         List<String> linked() {

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -38,7 +37,6 @@ import java.util.stream.Stream;
  * rates over one minute, because an operator who is already watching wants to see quickly whether a repair has helped.
  */
 final class LocalChecks {
-    private static final int FILES_SHOWN = 5;
 
     /**
      * The result of one evaluation.
@@ -124,6 +122,10 @@ final class LocalChecks {
     }
 
     private void reportNotWritable(Cause cause, String reason) {
+        if (cause == Cause.DAMAGED) {
+            add(Alert.STORE_DAMAGED, reason, List.of(diskErrorStep()), node);
+            return;
+        }
         if (cause == Cause.DISK_GONE) {
             Step await = machine.likewise("wait until no peer is behind:", "cluster peers");
             issues.add(Alert.dataDirectoryGone(node, reason, List.of(await)));
@@ -131,9 +133,8 @@ final class LocalChecks {
         }
         Step step = switch (cause) {
             case DISK_FULL -> diskSpaceStep();
-            case STORE_FAILED ->
-                machine.shell(
-                        "check whether the disk is read-only or broken:", "findmnt -T " + data + "; sudo dmesg | tail");
+            case STORE_FAILED -> diskErrorStep();
+            case RESTORING -> machine.shell("check the recovery:", Formats.program() + " salvage --data " + data);
             case CLOCK_WRONG -> clockStep();
             case MISSED_CUTOVER -> machine.likewise("check which cells have its users:", "cells list");
             default -> machine.likewise("check which peers it is waiting for:", "cluster peers");
@@ -150,6 +151,11 @@ final class LocalChecks {
 
     private Step diskSpaceStep() {
         return machine.shell("check what is using the space:", "df -h " + data + " && du -sh " + data + "/*");
+    }
+
+    private Step diskErrorStep() {
+        return machine.shell(
+                "check whether the disk is read-only or broken:", "findmnt -T " + data + "; sudo dmesg | tail");
     }
 
     private Step clockStep() {
@@ -238,11 +244,17 @@ final class LocalChecks {
                     node,
                     total);
         }
-        List<String> files = facts.damagedFiles();
-        if (!files.isEmpty()) {
-            String detail = files.stream().limit(FILES_SHOWN).collect(Collectors.joining("; "));
-            Step peers = machine.likewise("wait until no peer is behind:", "cluster peers");
-            add(Alert.STORE_FILES_DAMAGED, detail, List.of(peers), node, files.size());
+        for (String name : facts.damagedStores()) {
+            Step remove = machine.shell(
+                    "once its writes are recovered, remove it:",
+                    Formats.program() + " salvage --data " + data + " --remove " + name);
+            add(Alert.STORE_REBUILT, "The quarantined store is " + name + ".", List.of(diskErrorStep(), remove), node);
+        }
+        double interval =
+                samples.value("likewise_verification_interval_seconds").orElse(0);
+        double age = samples.value("likewise_verification_age_seconds").orElse(0);
+        if (interval > 0 && age > Threshold.VERIFICATION_AGE_INTERVALS.value() * interval) {
+            add(Alert.VERIFICATION_OVERDUE, "", List.of(diskErrorStep()), node, duration(age));
         }
         facts.incompleteRecoveries().forEach(this::reportRecovery);
     }

@@ -2,6 +2,8 @@ package dev.likewise.node.ops.metrics;
 
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.ops.metrics.NodeMetrics.MetricSources;
+import dev.likewise.node.runtime.disk.DataFiles;
+import dev.likewise.node.runtime.engine.Availability.Cause;
 import dev.likewise.node.runtime.store.RocksNodeStore.StoreLoad;
 import dev.likewise.node.security.TlsKeyPair.CertificateValidity;
 import dev.likewise.node.telemetry.MetricWriter;
@@ -75,8 +77,18 @@ final class MaintenanceMetrics {
                 .is(sources.supervisor().unreadableRows().counts().values().stream()
                         .mapToInt(Integer::intValue)
                         .sum());
-        out.gauge("likewise_damaged_store_files", "Store files that are missing or truncated.")
-                .is(sources.damagedFiles().getAsInt());
+        out.gauge("likewise_store_damaged", "1 if a file of the store is missing or corrupt, otherwise 0.")
+                .is(sources.engine().availability().has(Cause.DAMAGED) ? 1 : 0);
+        out.gauge("likewise_quarantined_damaged_stores", "Damaged stores that were replaced and are not removed yet.")
+                .is(new DataFiles(sources.dir()).damagedStores().size());
+        out.gauge(
+                        "likewise_verification_age_seconds",
+                        "Time since all table files last matched their checksums, or since startup.")
+                .is(sources.verifier().age().toSeconds());
+        out.gauge(
+                        "likewise_verification_interval_seconds",
+                        "The longest normal time between two verifications at the store's size; 0 if disabled.")
+                .is(sources.verifier().expectedInterval().toSeconds());
         out.gauge(
                         "likewise_incomplete_recoveries",
                         "Quarantined stores whose recovery is failing or has skipped writes.")

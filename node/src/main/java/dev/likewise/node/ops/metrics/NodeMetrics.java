@@ -6,6 +6,7 @@ import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Splits;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.ops.health.MetricSamples.MetricSample;
+import dev.likewise.node.runtime.disk.FileVerifier;
 import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.engine.EngineCounters.StepObserver;
 import dev.likewise.node.runtime.peer.SiblingLinks;
@@ -122,7 +123,7 @@ public final class NodeMetrics extends ProcessMetrics {
      * @param unusableFiles the number of changed sets of key or certificate files that cannot be loaded
      * @param lastBackupAt the time of the latest backup; empty before the first
      * @param backupFailed whether the last backup failed
-     * @param damagedFiles the number of missing or truncated store files
+     * @param verifier reads the store's files
      * @param incompleteRecoveries the number of quarantined stores that are not fully recovered
      * @param wallMicros the wall clock that timestamps are based on
      * @param clock the clock for everything else
@@ -147,7 +148,7 @@ public final class NodeMetrics extends ProcessMetrics {
             Supplier<Optional<Instant>> lastBackupAt,
             BooleanSupplier backupFailed,
             Supervisor supervisor,
-            IntSupplier damagedFiles,
+            FileVerifier verifier,
             IntSupplier incompleteRecoveries,
             LongSupplier wallMicros,
             Clock clock) {}

@@ -18,6 +18,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The marker files next to the store in a data directory. Each write is atomic and durable. All methods block on disk
@@ -30,6 +31,8 @@ import java.util.Optional;
  *       incarnations
  *   <li>{@code idempotency-from}: see {@link SiblingIdempotencyRecords}
  *   <li>{@code rebootstrapping}: see {@link Rebootstrap}
+ *   <li>{@code damaged}: describes the damage to the store, and moves into quarantine with it
+ *   <li>{@code stand-in}: an empty store on which the node runs while its own cannot be opened
  *   <li>{@code unsent}: the quarantined stores whose writes are still to be recovered, see {@link WriteRecovery}
  *   <li>{@code quarantined/INCARNATION}: a quarantined store, with the reason and the recovery report; a second store
  *       of the same replica is {@code INCARNATION-2}
@@ -42,6 +45,7 @@ import java.util.Optional;
  */
 public final class DataFiles {
     static final String UNSENT = "unsent";
+    static final String DAMAGED = "damaged";
     static final String VISITOR_KEY = VisitorSettings.OWN_KEY;
     private static final String JOINING = "joining";
     private static final String BOOTSTRAP_MARKER = "This node bootstraps the cluster, unless a peer already has data.";
@@ -82,6 +86,15 @@ public final class DataFiles {
             name = incarnation + "-" + i;
         }
         return name;
+    }
+
+    /** Returns the names of the quarantined stores that were damaged. */
+    public List<String> damagedStores() {
+        return Stream.ofNullable(quarantineRoot().toFile().list())
+                .flatMap(Stream::of)
+                .filter(name -> Files.exists(quarantineDir(name).resolve(DAMAGED)))
+                .sorted()
+                .toList();
     }
 
     Path unfinishedBackup() {

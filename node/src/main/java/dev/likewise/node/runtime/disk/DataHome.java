@@ -6,8 +6,10 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.runtime.store.DiskFaults;
 import dev.likewise.node.runtime.store.RocksNodeStore;
+import dev.likewise.node.runtime.store.StoreDamagedException;
 import dev.likewise.node.runtime.store.StoreIdentity;
 import dev.likewise.node.runtime.store.StoreRefusedException;
 import dev.likewise.node.security.PrivateFiles;
@@ -17,9 +19,13 @@ import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A running node's data directory. Opens the store, creates it if the directory is empty, and checks that it belongs to
@@ -28,8 +34,13 @@ import java.util.stream.Stream;
  * <p>An empty node keeps the file {@code joining} until its initial sync is complete, so that it resumes joining after
  * a restart. A bootstrap node keeps the file until it has contacted a peer, because it may be a node that lost its disk
  * and was restarted with its original command line.
+ *
+ * <p>If the store is too damaged to open, the node runs on an empty <i>stand-in</i> with the same identity and members,
+ * so that it can report the damage and find a member to rebuild from (ADR 0056).
  */
 public final class DataHome {
+    private static final Logger LOG = LoggerFactory.getLogger(DataHome.class);
+
     /** Left by an unfinished start, or created by the file system. */
     private static final Set<String> STARTUP_LEFTOVERS = Set.of(
             "joining", "joining.new", "previous-incarnations", "previous-incarnations.new", "db.new", "lost+found");
@@ -39,6 +50,7 @@ public final class DataHome {
     private final DataFiles files;
     private final Rebootstrap rebootstrap;
     private final DiskFaults faults = new DiskFaults();
+    private volatile boolean onStandIn;
 
     public DataHome(NodeConfig config) {
         this.config = config;
@@ -54,6 +66,11 @@ public final class DataHome {
      *     configured
      */
     public RocksNodeStore open() {
+        return open(Optional.empty());
+    }
+
+    /** @param unusable the damage that has made an earlier start fail, so that the node needs a stand-in */
+    public RocksNodeStore open(Optional<String> unusable) {
         if (files.isRestoring()) {
             throw DiskException.refused(
                     "data: '" + config.data()
@@ -70,8 +87,7 @@ public final class DataHome {
                 // Without a store, a directory with this name was not created by this node.
                 files.removeUnfinishedBackup();
             }
-            rebootstrap.finish();
-            RocksNodeStore store = RocksNodeStore.exists(config.data()) ? reopen() : create();
+            RocksNodeStore store = unusable.isPresent() ? openStandIn(unusable.get()) : openOrStandIn();
             try {
                 requireOwn(store.identity().replica());
                 foundClusterIfAlone(store);
@@ -95,6 +111,93 @@ public final class DataHome {
         }
     }
 
+    private RocksNodeStore openOrStandIn() throws IOException {
+        if (RocksNodeStore.exists(standIn())) {
+            requireUnused();
+            Trees.remove(standIn());
+        }
+        if (Rebootstrap.inProgress(files).isPresent()) {
+            requireUnused();
+        }
+        try {
+            rebootstrap.finish();
+            if (!RocksNodeStore.exists(config.data())) {
+                return create();
+            }
+            Optional<String> damage = remainingDamage();
+            if (damage.isEmpty()) {
+                return reopen();
+            }
+            DataDirectory.requireCluster(
+                    config.data(), DataDirectory.identity(config.data()), config.cluster(), config.placement());
+            return RocksNodeStore.openDamaged(config.data(), options, damage.get());
+        } catch (StoreDamagedException e) {
+            return openStandIn(e.getMessage());
+        }
+    }
+
+    /** Reads the files again that were found damaged earlier, because an operator may have repaired the disk. */
+    private Optional<String> remainingDamage() {
+        Optional<String> known = files.read(DataFiles.DAMAGED).map(lines -> String.join(" ", lines));
+        if (known.isEmpty()) {
+            return known;
+        }
+        List<String> damage = RocksNodeStore.verify(
+                config.data(), table -> known.get().contains(table.getFileName().toString()));
+        if (damage.isEmpty()) {
+            LOG.warn("The damage that was found earlier is gone: {}", known.get());
+            files.delete(DataFiles.DAMAGED);
+        }
+        return damage.stream().reduce((first, second) -> first + "; " + second);
+    }
+
+    private Path standIn() {
+        return config.data().resolve("stand-in");
+    }
+
+    private RocksNodeStore openStandIn(String damage) throws IOException {
+        // The files of a running node change, which can look like damage.
+        requireUnused();
+        StoreIdentity identity;
+        try {
+            identity = DataDirectory.identity(config.data());
+        } catch (StoreDamagedException e) {
+            throw DiskException.failed(
+                    "data: '" + config.data() + "' is damaged, including both copies of its identity (" + damage
+                            + "): move it aside, then start the node with a running --peer or restore a backup",
+                    e);
+        }
+        DataDirectory.requireCluster(config.data(), identity, config.cluster(), config.placement());
+        RocksNodeStore.create(standIn(), identity, DataDirectory.members(config.data()), options)
+                .close();
+        onStandIn = true;
+        return RocksNodeStore.openDamaged(standIn(), options, damage);
+    }
+
+    private void requireUnused() throws IOException {
+        for (Path dir : List.of(config.data(), standIn())) {
+            if (DataInspection.holder(dir.resolve("db").resolve("LOCK")).isPresent()) {
+                throw DiskException.refused("data: " + dir.resolve("db")
+                        + " is in use by another process: stop it, or use another data directory");
+            }
+        }
+    }
+
+    /** Whether {@link #open} has returned a stand-in. */
+    public boolean isOnStandIn() {
+        return onStandIn;
+    }
+
+    /** Returns how an empty shard is to be interpreted. */
+    public StartMode startMode() {
+        return onStandIn ? StartMode.JOINING : files.startMode();
+    }
+
+    /** Durably records damage to the store, so that a restart does not hide it. Throws {@link UncheckedIOException}. */
+    public void markDamaged(String damage) {
+        files.write(DataFiles.DAMAGED, List.of(damage));
+    }
+
     /** A bootstrap node that has never had any peers has nobody to wait for. */
     private void foundClusterIfAlone(RocksNodeStore store) {
         ReplicaId self = store.identity().replica();
@@ -103,7 +206,7 @@ public final class DataHome {
         // A node that has begun to join a cluster must never start empty under that cluster's identity.
         MemberTable founded = store.members().with(self, ClusterMember.UNKNOWN).with(ClusterId.foundedBy(self));
         boolean isFree = !store.members().cluster().conflictsWith(ClusterId.foundedBy(self));
-        if (alone && isFree && files.startMode() == StartMode.BOOTSTRAP) {
+        if (alone && isFree && startMode() == StartMode.BOOTSTRAP) {
             store.saveMembers(founded);
             files.markJoined();
         }
@@ -178,8 +281,12 @@ public final class DataHome {
         return files;
     }
 
-    /** Opens a quarantined store. */
-    RocksNodeStore openQuarantined(String name) {
-        return RocksNodeStore.open(files.quarantineDir(name), config.cluster(), config.placement(), options);
+    StoreSettings options() {
+        return options;
+    }
+
+    /** Opens a quarantined store, or what was salvaged from it. */
+    RocksNodeStore openQuarantined(Path dir) {
+        return RocksNodeStore.open(dir, config.cluster(), config.placement(), options);
     }
 }

@@ -4,14 +4,12 @@ import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -22,21 +20,22 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks that the data directory and the files of the store were not deleted, replaced or truncated. A process can keep
  * reading and writing deleted files, so the store does not notice until its next start, when the data is lost.
+ * It also checkpoints on a timer, so that few writes depend on the write-ahead log alone.
  */
 public final class DataWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataWatch.class);
     private static final Duration DIRECTORY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration FILES_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration CHECKPOINT_INTERVAL = Duration.ofMinutes(1);
 
     private final Map<Path, Object> identities = new LinkedHashMap<>();
     private final Consumer<String> onLost;
     private final Supplier<RocksNodeStore> store;
     private final Worker worker;
-    private volatile List<String> damagedFiles = List.of();
+    private final Path data;
 
     /**
-     * Records the identities of the files; {@link #start} begins the checks.
-     *
      * @param data the data directory, with an open store
      * @param store supplies the current store
      * @param gone receives a message, once, when the directory has been deleted or replaced
@@ -45,40 +44,40 @@ public final class DataWatch implements AutoCloseable {
         this.store = store;
         this.worker = supervisor.worker("data-watch");
         this.onLost = gone;
+        this.data = data;
+    }
+
+    /** Records the identities of the files, and begins the checks. */
+    public void start() throws IOException {
         // RocksDB creates LOCK once; its other files come and go.
         for (Path path :
                 new Path[] {data, data.resolve("db"), data.resolve("db").resolve("LOCK")}) {
+            identities.put(path, identity(path));
+        }
+        repeat(DIRECTORY_INTERVAL, () -> store.get().files().persistSyncMark());
+        repeat(FILES_INTERVAL, () -> store.get().files().checkSizes());
+        repeat(CHECKPOINT_INTERVAL, () -> store.get().flush());
+    }
+
+    /** Runs a job that writes to the directory, and that {@link #close} waits for. */
+    public void execute(Worker.Job job) {
+        worker.execute(job);
+    }
+
+    private void repeat(Duration interval, Worker.Job job) {
+        worker.repeat(interval, () -> {
             try {
-                identities.put(path, identity(path));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+                if (checkDirectory()) {
+                    job.run();
+                }
+            } catch (IllegalStateException closed) {
+                LOG.debug("The store is being reopened, which checks its files too", closed);
             }
-        }
+        });
     }
 
-    public void start() {
-        worker.repeat(DIRECTORY_INTERVAL, this::checkDirectory);
-        worker.repeat(Duration.ZERO, FILES_INTERVAL, this::checkFiles);
-    }
-
-    /** Returns one message for each store file that was missing or truncated at the last check. Thread-safe. */
-    public List<String> damagedFiles() {
-        return damagedFiles;
-    }
-
-    private void checkFiles() throws IOException {
-        try {
-            List<String> found = store.get().damagedFiles();
-            found.stream()
-                    .filter(file -> !damagedFiles.contains(file))
-                    .forEach(file -> LOG.error("The store is damaged, do not restart this node: {}", file));
-            damagedFiles = found;
-        } catch (IllegalStateException closed) {
-            LOG.debug("The store is being reopened, which checks its files too", closed);
-        }
-    }
-
-    private void checkDirectory() {
+    /** Returns whether the directory is still in place. */
+    private boolean checkDirectory() {
         for (Map.Entry<Path, Object> known : identities.entrySet()) {
             if (isReplaced(known.getKey(), known.getValue())) {
                 worker.cancel();
@@ -86,9 +85,10 @@ public final class DataWatch implements AutoCloseable {
                         + " was deleted or replaced while the node was running: its writes will be lost when it stops";
                 LOG.error("Rejecting writes: {}", what);
                 onLost.accept(what);
-                return;
+                return false;
             }
         }
+        return true;
     }
 
     /**
@@ -111,6 +111,6 @@ public final class DataWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        worker.cancel();
+        worker.shutdownAndAwait(STOP_TIMEOUT);
     }
 }

@@ -5,6 +5,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.engine.SystemClock;
+import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.StoreIdentity;
 import dev.likewise.node.security.PrivateFiles;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Replaces a replica whose disk can no longer be trusted: the node continues as a new replica, and the old one is
  * retired. The old store is quarantined and the node joins with an empty one; {@link WriteRecovery} later recovers the
- * writes that exist only in the old store. If the store is the last copy, the new replica keeps it.
+ * writes that exist only in the old store. If the store is the last copy, the new replica keeps it. If it is the
+ * last copy but damaged, an operator can let the node found a new cluster with the writes that are recovered from it.
  *
  * <p>The file {@code rebootstrapping} holds the old replica, its {@link Successor} and the name of the quarantined
  * store. It is written before the first step and deleted after the last. Every step is idempotent, so a crash in between
@@ -37,7 +39,6 @@ final class Rebootstrap {
     /** The file next to a quarantined store that holds the replica and the reason. */
     static final String WHY = "why";
 
-    private static final String KEEP = "keep";
     private static final int NAME_LINE = 4;
     private static final int TIME_DIGITS = 10;
     private static final int RADIX = 36;
@@ -58,8 +59,12 @@ final class Rebootstrap {
                 List.of(
                         old.toString(),
                         successor.reason(),
-                        successor.mode() == Successor.Mode.KEEP ? KEEP : "join",
+                        successor.mode().name(),
                         Base64.getEncoder().encodeToString(Canonical.MEMBER_TABLE.encode(successor.members()))));
+    }
+
+    private static Successor.Mode modeOf(List<String> intent) {
+        return Successor.Mode.valueOf(intent.get(2));
     }
 
     private static MemberTable membersOf(List<String> intent) {
@@ -111,20 +116,24 @@ final class Rebootstrap {
                 retire(old, intent.get());
             }
             if (!RocksNodeStore.exists(files.dir())) {
-                createEmptyStore(old, inProgress(files).orElseThrow(), membersOf(intent.get()));
+                createEmptyStore(old, inProgress(files).orElseThrow(), intent.get());
             }
             files.delete(FILE);
         }
     }
 
     private void retire(ReplicaId old, List<String> intent) {
-        boolean quarantined = !intent.get(2).equals(KEEP);
+        // If the store has another owner, an earlier attempt did everything except deleting the file.
+        if (modeOf(intent) == Successor.Mode.KEEP) {
+            keep(old, intent);
+        } else if (DataDirectory.identity(files.dir()).replica().equals(old)) {
+            quarantine(old, intent);
+        }
+    }
+
+    private void keep(ReplicaId old, List<String> intent) {
         try (RocksNodeStore store = RocksNodeStore.open(files.dir(), options)) {
-            if (!store.identity().replica().equals(old)) {
-                // An earlier attempt did everything except deleting the file.
-                return;
-            }
-            if (!quarantined) {
+            if (store.identity().replica().equals(old)) {
                 ReplicaId next = successor(old);
                 store.reassignTo(next, membersOf(intent));
                 LOG.warn(
@@ -132,9 +141,6 @@ final class Rebootstrap {
                         old,
                         next);
             }
-        }
-        if (quarantined) {
-            quarantine(old, intent);
         }
     }
 
@@ -148,6 +154,8 @@ final class Rebootstrap {
         try {
             PrivateFiles.createDirectories(quarantined);
             new DataFiles(quarantined).write(WHY, intent.subList(0, 2));
+            files.read(DataFiles.DAMAGED)
+                    .ifPresent(damage -> new DataFiles(quarantined).write(DataFiles.DAMAGED, damage));
             Files.move(files.dir().resolve("db"), quarantined.resolve("db"), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -156,16 +164,22 @@ final class Rebootstrap {
         files.sync();
     }
 
-    private void createEmptyStore(ReplicaId old, String quarantined, MemberTable members) {
-        StoreIdentity identity;
-        try (RocksNodeStore store = RocksNodeStore.open(files.quarantineDir(quarantined), options)) {
-            identity = store.identity();
-            if (!store.members().cluster().equals(members.cluster())) {
+    private void createEmptyStore(ReplicaId old, String quarantined, List<String> intent) {
+        StoreIdentity identity = DataDirectory.identity(files.quarantineDir(quarantined));
+        ReplicaId next = successor(old);
+        MemberTable members = membersOf(intent);
+        if (modeOf(intent) == Successor.Mode.FOUND) {
+            members = members.foundedBy(next);
+            files.markJoined();
+        } else {
+            if (!DataDirectory.members(files.quarantineDir(quarantined))
+                    .cluster()
+                    .equals(members.cluster())) {
                 files.markStartedEmpty();
             }
+            files.markJoining();
         }
-        ReplicaId next = successor(old);
-        files.markJoining();
+        files.delete(DataFiles.DAMAGED);
         files.markUnrecovered(quarantined);
         StoreIdentity renewed = new StoreIdentity(identity.cluster(), identity.placement(), next);
         RocksNodeStore.create(files.dir(), renewed, members, options).close();

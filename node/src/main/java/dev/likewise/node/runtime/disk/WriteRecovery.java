@@ -1,10 +1,14 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Writes.SubmitResult;
 import dev.likewise.node.json.JsonException;
+import dev.likewise.node.runtime.engine.Availability.Cause;
 import dev.likewise.node.runtime.engine.Engine;
+import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.runtime.store.RocksNodeStore;
+import dev.likewise.node.runtime.store.Salvage;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.replica.LostWrites;
@@ -38,7 +42,8 @@ import org.slf4j.LoggerFactory;
  * the outcome of each write. An interrupted recovery restarts from the beginning, which is safe because resubmitting a
  * write is idempotent.
  *
- * <p>A write that might revive a removed one is withheld, and only an operator can import it (ADR 0046).
+ * <p>A write that might revive a removed one is withheld, and only an operator can import it (ADR 0046). Of a damaged
+ * store, the recovery reads a temporary {@link Salvage} copy.
  */
 public final class WriteRecovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WriteRecovery.class);
@@ -49,6 +54,7 @@ public final class WriteRecovery implements AutoCloseable {
     private final Engine engine;
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final Worker worker;
+    private volatile boolean restoring;
     private final Function<NodeStore, Screen> screens;
     private final BiFunction<NodeStore, LostWrites.LostWrite, Optional<String>> importLines;
 
@@ -89,6 +95,15 @@ public final class WriteRecovery implements AutoCloseable {
         this.worker = supervisor.worker("recovery");
         this.home = home;
         this.engine = engine;
+        restoring = isPending() && engine.members().cluster().equals(ClusterId.foundedBy(engine.self()));
+        if (restoring) {
+            engine.availability().refuse(Cause.RESTORING, "restoring the readable data of a damaged store");
+        }
+    }
+
+    /** Whether the node has accepted a loss and has nothing but the recovered writes, so that it must not serve yet. */
+    public boolean isRestoring() {
+        return restoring;
     }
 
     /** Starts the recovery, and reads the reports of earlier ones. Call it again after adding a report. */
@@ -128,6 +143,8 @@ public final class WriteRecovery implements AutoCloseable {
             }
             incomplete.remove(name);
         }
+        restoring = false;
+        engine.availability().allow(Cause.RESTORING);
         if (Files.isDirectory(home.files().quarantineRoot())) {
             for (String name : Trees.unknownEntries(home.files().quarantineRoot(), Set.of())) {
                 WriteRecoveryReport.totals(home.files().quarantineDir(name))
@@ -142,11 +159,11 @@ public final class WriteRecovery implements AutoCloseable {
         List<String> sentences = new ArrayList<>();
         if (report.unreplicated() > 0) {
             sentences.add(
-                    "Writes that may exist only here, and are too old to recover safely or belong to another cell:  "
+                    "Writes that may exist only here, and are too old to recover safely or belong to another cell: "
                             + report.unreplicated() + ". To accept them, import " + report.unreplicatedFile() + ".");
         }
         if (report.skipped() + report.unverifiedDeltas() > 0) {
-            sentences.add("Skipped rows: " + report.skipped() + ", deltas that could not be compared: "
+            sentences.add("Skipped rows or damaged files: " + report.skipped() + ", deltas that could not be compared: "
                     + report.unverifiedDeltas() + ". See " + report.file() + ".");
         }
         return sentences.isEmpty()
@@ -157,9 +174,33 @@ public final class WriteRecovery implements AutoCloseable {
     }
 
     private void recover(String name) throws InterruptedException, IOException {
-        try (RocksNodeStore old = home.openQuarantined(name);
-                WriteRecoveryReport report = WriteRecoveryReport.open(
-                        home.files().quarantineDir(name), old.identity().replica(), engine.self())) {
+        Path dir = home.files().quarantineDir(name);
+        Path salvaged = dir.resolve("salvaged");
+        Trees.remove(salvaged);
+        List<String> damage = new DataFiles(dir).read(DataFiles.DAMAGED).orElseGet(() -> RocksNodeStore.verify(dir));
+        if (damage.isEmpty()) {
+            recover(dir, dir, List.of());
+        } else {
+            try {
+                List<String> lostRecords = Salvage.copy(dir, salvaged, home.options(), () -> stopping.getCount() == 0);
+                // The store's own cluster has all that was in its tables, or else the delta log shows what is missing.
+                boolean isOfThisCluster = DataDirectory.members(salvaged)
+                        .cluster()
+                        .equals(engine.members().cluster());
+                recover(dir, salvaged, isOfThisCluster ? lostRecords : damage);
+            } finally {
+                Trees.remove(salvaged);
+            }
+        }
+        home.files().markRecovered(name);
+    }
+
+    /** @param losses the damage that may have destroyed the only copy of a write */
+    private void recover(Path dir, Path readable, List<String> losses) throws InterruptedException, IOException {
+        try (RocksNodeStore old = home.openQuarantined(readable);
+                WriteRecoveryReport report =
+                        WriteRecoveryReport.open(dir, old.identity().replica(), engine.self())) {
+            losses.forEach(loss -> report.unreadable(new UnreadableRow(0, Optional.empty(), Optional.empty(), loss)));
             Batch first = new Batch(report);
             for (LostWrites.LostWrite write : screens.apply(old).firstWrites(engine.store())) {
                 requireStored(first.resubmit(write, Optional.empty()));
@@ -171,10 +212,9 @@ public final class WriteRecovery implements AutoCloseable {
                         engine.store().shard(shard),
                         key -> !engine.members().cell().held().contains(key));
                 requireStored(resubmitAll(unsent, old, report));
-                report.unverified(shard, unsent.unverified());
+                report.unverified(shard, unsent.unverified(readable.equals(dir)));
             }
-            LOG.warn("recovered writes from {}: {}", home.files().quarantineDir(name), report.finish());
-            home.files().markRecovered(name);
+            LOG.warn("recovered writes from {}: {}", dir, report.finish());
         }
     }
 

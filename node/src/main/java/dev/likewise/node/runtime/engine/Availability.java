@@ -11,6 +11,7 @@ public final class Availability {
     /** A reason to reject writes. If several apply, clients see the one that is declared first. */
     public enum Cause {
         STOPPING,
+        DAMAGED,
         REBOOTSTRAPPING,
         BROKEN,
         DISK_GONE,
@@ -19,14 +20,14 @@ public final class Availability {
         CLOCK_WRONG,
         STARTING,
         JOINING,
-
+        RESTORING,
         MISSED_CUTOVER,
         CATCHING_UP
     }
 
     /** The causes that also reject reads. */
-    private static final Set<Cause> FOR_READS =
-            EnumSet.of(Cause.STOPPING, Cause.STARTING, Cause.JOINING, Cause.MISSED_CUTOVER, Cause.CATCHING_UP);
+    private static final Set<Cause> FOR_READS = EnumSet.of(
+            Cause.STOPPING, Cause.STARTING, Cause.JOINING, Cause.RESTORING, Cause.MISSED_CUTOVER, Cause.CATCHING_UP);
 
     private final Map<Cause, String> messages = new EnumMap<>(Cause.class);
     private volatile Optional<String> forWrites = Optional.empty();
@@ -67,7 +68,7 @@ public final class Availability {
         return messages.keySet().stream().findFirst();
     }
 
-    synchronized boolean has(Cause cause) {
+    public synchronized boolean has(Cause cause) {
         return messages.containsKey(cause);
     }
 }

@@ -199,6 +199,12 @@ public final class Engine {
         }
     }
 
+    /** Stops all replicas for good, so that nothing more is written to a damaged store or sent from it. Reads continue. */
+    public void halt(String reason) {
+        recovery.halt(reason);
+        writers.forEach(Writer::wake);
+    }
+
     /** Queues an input other than a write, such as a message from a peer, for a shard. Never blocks. */
     public void deliver(int shard, Input input) {
         writerOf(shard).put(shard, input);

@@ -48,6 +48,16 @@ public interface EngineStore extends NodeStore {
     boolean needsReopen();
 
     /**
+     * Tries to make all commits durable and to accept writes again without being reopened. Blocks.
+     *
+     * @return false if only reopening can help
+     * @throws StoreException if the disk is still failing
+     */
+    default boolean resumeInPlace() {
+        return false;
+    }
+
+    /**
      * Checks that this store could be reopened, without closing it, because a closed store cannot serve reads. Blocks.
      *
      * @throws StoreException if reopening would probably fail

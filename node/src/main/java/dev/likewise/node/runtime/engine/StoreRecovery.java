@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Holds the current {@link Generation}, and replaces it after the store has failed. It also saves the member table,
  * because a table that arrives during a failure must wait for the recovery. Thread-safe.
  *
- * <p>After a failure, the node rejects writes. If the cause is a violated invariant, it does so until it is restarted.
+ * <p>After a failure, the node rejects writes. After a violated invariant or with a damaged store, that is final.
  * Otherwise a background thread keeps trying to recover the store, in one of two ways:
  *
  * <ul>
@@ -159,12 +159,26 @@ final class StoreRecovery {
         hooks.membersSaved();
         // beginRecovery holds the same lock, so the refusal of an immediate new failure is not removed here.
         synchronized (this) {
+            if (isHalted()) {
+                return;
+            }
             current = new Generation(current.number() + 1, store);
             availability.allow(Availability.Cause.DISK_FULL);
             availability.allow(Availability.Cause.STORE_FAILED);
         }
         LOG.info("The store has recovered; accepting writes unless another issue prevents it");
         hooks.resumed();
+    }
+
+    /** Ends the current generation for good, because its store is damaged. Reads continue. */
+    synchronized void halt(String reason) {
+        availability.refuse(Availability.Cause.DAMAGED, reason);
+        cancelled.countDown();
+        current.failure.compareAndSet(null, new Generation.Failure(Generation.Cause.WRITE, reason));
+    }
+
+    private boolean isHalted() {
+        return availability.has(Availability.Cause.DAMAGED);
     }
 
     /** Cancels the recovery, and waits up to the timeout for the current attempt. */
@@ -198,7 +212,7 @@ final class StoreRecovery {
                     warn(e);
                 }
             }
-            if (current == failed && reopened) {
+            if (current == failed && reopened && !isHalted()) {
                 // The engine's shutdown may have closed only the previous store.
                 failed.store().close();
             }
@@ -207,7 +221,7 @@ final class StoreRecovery {
         /** Returns a store that has either passed a write probe or just been reopened. */
         private EngineStore probeOrReopen() {
             EngineStore store = failed.store();
-            if (failed.isReadable() && !store.needsReopen()) {
+            if (failed.isReadable() && (!store.needsReopen() || store.resumeInPlace())) {
                 store.probe();
                 return store;
             }

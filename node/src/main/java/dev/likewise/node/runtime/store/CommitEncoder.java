@@ -169,6 +169,11 @@ final class CommitEncoder {
         return batch;
     }
 
+    /** Whether the batch assigns a number to a replica. */
+    boolean addsReplicas() {
+        return !numbers.unwritten().isEmpty();
+    }
+
     /** Call this after the batch was written. */
     void written() {
         numbers.written();

@@ -5,7 +5,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.store.Keys.Family;
-import dev.likewise.node.runtime.store.Tables.NativeStack;
+import dev.likewise.node.runtime.store.Tables.OpenMode;
 import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.replication.store.StoreException;
 import java.io.File;
@@ -21,18 +21,15 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.rocksdb.ColumnFamilyDescriptor;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.DBOptions;
-import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.util.StdErrLogger;
 
 /**
  * Creates, validates and opens the database in a node's data directory.
@@ -42,7 +39,7 @@ import org.rocksdb.util.StdErrLogger;
  */
 public final class DataDirectory {
     /** The only format that this version writes and reads. */
-    private static final int FORMAT = 4;
+    private static final int FORMAT = 5;
 
     private static final String USE_ANOTHER_DIRECTORY = ", or use another data directory";
     private static final String UNFINISHED = "db.new";
@@ -74,8 +71,10 @@ public final class DataDirectory {
         return dir.resolve(name);
     }
 
+    /** Any file counts, because any other may be lost. */
     boolean holdsStore() {
-        return Files.exists(db().resolve("CURRENT"));
+        String[] files = db().toFile().list();
+        return files != null && files.length > 0;
     }
 
     /** Creates a store that {@link #open} can open. */
@@ -86,14 +85,13 @@ public final class DataDirectory {
         Path unfinished = dir.resolve(UNFINISHED);
         try {
             PrivateFiles.createDirectories(unfinished);
-            try (Tables tables = openLocked(unfinished, StoreSettings.DEFAULT, true)) {
-                NativeBatch batch = tables.newBatch(Keys.CAPACITY);
-                batch.add(firstRows(identity, members));
-                tables.write(batch);
+            try (Tables tables = openLocked(unfinished, StoreSettings.DEFAULT, OpenMode.CREATE)) {
+                tables.write(firstRows(identity, members));
                 tables.flush(true);
             }
+            new SyncMark(unfinished, 0).close();
             Files.move(unfinished, db(), StandardCopyOption.ATOMIC_MOVE);
-            syncDirectory(dir);
+            sync(dir);
         } catch (IOException e) {
             throw new StoreException(
                     "cannot create a store in " + dir + " (" + e.getMessage() + "): check the disk", e);
@@ -112,20 +110,21 @@ public final class DataDirectory {
         return batch;
     }
 
-    /** Makes the names in a directory durable, even if the thread is interrupted. */
-    static void syncDirectory(Path directory) throws IOException {
-        try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
+    /** Makes a file or the names in a directory durable, even if the thread is interrupted. */
+    static void sync(Path path) throws IOException {
+        try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
     /**
-     * Checks that the disk accepts durable writes by writing and syncing a small file.
+     * Checks that the disk accepts durable writes by writing and syncing a file.
      *
      * @param bytesFree the required free space
+     * @param bytesWritten the least size of the file; a thinly provisioned disk may not have the space that it reports
      * @throws StoreException if the write fails or there is not enough free space
      */
-    void probeDisk(long bytesFree) {
+    void probeDisk(long bytesFree, long bytesWritten) {
         Path trial = dir.resolve(PROBE_FILE);
         try {
             long usable = Files.getFileStore(dir).getUsableSpace();
@@ -138,15 +137,15 @@ public final class DataDirectory {
             }
             try (FileChannel channel = FileChannel.open(trial, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 ByteBuffer trialBytes = ByteBuffer.allocate(PROBE_BYTES);
-                while (trialBytes.hasRemaining()) {
+                while (channel.position() < Math.max(PROBE_BYTES, bytesWritten)) {
                     // A partial write does not throw. The next write reports the error.
-                    channel.write(trialBytes);
+                    channel.write(trialBytes.clear());
                 }
                 channel.force(true);
             } finally {
                 Files.deleteIfExists(trial);
             }
-            syncDirectory(dir);
+            sync(dir);
         } catch (IOException e) {
             throw new StoreException(
                     "cannot write durably to " + dir + " (" + e.getMessage()
@@ -159,21 +158,66 @@ public final class DataDirectory {
         return (bytes >> 20) + " MiB";
     }
 
-    /** Opens the database and checks its format, but not its cluster. */
-    Database open(StoreSettings options) {
-        requireStore();
+    /**
+     * Opens the database and checks its format, but not its cluster.
+     *
+     * @throws StoreDamagedException if it cannot be opened without losing data; the files are then unchanged
+     */
+    Database open(StoreSettings options, OpenMode mode) {
         try {
-            requireFamilies();
-            Tables tables = openLocked(db(), options, false);
-            try {
-                requireFormat(tables.get(Family.META, Keys.FORMAT));
-            } catch (RuntimeException e) {
-                tables.close();
-                throw e;
-            }
-            return Database.recover(tables, options);
+            // RocksDB takes a truncated manifest for a torn one, and would delete the files that it no longer lists.
+            requireNone(inspect(options, table -> false));
+            return Database.recover(openLocked(db(), options, mode), options);
         } catch (IOException e) {
             throw new StoreException(openFailureMessage(e, options), e, e instanceof DiskFullException);
+        }
+    }
+
+    /**
+     * Describes the damage to the manifest, the log and the table files of a store that is not open. Changes no file.
+     *
+     * @param toRead selects the table files to compare with their checksums; of the others, only the size is checked
+     */
+    List<String> inspect(StoreSettings options, Predicate<Path> toRead) throws IOException {
+        List<String> damage = new ArrayList<>();
+        try (Tables tables = openReadOnly(options)) {
+            for (TableFile table : tables.files()) {
+                (toRead.test(table.path()) ? table.verify(bytes -> {}) : table.checkSize()).ifPresent(damage::add);
+            }
+            long checkpoint = Database.checkpoint(tables.get(Family.META, Keys.CHECKPOINT));
+            damage.addAll(WalReader.read(db(), checkpoint, (record, changes, afterGap) -> {}));
+        } catch (StoreDamagedException e) {
+            damage.add(e.getMessage());
+        }
+        return damage;
+    }
+
+    static void requireNone(List<String> damage) {
+        if (!damage.isEmpty()) {
+            throw new StoreDamagedException(String.join("; ", damage), null);
+        }
+    }
+
+    private Tables openReadOnly(StoreSettings options) throws IOException {
+        requireStore();
+        // A damaged manifest can lose families and rows, so the copy decides which version has written the store.
+        Optional<SortedMap<byte[], byte[]>> copy = MetadataCopy.read(db());
+        if (copy.isPresent()) {
+            requireFormat(copy.get().get(Keys.FORMAT));
+        } else if (Files.notExists(db().resolve(SyncMark.FILE))) {
+            requireFamilies();
+        }
+        Tables tables = Tables.open(db(), options, OpenMode.READ_ONLY);
+        try {
+            byte[] format = tables.get(Family.META, Keys.FORMAT);
+            if (format == null) {
+                throw new StoreDamagedException("the manifest in " + db() + " is incomplete", null);
+            }
+            requireFormat(format);
+            return tables;
+        } catch (RuntimeException e) {
+            tables.close();
+            throw e;
         }
     }
 
@@ -184,32 +228,37 @@ public final class DataDirectory {
     }
 
     /**
-     * Reads the identity of the store in a data directory, even while another process has it open. Does not modify the
-     * directory. Blocks.
+     * Reads the identity of the store in a data directory, even if it is damaged or another process has it open.
+     * Does not modify the directory. Blocks.
      *
      * @throws StoreRefusedException if there is no store, or another version wrote it
      * @throws StoreException if the store cannot be read; if the store is in use, a retry may succeed
      */
     public static StoreIdentity identity(Path dir) {
-        DataDirectory directory = new DataDirectory(dir);
-        directory.requireStore();
-        RocksDB.loadLibrary();
-        try (NativeStack natives = new NativeStack()) {
-            DBOptions options = natives.add(new DBOptions());
-            // Without a logger, even a read-only RocksDB creates a new LOG file in the directory.
-            options.setLogger(natives.add(new StdErrLogger(InfoLogLevel.FATAL_LEVEL)));
-            ColumnFamilyOptions families = natives.add(new ColumnFamilyOptions());
-            List<ColumnFamilyDescriptor> wanted = List.of(
-                    new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, families),
-                    new ColumnFamilyDescriptor(Family.META.diskName(), families));
-            List<ColumnFamilyHandle> opened = new ArrayList<>();
-            RocksDB rocks =
-                    natives.add(RocksDB.openReadOnly(options, directory.db().toString(), wanted, opened));
-            opened.forEach(natives::add);
-            ColumnFamilyHandle meta = opened.get(1);
-            directory.requireFormat(rocks.get(meta, Keys.FORMAT));
-            return StoreIdentity.of(rocks.get(meta, Keys.IDENTITY));
-        } catch (RocksDBException | IllegalArgumentException e) {
+        byte[] row = new DataDirectory(dir).metadata(Keys.IDENTITY);
+        return Family.META.decode(Keys.IDENTITY, () -> StoreIdentity.of(row));
+    }
+
+    /** Like {@link #identity}, for the member table. */
+    public static MemberTable members(Path dir) {
+        return decodeMembers(new DataDirectory(dir).metadata(Keys.MEMBER_TABLE));
+    }
+
+    static MemberTable decodeMembers(byte[] row) {
+        return row == null
+                ? MemberTable.EMPTY
+                : Family.META.decode(Keys.MEMBER_TABLE, () -> Canonical.MEMBER_TABLE.decode(row));
+    }
+
+    private byte[] metadata(byte[] key) {
+        Optional<SortedMap<byte[], byte[]>> copy = MetadataCopy.read(db());
+        if (copy.isPresent()) {
+            requireFormat(copy.get().get(Keys.FORMAT));
+            return copy.get().get(key);
+        }
+        try (Tables tables = openReadOnly(StoreSettings.DEFAULT)) {
+            return tables.get(Family.META, key);
+        } catch (IOException e) {
             throw new StoreException(
                     "cannot read the store in " + dir + " (" + e.getMessage() + "): check the disk", e);
         }
@@ -221,12 +270,12 @@ public final class DataDirectory {
                     + " and try again; nothing is lost";
         }
         return "cannot open the store in " + dir + " (" + e.getMessage()
-                + "): check the disk; only if its contents are corrupt, move the directory away and let the node re-bootstrap";
+                + "): check the disk and the owner of the files";
     }
 
-    private static Tables openLocked(Path path, StoreSettings options, boolean create) throws IOException {
+    private static Tables openLocked(Path path, StoreSettings options, OpenMode mode) throws IOException {
         try {
-            return Tables.open(path, options, create);
+            return Tables.open(path, options, mode);
         } catch (IOException e) {
             if (e.getMessage() != null && e.getMessage().contains("/LOCK:")) {
                 throw new StoreRefusedException(
@@ -267,7 +316,7 @@ public final class DataDirectory {
     }
 
     /** Rejects a store that belongs to another cluster. */
-    void requireCluster(StoreIdentity identity, String cluster, ShardPlacement placement) {
+    public static void requireCluster(Path dir, StoreIdentity identity, String cluster, ShardPlacement placement) {
         if (!identity.cluster().equals(cluster)) {
             throw new StoreRefusedException(dir + " belongs to cluster '" + identity.cluster() + "', not '" + cluster
                     + "': correct the cluster's name" + USE_ANOTHER_DIRECTORY);

@@ -4,8 +4,10 @@ import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.node.runtime.store.RowCursor.Range;
 import dev.likewise.node.runtime.store.WritePath.Wal;
+import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +54,8 @@ final class Database implements Wal, AutoCloseable {
     private static final int OVERLAYS_PER_LOG_MIN = 4;
 
     private static final int SEGMENTS_PER_LOG = 16;
+    /** A segment is read into memory as a whole. */
+    private static final long SEGMENT_BYTES_MAX = 16L << 20;
 
     private final Tables tables;
     private final WriteAheadLog log;
@@ -77,9 +81,15 @@ final class Database implements Wal, AutoCloseable {
     /** The last record of the most recent flush that this class has requested. Guarded by {@link #writeBackLock}. */
     private long flushRequestedUpTo;
 
+    /** Orders the writes of the {@link MetadataCopy}. Acquired after all other locks but {@link #overlaysLock}. */
+    private final Object metadataLock = new Object();
+
+    private volatile long checkpointInMetadata;
+
     private Database(Tables tables, StoreSettings settings) throws IOException {
         this.tables = tables;
-        this.log = new WriteAheadLog(tables.dir(), settings.walBytesMax() / SEGMENTS_PER_LOG);
+        this.log =
+                new WriteAheadLog(tables.dir(), Math.min(settings.walBytesMax() / SEGMENTS_PER_LOG, SEGMENT_BYTES_MAX));
         this.overlayBytes = Math.min(
                 Math.min(settings.writeBufferBytes() / OVERLAYS_PER_WRITE_BUFFER, OVERLAY_BYTES_MAX),
                 settings.walBytesMax() / OVERLAYS_PER_LOG_MIN);
@@ -94,6 +104,7 @@ final class Database implements Wal, AutoCloseable {
             return database;
         } catch (IOException | RuntimeException e) {
             tables.close();
+            tables.requireIntact();
             throw e;
         }
     }
@@ -105,8 +116,32 @@ final class Database implements Wal, AutoCloseable {
             }
         });
         // A flush is needed even for records that look intact: after a failed sync, they may exist only in memory.
-        writeBackAndFlush();
-        log.deleteAll();
+        discardLog();
+    }
+
+    /** Makes all writes durable without the log, which may have failed, and begins a new one. Blocks all writes. */
+    void discardLog() throws IOException {
+        synchronized (writeLock) {
+            writeBackAndFlush();
+            copyMetadata();
+            log.deleteAll();
+        }
+    }
+
+    /** Writes the {@link MetadataCopy}. Together with the log, it always has the current rows. */
+    void copyMetadata() {
+        synchronized (metadataLock) {
+            long checkpoint = checkpoint();
+            Batch rows = new Batch();
+            scan(Family.META, new byte[0], new byte[] {-1}, false, (key, value) -> {
+                rows.putMeta(key, value);
+                return true;
+            });
+            MetadataCopy.write(
+                    dir(),
+                    rows.putMeta(Keys.CHECKPOINT, Keys.buffer().u64(checkpoint).toBytes()));
+            checkpointInMetadata = checkpoint;
+        }
     }
 
     /** Runs write-backs on this executor from now on, rather than on the writing thread. */
@@ -187,9 +222,21 @@ final class Database implements Wal, AutoCloseable {
     @Override
     public void sync() throws IOException {
         requireOpen();
-        log.sync();
+        if (!log.sync() && isInPlace()) {
+            LOG.error("The write-ahead log in {} was deleted or truncated; replacing it with a checkpoint", dir());
+            flush();
+        }
         // Closing abandons the log without syncing it.
         requireOpen();
+    }
+
+    /** False if the whole directory was deleted or moved. The open files then still serve to send writes to the peers. */
+    boolean isInPlace() {
+        return Files.exists(dir().resolve("LOCK"));
+    }
+
+    void persistSyncMark() throws IOException {
+        log.persistMark();
     }
 
     private void scheduleWriteBack() {
@@ -204,7 +251,7 @@ final class Database implements Wal, AutoCloseable {
             while (overlays.size() > 1) {
                 writeBackOldest();
             }
-        } catch (IOException | IllegalStateException e) {
+        } catch (IOException | IllegalStateException | StoreException e) {
             // Nothing is lost. The next write repeats the attempt, and reports the failure if it persists.
             LOG.debug("The write-back to {} has stopped", dir(), e);
         }
@@ -221,6 +268,9 @@ final class Database implements Wal, AutoCloseable {
                     writeBack(oldest);
                 }
                 long checkpoint = checkpoint();
+                if (checkpoint > checkpointInMetadata) {
+                    copyMetadata();
+                }
                 log.deleteUpTo(checkpoint);
                 if (sealed && log.bytes() > logBytesMax / 2 && checkpoint >= flushRequestedUpTo) {
                     tables.flush(false);
@@ -247,7 +297,11 @@ final class Database implements Wal, AutoCloseable {
 
     /** Returns the number of the last record whose changes are in the table files. */
     private long checkpoint() {
-        byte[] value = tables.getFlushed(Family.META, Keys.CHECKPOINT);
+        return checkpoint(tables.getFlushed(Family.META, Keys.CHECKPOINT));
+    }
+
+    /** Decodes the row of the checkpoint, which may be null. */
+    static long checkpoint(byte[] value) {
         return value == null ? 0 : ByteBuffer.wrap(value).getLong();
     }
 
@@ -260,14 +314,22 @@ final class Database implements Wal, AutoCloseable {
         tables.flush(true);
     }
 
-    /** Moves the checkpoint past all earlier writes, and deletes the log files that contain them. Blocks. */
+    /** Moves the checkpoint past all earlier writes, and so replaces all {@link #replaceableFiles}. Blocks. */
     void flush() throws IOException {
         synchronized (writeLock) {
             requireOpen();
             log.endSegment();
         }
+        synchronized (writeBackLock) {
+            // RocksDB writes a new manifest only if there is something to flush.
+            long writtenBack = checkpoint(tables.get(Family.META, Keys.CHECKPOINT));
+            tables.write(new Batch()
+                    .putMeta(Keys.CHECKPOINT, Keys.buffer().u64(writtenBack).toBytes()));
+        }
         writeBackAndFlush();
-        log.deleteUpTo(checkpoint());
+        copyMetadata();
+        log.rewriteMark();
+        log.deleteUpTo(checkpointInMetadata);
     }
 
     /**
@@ -276,8 +338,11 @@ final class Database implements Wal, AutoCloseable {
      * @param to a directory that does not exist; its parent must exist
      */
     void copyTo(Path to) throws IOException {
+        tables.requireIntact();
         writeBackAndFlush();
+        long checkpoint = checkpoint();
         tables.copyTo(to);
+        new SyncMark(to, checkpoint).close();
     }
 
     /** Flushes and compacts everything. Afterwards no file contains a row that was deleted before the call. */
@@ -384,9 +449,9 @@ final class Database implements Wal, AutoCloseable {
                 + overlays.stream().mapToLong(overlay -> overlay.bytes(family)).sum();
     }
 
-    /** Returns the names of the files that the next start needs, each with its minimum size in bytes. */
-    SortedMap<String, Long> liveFiles() {
-        SortedMap<String, Long> files = tables.liveFiles();
+    /** Returns the files that the next start needs and that are not tables, each with its minimum size in bytes. */
+    SortedMap<String, Long> replaceableFiles() {
+        SortedMap<String, Long> files = tables.manifestFiles();
         files.putAll(log.files());
         return files;
     }
@@ -480,10 +545,10 @@ final class Database implements Wal, AutoCloseable {
         tables.cancelCompaction();
         try (log;
                 tables) {
-            if (flush && tables.isOpen()) {
+            if (flush && tables.isOpen() && !tables.damage().isDone()) {
                 flush();
             }
-        } catch (IOException | IllegalStateException e) {
+        } catch (IOException | IllegalStateException | StoreException e) {
             LOG.warn("Closed {} without a flush; the next start replays its log: {}", dir(), e.getMessage());
         } finally {
             snapshots.forEach(snapshot -> snapshot.released.countDown());

@@ -11,6 +11,7 @@ import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.engine.EngineStore;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.node.runtime.store.RocksShardReader.SparseRelations;
+import dev.likewise.node.runtime.store.Tables.OpenMode;
 import dev.likewise.node.runtime.store.WritePath.StoreHealth;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
@@ -30,15 +31,21 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A {@link NodeStore} backed by one {@link Database}. After a {@link StoreException}, {@link #needsReopen} indicates
  * whether to wait or to reopen the store.
  */
 public final class RocksNodeStore implements EngineStore {
+    private static final Logger LOG = LoggerFactory.getLogger(RocksNodeStore.class);
+
     private static final int BYTES_PER_REGISTER = 192;
     private static final int BYTES_PER_SHARD = 192;
 
@@ -80,7 +87,7 @@ public final class RocksNodeStore implements EngineStore {
         this.readers = IntStream.range(0, identity.placement().shards())
                 .mapToObj(shard -> new RocksShardReader(shared, shard, Optional.empty()))
                 .toList();
-        this.files = new LiveFiles(database);
+        this.files = new LiveFiles(directory, database);
         this.preloads = List.of(
                 new Preload(database, Family.COUNTERS, counters::preload, counters::preloadedAll),
                 filter.preload(database, damage));
@@ -109,13 +116,43 @@ public final class RocksNodeStore implements EngineStore {
         return this;
     }
 
+    /** Returns the checks of this store's files. */
+    public LiveFiles files() {
+        return files;
+    }
+
+    /** Completes with a description when a read, a compaction or a check finds a damaged file. Listeners must not block. */
+    public CompletionStage<String> damage() {
+        return database.tables().damage();
+    }
+
+    /** Asks for the files to be verified soon, as an I/O error does. */
+    public void suspect() {
+        database.tables().suspect().set(true);
+    }
+
+    /** Returns whether a verification has been asked for since the last call. */
+    public boolean pollSuspicion() {
+        return database.tables().suspect().getAndSet(false);
+    }
+
     /**
-     * Returns one message for each file that the store needs for its next start but is missing or truncated. Blocks.
+     * Reads all files of a store that is not open, and changes none. Blocks.
      *
-     * @throws IllegalStateException if the store is closed
+     * @return a description of each damaged file; empty if the store is intact
+     * @throws StoreException if there is no store of this version, or its files may not be read
      */
-    public List<String> damagedFiles() throws IOException {
-        return files.damaged();
+    public static List<String> verify(Path dir) {
+        return verify(dir, table -> true);
+    }
+
+    /** Like {@link #verify(Path)}, but checks only the size of the table files that are not selected. */
+    public static List<String> verify(Path dir, Predicate<Path> tables) {
+        try {
+            return new DataDirectory(dir).inspect(StoreSettings.DEFAULT, tables);
+        } catch (IOException e) {
+            throw new StoreException("cannot read the store in " + dir + " (" + e.getMessage() + ")", e);
+        }
     }
 
     private static StoreIdentity readIdentity(Database database) {
@@ -156,10 +193,18 @@ public final class RocksNodeStore implements EngineStore {
      * Opens a store of any cluster. Blocks; after a crash it replays the WAL, see {@link StoreSettings#walBytesMax}.
      *
      * @throws StoreRefusedException if the store is missing, in use, or written by another version
+     * @throws StoreDamagedException if opening it would lose data
      * @throws StoreException if the disk fails
      */
     public static RocksNodeStore open(Path dir, StoreSettings options) {
-        return open(new DataDirectory(dir), options);
+        return open(new DataDirectory(dir), options, OpenMode.READ_WRITE);
+    }
+
+    /** Like {@link #open(Path, StoreSettings)}, for reading a store with this known {@link #damage}. */
+    public static RocksNodeStore openDamaged(Path dir, StoreSettings options, String damage) {
+        RocksNodeStore store = open(new DataDirectory(dir), options, OpenMode.WITHOUT_COMPACTION);
+        store.database.tables().damage().complete(damage);
+        return store;
     }
 
     /**
@@ -167,11 +212,11 @@ public final class RocksNodeStore implements EngineStore {
      * StoreSettings)}.
      */
     public static RocksNodeStore openUnfinished(Path dir, StoreSettings options) {
-        return open(DataDirectory.unfinished(dir), options);
+        return open(DataDirectory.unfinished(dir), options, OpenMode.READ_WRITE);
     }
 
-    private static RocksNodeStore open(DataDirectory directory, StoreSettings options) {
-        Database database = directory.open(options);
+    private static RocksNodeStore open(DataDirectory directory, StoreSettings options, OpenMode mode) {
+        Database database = directory.open(options, mode);
         try {
             return new RocksNodeStore(directory, database, options);
         } catch (RuntimeException e) {
@@ -189,7 +234,7 @@ public final class RocksNodeStore implements EngineStore {
     public static RocksNodeStore open(Path dir, String cluster, ShardPlacement placement, StoreSettings options) {
         RocksNodeStore store = open(dir, options);
         try {
-            store.directory.requireCluster(store.identity, cluster, placement);
+            DataDirectory.requireCluster(dir, store.identity, cluster, placement);
             return store;
         } catch (StoreRefusedException e) {
             store.close();
@@ -203,7 +248,7 @@ public final class RocksNodeStore implements EngineStore {
      * @throws StoreException if the check fails
      */
     public static void requireFreeSpace(Path dir, StoreSettings options) {
-        new DataDirectory(dir).probeDisk(options.writeBufferBytes());
+        new DataDirectory(dir).probeDisk(options.writeBufferBytes(), 0);
     }
 
     /** The store's cluster and replica. */
@@ -253,6 +298,9 @@ public final class RocksNodeStore implements EngineStore {
         writes.write(batch);
         encoder.written();
         cacheCounters(batch.changes());
+        if (encoder.addsReplicas()) {
+            database.copyMetadata();
+        }
     }
 
     private void cacheCounters(ByteWriter changes) {
@@ -299,11 +347,31 @@ public final class RocksNodeStore implements EngineStore {
         return writes.health() == StoreHealth.NEEDS_REOPEN;
     }
 
-    /** Requires enough free space for all unflushed rows, and a successful durable write next to the database. */
+    /** All rows are still in memory, so a checkpoint makes the failed log unnecessary. */
+    @Override
+    public boolean resumeInPlace() {
+        requireWorkingDisk(0);
+        try {
+            database.discardLog();
+        } catch (IOException e) {
+            LOG.debug("RocksDB cannot flush {} until it is reopened", database.dir(), e);
+            return false;
+        }
+        writes.resume();
+        return true;
+    }
+
+    /** Requires a readable log, and a successful durable write of as many bytes as its replay will flush. */
     @Override
     public void requireReopenable() {
+        database.tables().requireIntact();
+        requireWorkingDisk(unflushedBytes());
+        DataDirectory.requireNone(verify(database.dir().getParent(), table -> false));
+    }
+
+    private void requireWorkingDisk(long bytesWritten) {
         faults.requireReopenable();
-        directory.probeDisk(Math.max(writeBufferBytes, unflushedBytes()));
+        directory.probeDisk(Math.max(writeBufferBytes, unflushedBytes()), bytesWritten);
     }
 
     /** Writes the identity row again, which changes no data. */
@@ -348,10 +416,7 @@ public final class RocksNodeStore implements EngineStore {
 
     @Override
     public MemberTable members() {
-        byte[] value = database.get(Family.META, Keys.MEMBER_TABLE);
-        return value == null
-                ? MemberTable.EMPTY
-                : Family.META.decode(Keys.MEMBER_TABLE, () -> Canonical.MEMBER_TABLE.decode(value));
+        return DataDirectory.decodeMembers(database.get(Family.META, Keys.MEMBER_TABLE));
     }
 
     @Override
@@ -360,6 +425,7 @@ public final class RocksNodeStore implements EngineStore {
         batch.putMeta(Keys.MEMBER_TABLE, Canonical.MEMBER_TABLE.encode(members));
         writes.write(batch);
         writes.sync();
+        database.copyMetadata();
     }
 
     /**
@@ -373,7 +439,7 @@ public final class RocksNodeStore implements EngineStore {
         batch.putMeta(Keys.MEMBER_TABLE, Canonical.MEMBER_TABLE.encode(members));
         writes.write(batch);
         try {
-            // DataDirectory.identity reads only the table files.
+            // DataDirectory.identity does not read the log.
             database.flush();
         } catch (IOException e) {
             throw new StoreException("cannot write to " + database.dir() + " (" + e.getMessage() + ")", e);
@@ -400,6 +466,24 @@ public final class RocksNodeStore implements EngineStore {
         }
     }
 
+    /**
+     * Moves all commits from the log into table files, and writes the other files again, which repairs any damage to them.
+     * Does nothing while the store is failing or short of space. Blocks.
+     *
+     * @throws StoreException if the disk fails
+     */
+    public void flush() {
+        if (writes.health() == StoreHealth.WRITABLE
+                && hasSpace()
+                && !database.tables().damage().isDone()) {
+            try {
+                database.flush();
+            } catch (IOException e) {
+                throw writes.failed(e);
+            }
+        }
+    }
+
     /** Deletes expired idempotency records, which otherwise happens only with the first new record of a day. Blocks. */
     public void expireIdempotencyRecords(long wallMillis) {
         Batch batch = new Batch();
@@ -415,6 +499,7 @@ public final class RocksNodeStore implements EngineStore {
      * @throws IllegalStateException if the store is closed before or during the call
      */
     public void rewriteFiles() throws InterruptedException {
+        database.tables().requireIntact();
         // A compaction that fills the disk would stop all writes.
         if (database.dir().toFile().getUsableSpace() < diskBytes()) {
             throw new StoreException(
@@ -485,6 +570,11 @@ public final class RocksNodeStore implements EngineStore {
     @Override
     public void close() {
         background.ifPresent(Worker::cancel);
+        try {
+            files.checkSizes();
+        } catch (IOException | IllegalStateException | StoreException e) {
+            LOG.debug("Closing {} without a last check of its files", database.dir(), e);
+        }
         database.close(writes.health() == StoreHealth.WRITABLE);
     }
 

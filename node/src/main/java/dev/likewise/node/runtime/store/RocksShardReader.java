@@ -487,18 +487,29 @@ final class RocksShardReader implements ShardReader {
         /** Builds the bitmap from all rows of these relations. */
         static SparseRelations of(Database database, int shards, RowDamage damage) {
             SparseRelations sparse = new SparseRelations();
+            try {
+                sparse.load(database, shards, damage);
+            } catch (StoreDamagedException e) {
+                // The store has recorded the damage. Its intact blocks stay readable, so nothing may be ruled out.
+                for (int word = 0; word < sparse.words.length(); word++) {
+                    sparse.words.set(word, -1);
+                }
+            }
+            return sparse;
+        }
+
+        private void load(Database database, int shards, RowDamage damage) {
             ByteWriter writer = Keys.buffer();
             for (int shard = 0; shard < shards; shard++) {
                 for (Relation relation : RELATIONS) {
                     byte[] from = Keys.relation(writer.clear(), shard, relation).toBytes();
                     database.scan(Family.REGISTERS, from, Keys.after(from), true, (row, value) -> {
                         damage.decodeOrSkip(Family.REGISTERS, row, () -> Keys.register(row))
-                                .ifPresent(key -> sparse.add(key.subject()));
+                                .ifPresent(key -> add(key.subject()));
                         return true;
                     });
                 }
             }
-            return sparse;
         }
 
         /** Marks a subject; call this before its registers are written. Ignores other relations. */

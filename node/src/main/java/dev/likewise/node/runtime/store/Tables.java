@@ -4,6 +4,7 @@ import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,7 +17,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -51,6 +54,17 @@ final class Tables implements AutoCloseable {
         RocksDB.loadLibrary();
     }
 
+    /** How a database is opened. */
+    enum OpenMode {
+        /** Creates a missing database or column family. */
+        CREATE,
+        READ_WRITE,
+        /** For a damaged database, in which a compaction would fail and make all flushes fail. */
+        WITHOUT_COMPACTION,
+        /** Changes no file, and does not lock the database. */
+        READ_ONLY
+    }
+
     private final Path dir;
     private final NativeStack natives;
     private final RocksDB rocks;
@@ -69,6 +83,8 @@ final class Tables implements AutoCloseable {
     private final CloseGuard guard = new CloseGuard();
     private final Set<Snapshot> snapshots = ConcurrentHashMap.newKeySet();
     private final LongAdder reads = new LongAdder();
+    private final CompletableFuture<String> damage = new CompletableFuture<>();
+    private final AtomicBoolean suspect = new AtomicBoolean();
 
     private Tables(Path dir, NativeStack natives, RocksDB rocks, Map<Family, ColumnFamilyHandle> handles) {
         this.dir = dir;
@@ -88,20 +104,24 @@ final class Tables implements AutoCloseable {
     /**
      * Opens the database in a directory.
      *
-     * @param create whether to create a missing database or column family instead of failing
+     * @throws StoreDamagedException if a file is missing or corrupt
      */
-    static Tables open(Path dir, StoreSettings options, boolean create) throws IOException {
+    static Tables open(Path dir, StoreSettings options, OpenMode mode) throws IOException {
         NativeStack natives = new NativeStack();
         try {
             Tuning tuning = new Tuning(natives, options);
             List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
             for (Family family : Family.values()) {
-                descriptors.add(new ColumnFamilyDescriptor(family.diskName(), tuning.family(family)));
+                descriptors.add(new ColumnFamilyDescriptor(
+                        family.diskName(),
+                        tuning.family(family).setDisableAutoCompactions(mode == OpenMode.WITHOUT_COMPACTION)));
             }
             // RocksDB requires its default column family, which stays empty.
             descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, tuning.family(Family.META)));
             List<ColumnFamilyHandle> opened = new ArrayList<>();
-            RocksDB rocks = RocksDB.open(tuning.database(create), dir.toString(), descriptors, opened);
+            RocksDB rocks = mode == OpenMode.READ_ONLY
+                    ? RocksDB.openReadOnly(tuning.readOnlyDatabase(), dir.toString(), descriptors, opened)
+                    : RocksDB.open(tuning.database(mode == OpenMode.CREATE), dir.toString(), descriptors, opened);
             natives.add(rocks);
             opened.forEach(natives::add);
             Map<Family, ColumnFamilyHandle> handles = new EnumMap<>(Family.class);
@@ -112,6 +132,10 @@ final class Tables implements AutoCloseable {
             return new Tables(dir, natives, rocks, handles);
         } catch (RocksDBException e) {
             natives.close();
+            // In the other modes, an I/O error may come from a write.
+            if (mode == OpenMode.READ_ONLY ? isDamage(e) : isCorruption(e)) {
+                throw new StoreDamagedException(dir + " cannot be opened (" + e.getMessage() + ")", e);
+            }
             throw failure(e);
         } catch (RuntimeException e) {
             natives.close();
@@ -126,6 +150,41 @@ final class Tables implements AutoCloseable {
                 && status.getCode() == Status.Code.IOError
                 && status.getSubCode() == Status.SubCode.NoSpace;
         return noSpace ? new DiskFullException(e) : new IOException(e.getMessage(), e);
+    }
+
+    private static boolean isCorruption(RocksDBException e) {
+        return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
+    }
+
+    /** Whether a read has failed because of a file's content or absence, and not for lack of permissions or resources. */
+    static boolean isDamage(RocksDBException e) {
+        return (e.getStatus() != null && e.getStatus().getCode() != Status.Code.IOError)
+                || String.valueOf(e.getMessage()).matches("(?s).*(No such file or directory|Input/output error).*");
+    }
+
+    /** Completes with a description when a file is first found to be damaged. */
+    CompletableFuture<String> damage() {
+        return damage;
+    }
+
+    /** Throws {@link StoreDamagedException} if damage has been found. */
+    void requireIntact() {
+        if (damage.isDone()) {
+            throw new StoreDamagedException(damage.join(), null);
+        }
+    }
+
+    /** Set by an error that only a verification of the files can tell from damage. */
+    AtomicBoolean suspect() {
+        return suspect;
+    }
+
+    private void record(RocksDBException e) {
+        if (isCorruption(e)) {
+            damage.complete(e.getMessage());
+        } else if (isDamage(e)) {
+            suspect.set(true);
+        }
     }
 
     Path dir() {
@@ -156,8 +215,11 @@ final class Tables implements AutoCloseable {
     }
 
     private StoreException unreadable(Family family, RocksDBException e) {
-        return new StoreException(
-                "cannot read " + family.label() + " in " + dir + " (" + e.getMessage() + "): check the disk", e);
+        record(e);
+        String message = "cannot read " + family.label() + " in " + dir + " (" + e.getMessage() + ")";
+        return isDamage(e)
+                ? new StoreDamagedException(message, e)
+                : new StoreException(message + ": check the disk", e);
     }
 
     private interface Update {
@@ -169,6 +231,7 @@ final class Tables implements AutoCloseable {
         try {
             update.run();
         } catch (RocksDBException e) {
+            record(e);
             throw failure(e);
         } finally {
             guard.leave();
@@ -365,6 +428,12 @@ final class Tables implements AutoCloseable {
         });
     }
 
+    void write(Batch changes) throws IOException {
+        NativeBatch batch = newBatch(changes.changes().size());
+        batch.add(changes);
+        write(batch);
+    }
+
     /** Flushes the memtables of all families atomically, and optionally waits until that is durable. */
     void flush(boolean wait) throws IOException {
         update(() -> {
@@ -410,17 +479,26 @@ final class Tables implements AutoCloseable {
         });
     }
 
-    /** Returns the names of the table files, the manifest and {@code CURRENT}, each with its minimum size in bytes. */
-    SortedMap<String, Long> liveFiles() {
+    /** Returns the table files that the database needs. */
+    List<TableFile> files() {
+        return read(
+                Family.META,
+                () -> rocks.getLiveFilesMetaData().stream()
+                        .map(table -> new TableFile(
+                                dir.resolve(Path.of(table.fileName()).getFileName()),
+                                table.size(),
+                                ByteBuffer.wrap(table.fileChecksum()).getInt()))
+                        .toList());
+    }
+
+    /** Returns the names of the manifest and {@code CURRENT}, each with its minimum size in bytes. */
+    SortedMap<String, Long> manifestFiles() {
         return read(Family.META, () -> {
-            SortedMap<String, Long> files = new TreeMap<>(Map.of("CURRENT", 1L));
+            SortedMap<String, Long> files = new TreeMap<>(Map.of("CURRENT", (long) "MANIFEST-000000\n".length()));
             RocksDB.LiveFiles live = rocks.getLiveFiles(false);
             live.files.stream()
                     .filter(file -> file.contains("MANIFEST"))
                     .forEach(file -> files.put(Path.of(file).getFileName().toString(), live.manifestFileSize));
-            rocks.getLiveFilesMetaData()
-                    .forEach(table ->
-                            files.put(Path.of(table.fileName()).getFileName().toString(), table.size()));
             return files;
         });
     }

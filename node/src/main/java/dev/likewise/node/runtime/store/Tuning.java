@@ -18,8 +18,9 @@ import org.rocksdb.Filter;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.util.StdErrLogger;
 
-/** RocksDB options. None of them affects the on-disk format. */
+/** RocksDB options. */
 final class Tuning {
     private static final double FILTER_BITS_PER_KEY = 10;
     /** The filter's share of a memtable. Measured: reading a missing key takes 1 µs instead of 4 µs. */
@@ -50,7 +51,7 @@ final class Tuning {
     }
 
     DBOptions database(boolean create) {
-        return natives.add(withShortManifest())
+        return natives.add(manifestOptions())
                 .setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(create)
                 .setDbWriteBufferSize(options.writeBufferBytes())
@@ -68,15 +69,21 @@ final class Tuning {
                 .setKeepLogFileNum(INFO_LOG_FILES);
     }
 
+    DBOptions readOnlyDatabase() {
+        // Without a logger, even a read-only RocksDB creates a new LOG file in the directory.
+        return database(false).setLogger(natives.add(new StdErrLogger(InfoLogLevel.FATAL_LEVEL)));
+    }
+
     /**
      * The manifest holds the first and last key of each table file, including deleted files, and these keys contain IDs
-     * that may have to be erased. Every change to the set of files therefore starts a new manifest. The Java API has no
-     * setter for one of the options.
+     * that may have to be erased. Every change to the set of files therefore starts a new manifest. It also holds the
+     * checksum of each {@link TableFile}. The Java API has no setters for these options.
      */
-    private static DBOptions withShortManifest() {
+    private static DBOptions manifestOptions() {
         Properties manifest = new Properties();
         manifest.setProperty("max_manifest_file_size", "1");
         manifest.setProperty("max_manifest_space_amp_pct", "0");
+        manifest.setProperty("file_checksum_gen_factory", "FileChecksumGenCrc32cFactory");
         return Objects.requireNonNull(DBOptions.getDBOptionsFromProps(manifest));
     }
 

@@ -1,9 +1,6 @@
 package dev.likewise.node.runtime.store;
 
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
-import java.io.EOFException;
-import java.io.FileInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -19,16 +16,16 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The write-ahead log: one consecutively numbered record for each {@link Batch}, in segment files that are named after
  * their first record. Thread-safe. A record has this form:
  *
  * <pre>
- * length of the changes (4 bytes) | CRC-32C of the record's number and the changes (4 bytes) | changes
+ * magic (4 bytes) | CRC-32C (4) | length of the changes (4) | number (8) | last synced record (8) | changes
  * </pre>
+ *
+ * <p>The checksum covers the segment's number and the rest of the record. {@link WalReader} reads the log.
  *
  * <p>A segment is extended with zeros ahead of its records. Most syncs therefore change no file system metadata, which
  * makes them about twice as fast, and a full disk is detected before any part of a record is written. Segments are
@@ -39,9 +36,11 @@ import org.slf4j.LoggerFactory;
 final class WriteAheadLog implements AutoCloseable {
 
     static final String SUFFIX = ".wal";
-    static final int HEADER_BYTES = 8;
+    static final int HEADER_BYTES = 28;
 
-    private static final Logger LOG = LoggerFactory.getLogger(WriteAheadLog.class);
+    /** Marks a record for a reader that has lost its place. UTF-8 has none of these bytes, so users cannot forge one. */
+    static final int MAGIC = 0xfaf8fdf9;
+
     private static final byte[] ZEROS = new byte[256 << 10];
 
     /** Receives the records that {@link #replay} finds. */
@@ -53,7 +52,7 @@ final class WriteAheadLog implements AutoCloseable {
     private final long segmentBytes;
 
     /** The size of each segment, by the number of its first record. */
-    private final NavigableMap<Long, Long> segments = new ConcurrentSkipListMap<>();
+    private final NavigableMap<Long, Long> segments;
 
     /** Keeps a segment open while it is being synced. Acquired after the log's own lock. */
     private final Object syncLock = new Object();
@@ -64,7 +63,10 @@ final class WriteAheadLog implements AutoCloseable {
     /** Null until the next append creates a segment. Replaced under both locks. */
     private Segment current;
 
-    private long lastRecord;
+    /** Null until {@link #deleteAll}. */
+    private SyncMark mark;
+
+    private volatile long lastRecord;
     private boolean closed;
 
     /** The first failure of a sync. Guarded by {@link #syncLock}. */
@@ -78,6 +80,12 @@ final class WriteAheadLog implements AutoCloseable {
     WriteAheadLog(Path dir, long segmentBytes) throws IOException {
         this.dir = dir;
         this.segmentBytes = segmentBytes;
+        this.segments = segmentsIn(dir);
+    }
+
+    /** Returns the size of each segment in a directory, by the number of its first record. */
+    static NavigableMap<Long, Long> segmentsIn(Path dir) throws IOException {
+        NavigableMap<Long, Long> segments = new ConcurrentSkipListMap<>();
         try (Stream<Path> files = Files.list(dir)) {
             for (Path file : files.toList()) {
                 String name = file.getFileName().toString();
@@ -86,69 +94,36 @@ final class WriteAheadLog implements AutoCloseable {
                 }
             }
         }
+        return segments;
     }
 
-    private Path path(long firstRecord) {
+    static Path path(Path dir, long firstRecord) {
         return dir.resolve(String.format(Locale.ROOT, "%015d%s", firstRecord, SUFFIX));
     }
 
     /**
-     * Reads the records that follow a checkpoint, up to the first one that is missing or damaged. What remains after a
-     * crash is therefore always a prefix of what was written.
+     * Reads the records that follow a checkpoint, up to a torn tail. What remains after a crash is therefore always a
+     * prefix of what was written.
      *
      * @param checkpoint the number of the last record that is not needed
+     * @throws StoreDamagedException if a synced record is lost
      */
     synchronized void replay(long checkpoint, Replay replay) throws IOException {
         lastRecord = checkpoint;
-        Long first = segments.floorKey(checkpoint + 1);
-        for (long segment : segments.tailMap(first == null ? 0 : first, true).keySet()) {
-            if (segment > lastRecord + 1) {
-                LOG.warn(
-                        "Records {} to {} of the write-ahead log in {} are missing or damaged; discarding all later ones",
-                        lastRecord + 1,
-                        segment - 1,
-                        dir);
-                return;
+        DataDirectory.requireNone(WalReader.read(dir, checkpoint, (record, changes, afterGap) -> {
+            if (!afterGap) {
+                replay.apply(record, changes);
+                lastRecord = record;
             }
-            replay(segment, segments.get(segment), replay);
-        }
+        }));
     }
 
-    private void replay(long firstRecord, long size, Replay replay) throws IOException {
-        try (DataInputStream in = new DataInputStream(
-                new BufferedInputStream(new FileInputStream(path(firstRecord).toFile()), ZEROS.length))) {
-            for (long record = firstRecord; ; record++) {
-                int length = in.readInt();
-                int checksum = in.readInt();
-                if (length == 0 && checksum == 0) {
-                    return;
-                }
-                byte[] changes = in.readNBytes(length < 0 || length > size ? 0 : length);
-                boolean isNeeded = record > lastRecord;
-                if (length <= 0
-                        || changes.length != length
-                        || (isNeeded && checksum != checksum(record, changes, length))) {
-                    LOG.warn(
-                            "Record {} in {} is incomplete or damaged, so the log ends there. This is expected after a"
-                                    + " power failure; otherwise, check the disk",
-                            record,
-                            path(firstRecord));
-                    return;
-                }
-                if (isNeeded) {
-                    replay.apply(record, changes);
-                    lastRecord = record;
-                }
-            }
-        } catch (EOFException end) {
-            LOG.trace("Reached the end of {}", path(firstRecord), end);
-        }
-    }
-
-    private static int checksum(long record, byte[] changes, int length) {
+    /** Returns the checksum of the record in {@code bytes[from, to)}. */
+    static int checksum(long segment, byte[] bytes, int from, int to) {
+        int covered = from + 2 * Integer.BYTES;
         CRC32C crc = new CRC32C();
-        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(record).array());
-        crc.update(changes, 0, length);
+        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(segment).array());
+        crc.update(bytes, covered, to - covered);
         return (int) crc.getValue();
     }
 
@@ -165,15 +140,19 @@ final class WriteAheadLog implements AutoCloseable {
             throw new IllegalStateException("the store is closed");
         }
         long record = lastRecord + 1;
-        byte[] bytes = ByteBuffer.allocate(HEADER_BYTES + changes.size())
-                .putInt(changes.size())
-                .putInt(checksum(record, changes.array(), changes.size()))
-                .put(changes.array(), 0, changes.size())
-                .array();
+        byte[] bytes = new byte[HEADER_BYTES + changes.size()];
         if (current != null && current.end >= segmentBytes) {
             endSegment();
         }
         reserve(record, bytes.length);
+        ByteBuffer.wrap(bytes)
+                .putInt(MAGIC)
+                .putInt(0)
+                .putInt(changes.size())
+                .putLong(record)
+                .putLong(mark.record())
+                .put(changes.array(), 0, changes.size())
+                .putInt(Integer.BYTES, checksum(current.firstRecord, bytes, 0, bytes.length));
         current.file.write(bytes);
         current.end += bytes.length;
         lastRecord = record;
@@ -196,13 +175,29 @@ final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** Makes all earlier records durable. Does not block {@link #append}, except at the end of a segment. */
-    void sync() throws IOException {
+    /**
+     * Makes all earlier records durable. Does not block {@link #append}, except at the end of a segment.
+     *
+     * @return false if the segment has been deleted or truncated, so that a restart would not find them
+     */
+    boolean sync() throws IOException {
         synchronized (syncLock) {
-            if (current != null) {
-                force();
+            if (current == null) {
+                return true;
             }
+            force();
+            return current.isInPlace();
         }
+    }
+
+    /** See {@link SyncMark#persist}. */
+    void persistMark() throws IOException {
+        mark.persist();
+    }
+
+    /** See {@link SyncMark#rewrite}. */
+    void rewriteMark() throws IOException {
+        mark.rewrite();
     }
 
     /** The kernel reports a failed write only once, so a second attempt could declare lost records durable. */
@@ -211,7 +206,9 @@ final class WriteAheadLog implements AutoCloseable {
             throw new IOException(syncFailure.getMessage(), syncFailure);
         }
         try {
+            long written = lastRecord;
             current.force();
+            mark.advance(written);
         } catch (IOException e) {
             syncFailure = e;
             throw e;
@@ -242,26 +239,36 @@ final class WriteAheadLog implements AutoCloseable {
         }
         for (long segment : obsolete) {
             synchronized (deletionLock) {
-                Files.deleteIfExists(path(segment));
+                Files.deleteIfExists(path(dir, segment));
                 segments.remove(segment);
             }
         }
     }
 
-    /** Durably deletes all segments, including any that {@link #replay} has discarded. None may be open. */
+    /** Durably deletes all segments, with any torn tail or failed write. All records must be in a checkpoint. */
     synchronized void deleteAll() throws IOException {
+        synchronized (syncLock) {
+            closeSegment();
+            syncFailure = null;
+        }
+        if (mark == null) {
+            mark = new SyncMark(dir, lastRecord);
+        } else {
+            mark.advance(lastRecord);
+            mark.rewrite();
+        }
         if (!segments.isEmpty()) {
             deleteUpTo(lastRecord);
-            DataDirectory.syncDirectory(dir);
+            DataDirectory.sync(dir);
         }
     }
 
-    /** Returns the name and size of each segment. */
+    /** Returns the name and size of each file. */
     Map<String, Long> files() {
-        Map<String, Long> files = new TreeMap<>();
+        Map<String, Long> files = new TreeMap<>(Map.of(SyncMark.FILE, SyncMark.FILE_BYTES));
         synchronized (deletionLock) {
             segments.forEach(
-                    (first, size) -> files.put(path(first).getFileName().toString(), size));
+                    (first, size) -> files.put(path(dir, first).getFileName().toString(), size));
         }
         return files;
     }
@@ -275,7 +282,13 @@ final class WriteAheadLog implements AutoCloseable {
     @Override
     public synchronized void close() throws IOException {
         closed = true;
-        closeSegment();
+        try {
+            closeSegment();
+        } finally {
+            if (mark != null) {
+                mark.close();
+            }
+        }
     }
 
     private void closeSegment() throws IOException {
@@ -292,6 +305,7 @@ final class WriteAheadLog implements AutoCloseable {
     private final class Segment {
 
         private final long firstRecord;
+        private final File name;
         private final RandomAccessFile file;
         /** Provides {@code fdatasync}, which {@link RandomAccessFile} lacks. */
         private final AsynchronousFileChannel channel;
@@ -300,13 +314,14 @@ final class WriteAheadLog implements AutoCloseable {
         /** The offset after the last record, at which {@link #file} is positioned. */
         private long end;
 
-        private long size;
+        private volatile long size;
 
         Segment(long firstRecord) throws IOException {
             this.firstRecord = firstRecord;
-            this.file = new RandomAccessFile(path(firstRecord).toFile(), "rw");
+            this.name = path(dir, firstRecord).toFile();
+            this.file = new RandomAccessFile(name, "rw");
             try {
-                this.channel = AsynchronousFileChannel.open(path(firstRecord), StandardOpenOption.WRITE);
+                this.channel = AsynchronousFileChannel.open(name.toPath(), StandardOpenOption.WRITE);
             } catch (IOException e) {
                 file.close();
                 throw e;
@@ -329,10 +344,15 @@ final class WriteAheadLog implements AutoCloseable {
             }
         }
 
+        boolean isInPlace() {
+            // The size is read first, because an append may extend the file meanwhile.
+            return size <= name.length();
+        }
+
         void force() throws IOException {
             channel.force(false);
             if (!directorySynced) {
-                DataDirectory.syncDirectory(dir);
+                DataDirectory.sync(dir);
                 directorySynced = true;
             }
         }

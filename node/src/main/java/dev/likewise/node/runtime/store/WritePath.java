@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  *   <li>If a write fails because the disk is full, nothing was written. Writes are refused until there is enough free
  *       space to make progress, so that the store does not alternate between the two states.
  *   <li>Any other write failure, and any sync failure, is permanent: the state of the page cache is unknown, so a retry
- *       could report lost data as durable. Writes are refused until the store is reopened.
+ *       could report lost data as durable. Writes are refused until the log is discarded or replayed.
  * </ul>
  */
 final class WritePath {
@@ -67,7 +67,7 @@ final class WritePath {
         try {
             wal.write(batch);
         } catch (IOException e) {
-            throw failed(e instanceof DiskFullException ? outOfSpace(e) : permanent("cannot write to ", e));
+            throw failed(e);
         }
         if (before != null && failure.compareAndSet(before, null)) {
             LOG.info("{} accepts writes again", dir);
@@ -89,6 +89,16 @@ final class WritePath {
         } catch (IOException e) {
             throw failed(permanent("cannot sync ", e));
         }
+    }
+
+    /** Accepts writes again, because the failed log has been discarded. */
+    void resume() {
+        failure.set(null);
+    }
+
+    /** Records a failed write. */
+    StoreException failed(IOException e) {
+        return failed(e instanceof DiskFullException ? outOfSpace(e) : permanent("cannot write to ", e));
     }
 
     private Failure outOfSpace(IOException e) {

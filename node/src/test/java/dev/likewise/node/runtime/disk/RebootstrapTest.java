@@ -144,7 +144,6 @@ class RebootstrapTest {
         }
     }
 
-    /** There is no member to join, so it keeps its data under a new replica ID. */
     /** An operator restores the old disk state next to a quarantined store of the same replica. */
     @Test
     void replicaIsQuarantinedEachTimeItReturns() throws Exception {
@@ -162,7 +161,8 @@ class RebootstrapTest {
             awaitNewIncarnation(again, old);
             awaitTotals(150, us, again);
             Path second = dir.resolve("eu/quarantined/" + old.incarnation() + "-2");
-            await().until(() -> Files.exists(second.resolve("report.jsonl")));
+            await().until(() ->
+                    Files.exists(second.resolve("report.jsonl")) && Files.notExists(dir.resolve("eu/unsent")));
             assertThat(QuarantinedStore.all(dir.resolve("eu")))
                     .allMatch(quarantined -> quarantined.recovery() == QuarantinedStore.RecoveryState.DONE)
                     .extracting(QuarantinedStore::incarnation)

@@ -196,16 +196,16 @@ class CheckpointCrashTest {
 
     @Test
     void recordsBehindAGapDoNotReturnWhenTheirNumbersAreReachedAgain() throws IOException {
+        write(2);
         Path image = image(dir);
-        Files.delete(DiskImage.segments(image).get(1));
+        Path open = DiskImage.segments(image).get(2);
+        StoreFiles.flip(open, durable.get(open.getFileName().toString()));
         continueOn(image);
-        assertThat(RowModel.allOf(database)).isEqualTo(states.get(OLD_CHECKPOINT + BATCHES_PER_SEGMENT));
+        assertThat(RowModel.allOf(database)).isEqualTo(states.get(WRITTEN));
 
-        for (int i = 0; i < BATCHES_PER_SEGMENT; i++) {
-            database.write(new Batch().putMeta(Keys.FORMAT, new byte[1]));
-        }
+        database.write(new Batch().putMeta(Keys.FORMAT, new byte[1]));
 
-        assertThat(recover(image(dir))).isEqualTo(OLD_CHECKPOINT + BATCHES_PER_SEGMENT);
+        assertThat(recover(image(dir))).isEqualTo(WRITTEN);
     }
 
     @Test
@@ -285,10 +285,15 @@ class CheckpointCrashTest {
             byte[] bytes = Files.readAllBytes(segment);
             int kept = 0;
             for (int end = DiskImage.recordsEnd(bytes); kept < end && record < last; record++) {
-                kept += WriteAheadLog.HEADER_BYTES + ByteBuffer.wrap(bytes).getInt(kept);
+                kept += WriteAheadLog.HEADER_BYTES + DiskImage.changesLength(bytes, kept);
             }
-            Files.write(segment, Arrays.copyOf(bytes, kept));
+            if (kept == 0) {
+                Files.delete(segment);
+            } else {
+                Files.write(segment, Arrays.copyOf(bytes, kept));
+            }
         }
+        new SyncMark(image.resolve("db"), last).close();
     }
 
     /** A flush writes its table files, then a new manifest, and only then points {@code CURRENT} to that. */

@@ -10,6 +10,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.UnreadableRows;
@@ -19,14 +20,18 @@ import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,21 +67,109 @@ class DamagedStoreTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {".sst", WriteAheadLog.SUFFIX, "MANIFEST", "CURRENT"})
-    void truncatedAndMissingFilesAreFoundButReplacedOnesAreNot(String kind) throws Exception {
-        try (RocksNodeStore store = StoreFiles.create(dir)) {
-            like(store, "ann");
-            assertThat(store.damagedFiles()).isEmpty();
-            store.rewriteFiles();
-            like(store, "bob");
-            assertThat(store.damagedFiles()).isEmpty();
-            List<Path> files = files(kind);
-            Path file = files.get(files.size() - 1);
+    @ValueSource(strings = {".sst", WriteAheadLog.SUFFIX, "MANIFEST", "CURRENT", SyncMark.FILE})
+    @EnabledOnOs(OS.LINUX)
+    void runningStoreReplacesDeletedFiles(String kind, @TempDir Path crashed) throws Exception {
+        try (RocksNodeStore store = withAnnInATableAndBobInTheLog()) {
+            for (Path file : files(kind)) {
+                Files.delete(file);
+            }
 
-            Files.write(file, new byte[0]);
-            assertThat(store.damagedFiles()).singleElement().asString().startsWith(file + " is truncated to 0 of");
-            Files.delete(file);
-            assertThat(store.damagedFiles()).containsExactly(file + " is missing");
+            store.files().checkSizes();
+
+            assertThat(store.damage()).isNotDone();
+            DiskImage.copy(dir, crashed);
+        }
+        assertThat(likers(crashed)).containsExactly("ann", "bob");
+    }
+
+    @Test
+    void syncIntoADeletedSegmentSavesAllWrites(@TempDir Path crashed) throws Exception {
+        try (RocksNodeStore store = withAnnInATableAndBobInTheLog()) {
+            Files.delete(DiskImage.segments(dir).get(0));
+
+            like(store, "cy");
+            store.sync();
+
+            DiskImage.copy(dir, crashed);
+        }
+        assertThat(likers(crashed)).containsExactly("ann", "bob", "cy");
+    }
+
+    @Test
+    void failedLogIsDiscardedWithoutClosingTheStore(@TempDir Path crashed) throws Exception {
+        DiskFaults faults = new DiskFaults();
+        try (RocksNodeStore store = withAnnInATableAndBobInTheLog().withFaults(faults)) {
+            faults.put(new DiskFault(0, true));
+            assertThatThrownBy(store::sync).isInstanceOf(StoreException.class);
+            StoreFiles.flip(DiskImage.segments(dir).get(0), 20);
+            faults.put(DiskFault.NONE);
+            assertThatThrownBy(store::requireReopenable).isInstanceOf(StoreDamagedException.class);
+
+            assertThat(store.resumeInPlace()).isTrue();
+
+            like(store, "cy");
+            store.sync();
+            DiskImage.copy(dir, crashed);
+        }
+        assertThat(likers(crashed)).containsExactly("ann", "bob", "cy");
+    }
+
+    @Test
+    void verificationFindsABitThatNoReadHasReached() throws Exception {
+        try (RocksNodeStore store = withAnnInATableAndBobInTheLog()) {
+            assertThat(store.files().verify(bytes -> {})).isTrue();
+            Path table = files(".sst").get(0);
+            StoreFiles.flip(table, Files.size(table) - 20);
+
+            assertThat(store.files().verify(bytes -> {})).isFalse();
+
+            assertThat(store.damage()).isCompletedWithValue(table + " does not match its checksum");
+            assertThatThrownBy(() -> store.checkpoint(dir.resolve("copy"))).isInstanceOf(StoreDamagedException.class);
+        }
+        assertThat(RocksNodeStore.verify(dir)).hasSize(1);
+    }
+
+    /** RocksDB itself accepts a truncated manifest, and silently returns to an earlier state. */
+    @ParameterizedTest
+    @ValueSource(strings = {".sst", WriteAheadLog.SUFFIX, "MANIFEST", "CURRENT"})
+    void storeWithATruncatedFileIsRefusedUntouched(String kind, @TempDir Path crashed) throws Exception {
+        Path file;
+        try (RocksNodeStore store = withAnnInATableAndBobInTheLog()) {
+            store.flush();
+            like(store, "cy");
+            store.sync();
+            DiskImage.copy(dir, crashed);
+            file = crashed.resolve(dir.relativize(files(kind).get(0)));
+        }
+        byte[] intact = Files.readAllBytes(file);
+        int used = kind.equals(WriteAheadLog.SUFFIX) ? DiskImage.recordsEnd(intact) : intact.length;
+
+        for (int length = used - 1; length >= 0; length -= used / 8) {
+            Files.write(file, Arrays.copyOf(intact, length));
+            Map<String, ByteBuffer> evidence = DiskImage.content(crashed);
+
+            assertThatThrownBy(() -> likers(crashed)).isInstanceOf(StoreDamagedException.class);
+            assertThat(DiskImage.content(crashed)).isEqualTo(evidence);
+        }
+        Files.write(file, intact);
+        assertThat(likers(crashed)).containsExactly("ann", "bob", "cy");
+    }
+
+    private RocksNodeStore withAnnInATableAndBobInTheLog() throws InterruptedException {
+        RocksNodeStore store = StoreFiles.create(dir);
+        like(store, "ann");
+        store.rewriteFiles();
+        like(store, "bob");
+        store.sync();
+        return store;
+    }
+
+    private static List<String> likers(Path dir) {
+        try (RocksNodeStore store = StoreFiles.open(dir)) {
+            return store.shard(0).presentElements(Subject.post("p"), "", 10).stream()
+                    .map(PresentElement::element)
+                    .toList();
         }
     }
 
@@ -86,7 +179,7 @@ class DamagedStoreTest {
             like(store, "ann");
             like(store, "bob");
         }
-        try (Database database = new DataDirectory(dir).open(StoreFiles.SMALL)) {
+        try (Database database = new DataDirectory(dir).open(StoreFiles.SMALL, Tables.OpenMode.READ_WRITE)) {
             Batch batch = new Batch();
             for (int i = 0; i < rows; i++) {
                 Keys.register(batch.key(), 0, RegisterKey.like("p", "ann" + i)).u8(0xff);

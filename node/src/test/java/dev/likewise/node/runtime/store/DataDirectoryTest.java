@@ -97,14 +97,14 @@ class DataDirectoryTest {
     @Test
     void otherFormatIsRefused() throws IOException {
         StoreFiles.create(dir).close();
-        try (Database database = new DataDirectory(dir).open(SMALL)) {
+        try (Database database = new DataDirectory(dir).open(SMALL, Tables.OpenMode.READ_WRITE)) {
             Batch batch = new Batch();
             batch.key().raw(Keys.FORMAT);
             batch.value().varint(1);
             batch.put(Family.META);
             database.write(batch);
         }
-        refused(() -> StoreFiles.open(dir), "another version", "format 1, expected 4", "run that version");
+        refused(() -> StoreFiles.open(dir), "another version", "format 1, expected 5", "run that version");
     }
 
     @Test
@@ -137,13 +137,11 @@ class DataDirectoryTest {
     }
 
     @Test
-    void corruptDatabaseFailsWithARemedy() throws IOException {
+    void corruptDatabaseIsReportedAsDamaged() throws IOException {
         StoreFiles.create(dir).close();
         Files.writeString(dir.resolve("db").resolve("CURRENT"), "MANIFEST-999999\n");
         assertThatThrownBy(() -> StoreFiles.open(dir))
-                .isInstanceOf(StoreException.class)
-                .isNotInstanceOf(StoreRefusedException.class)
-                .hasMessageContaining("cannot open the store in " + dir)
-                .hasMessageContaining("re-bootstrap");
+                .isInstanceOf(StoreDamagedException.class)
+                .hasMessageContaining("MANIFEST-999999");
     }
 }

@@ -36,13 +36,26 @@ final class DiskImage {
     static int recordsEnd(byte[] segment) {
         int end = 0;
         while (end + WriteAheadLog.HEADER_BYTES <= segment.length) {
-            int length = ByteBuffer.wrap(segment).getInt(end);
+            int length = changesLength(segment, end);
             if (length <= 0 || length > segment.length - end - WriteAheadLog.HEADER_BYTES) {
                 break;
             }
             end += WriteAheadLog.HEADER_BYTES + length;
         }
         return end;
+    }
+
+    static int changesLength(byte[] segment, int record) {
+        return ByteBuffer.wrap(segment).getInt(record + 2 * Integer.BYTES);
+    }
+
+    /** Returns the content of each file of a store. */
+    static Map<String, ByteBuffer> content(Path dir) throws IOException {
+        Map<String, ByteBuffer> content = new TreeMap<>();
+        for (Path file : files(dir.resolve("db"))) {
+            content.put(file.getFileName().toString(), ByteBuffer.wrap(Files.readAllBytes(file)));
+        }
+        return content;
     }
 
     /** Returns the WAL segments in a data directory, oldest first. */

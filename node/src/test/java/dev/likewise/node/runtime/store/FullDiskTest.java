@@ -40,7 +40,7 @@ class FullDiskTest {
         run("umount", disk.toString());
     }
 
-    private static void run(String... command) throws IOException, InterruptedException {
+    static void run(String... command) throws IOException, InterruptedException {
         assertThat(new ProcessBuilder(command).inheritIO().start().waitFor()).isZero();
     }
 
@@ -79,7 +79,7 @@ class FullDiskTest {
         assertThatThrownBy(() -> RocksNodeStore.open(dir, options))
                 .isInstanceOf(StoreException.class)
                 .hasMessageContaining("Read-only file system")
-                .hasMessageContaining("only if its contents are corrupt");
+                .isNotInstanceOf(StoreDamagedException.class);
         assertThatThrownBy(() -> RocksNodeStore.requireFreeSpace(dir, options))
                 .isInstanceOf(StoreException.class)
                 .hasMessageContaining("Read-only file system");
@@ -122,7 +122,7 @@ class FullDiskTest {
         run("rm", dir);
     }
 
-    private static void run(String command, Path dir) {
+    static void run(String command, Path dir) {
         try {
             run(command, "-r", dir.toString());
         } catch (IOException | InterruptedException e) {

@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.store;
 
+import static dev.likewise.node.runtime.store.FullDiskTest.run;
 import static dev.likewise.node.runtime.store.StoreFiles.A;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,7 +85,7 @@ class KilledProcessTest {
         long before = 0;
         for (int round = 0; round < 3; round++) {
             long firstRecord = before + 1;
-            long synced = killAfter(dir, before + ENOUGH);
+            long synced = killAfter(dir, before + ENOUGH, List.of());
             assertThat(synced).isGreaterThanOrEqualTo(before + ENOUGH);
             assertThat(DiskImage.segments(dir))
                     .as("checkpoints have deleted the beginning of the log")
@@ -94,6 +96,36 @@ class KilledProcessTest {
                 assertComplete(store, held);
                 before = held;
             }
+        }
+    }
+
+    /** Shutting a file system down discards everything that was not synced. */
+    @Test
+    @Tag("privileged")
+    void powerFailureLosesNoSyncedCommitAndIsNeverTakenForDamage() throws IOException, InterruptedException {
+        String image = temp.resolve("image").toString();
+        Path disk = Files.createDirectory(temp.resolve("disk"));
+        Path dir = disk.resolve("data");
+        run("mkfs.ext4", "-q", image, "128M");
+        run("mount", "-o", "loop", image, disk.toString());
+        try {
+            StoreFiles.create(dir).close();
+            long held = 0;
+            for (int round = 0; round < 40; round++) {
+                long synced = killAfter(
+                        dir, held + 5 * round + 1, List.of("xfs_io", "-x", "-c", "shutdown", disk.toString()));
+                run("umount", disk.toString());
+                run("mount", "-o", "loop", image, disk.toString());
+
+                assertThat(RocksNodeStore.verify(dir)).isEmpty();
+                try (RocksNodeStore store = StoreFiles.open(dir)) {
+                    held = store.shard(0).state().applied().seq(A);
+                    assertThat(held).isGreaterThanOrEqualTo(synced);
+                    assertComplete(store, held);
+                }
+            }
+        } finally {
+            run("umount", disk.toString());
         }
     }
 
@@ -114,8 +146,9 @@ class KilledProcessTest {
         }
     }
 
-    /** Runs the process until it reports this many durable commits, kills it, and returns its last report. */
-    private long killAfter(Path dir, long commits) throws IOException, InterruptedException {
+    /** Runs the process until it reports this many durable commits, runs any command, kills the process,
+     *  and returns its last report. */
+    private long killAfter(Path dir, long commits, List<String> beforeKill) throws IOException, InterruptedException {
         Path errors = Files.createTempFile(temp, "errors", ".txt");
         // A killed process leaves its unpacked library behind.
         List<String> command = Jvm.command(Worker.class.getName(), "-Xmx128m", "-Djava.io.tmpdir=" + temp);
@@ -128,6 +161,9 @@ class KilledProcessTest {
                 String line = Optional.ofNullable(output.readLine())
                         .orElseThrow(() -> new AssertionError("the process exited: " + read(errors)));
                 last = Long.parseLong(line);
+            }
+            if (!beforeKill.isEmpty()) {
+                run(beforeKill.toArray(String[]::new));
             }
             // Not process.destroyForcibly(), which would also close the stream.
             process.toHandle().destroyForcibly();

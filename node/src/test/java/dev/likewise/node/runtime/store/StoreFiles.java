@@ -5,6 +5,7 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.store.Keys.Family;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -46,13 +47,27 @@ final class StoreFiles {
 
     /** Opens or creates a database that has no identity, in the same place as a store's. */
     static Database database(Path dir, StoreSettings settings) throws IOException {
-        return Database.recover(Tables.open(Files.createDirectories(dir.resolve("db")), settings, true), settings);
+        Path db = Files.createDirectories(dir.resolve("db"));
+        if (Files.notExists(db.resolve("CURRENT"))) {
+            new SyncMark(db, 0).close();
+        }
+        return Database.recover(Tables.open(db, settings, Tables.OpenMode.CREATE), settings);
+    }
+
+    /** Flips one bit in place. */
+    static void flip(Path file, long offset) throws IOException {
+        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+            open.seek(offset);
+            int before = open.read();
+            open.seek(offset);
+            open.write(before ^ 1);
+        }
     }
 
     /** All rows of one family of a store that is not open. */
     static NavigableMap<byte[], byte[]> rows(Path dir, Family family) {
         NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
-        try (Database database = new DataDirectory(dir).open(SMALL)) {
+        try (Database database = new DataDirectory(dir).open(SMALL, Tables.OpenMode.READ_WRITE)) {
             database.scan(family, new byte[0], BEYOND, true, (key, value) -> rows.put(key, value) == null);
         }
         return rows;

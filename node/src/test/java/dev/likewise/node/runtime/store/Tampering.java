@@ -134,7 +134,7 @@ public final class Tampering implements AutoCloseable {
 
     /** Changes the first row with a prefix. */
     private static void rewrite(Path dir, Family family, ByteWriter prefix, UnaryOperator<byte[]> change) {
-        try (Database database = new DataDirectory(dir).open(StoreFiles.SMALL)) {
+        try (Database database = new DataDirectory(dir).open(StoreFiles.SMALL, Tables.OpenMode.READ_WRITE)) {
             Batch batch = new Batch();
             database.scan(family, prefix.toBytes(), Keys.after(prefix.toBytes()), true, (row, value) -> {
                 batch.key().raw(row);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each test starts with the records 1 to 8, in segments that begin at 1, 4 and 7. */
+/** Each test starts with the records 1 to 8, in segments that begin at 1, 4 and 7. The last two are not synced. */
 class WriteAheadLogTest {
     private static final int CHANGES_BYTES = 5;
     private static final int RECORD_BYTES = WriteAheadLog.HEADER_BYTES + CHANGES_BYTES;
@@ -38,6 +38,7 @@ class WriteAheadLogTest {
     void appendEightRecords() throws IOException {
         dir = Files.createDirectory(temp.resolve("db"));
         log = new WriteAheadLog(dir, SEGMENT_BYTES);
+        log.deleteAll();
         for (long record = 1; record <= 8; record++) {
             assertThat(log.append(changes(record))).isEqualTo(record);
         }
@@ -92,14 +93,15 @@ class WriteAheadLogTest {
     }
 
     @Test
-    void anyFlippedBitEndsTheReplayBeforeItsRecord() throws IOException {
+    void anyFlippedBitInAClosedSegmentIsDamage() throws IOException {
+        loseMark();
         byte[] intact = Arrays.copyOf(Files.readAllBytes(segment(4)), 2 * SEGMENT_BYTES);
         for (int bit = 0; bit < SEGMENT_BYTES * Byte.SIZE; bit++) {
             byte[] damaged = intact.clone();
             damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
             Files.write(segment(4), damaged);
 
-            assertThat(replay(0)).as("bit %s", bit).isEqualTo(records(1, 3 + bit / Byte.SIZE / RECORD_BYTES));
+            assertDamaged(0, 4 + bit / Byte.SIZE / RECORD_BYTES);
         }
     }
 
@@ -113,14 +115,14 @@ class WriteAheadLogTest {
     }
 
     @Test
-    void missingSegmentEndsTheReplayUnlessTheCheckpointCoversIt() throws IOException {
+    void missingSegmentIsDamageUnlessTheCheckpointCoversIt() throws IOException {
         Files.delete(segment(4));
-        assertThat(replay(0)).isEqualTo(records(1, 3));
-        assertThat(replay(5)).isEmpty();
+        assertDamaged(0, 4);
+        assertDamaged(5, 6);
         assertThat(replay(6)).isEqualTo(records(7, 8));
 
         Files.delete(segment(1));
-        assertThat(replay(0)).isEmpty();
+        assertDamaged(0, 1);
     }
 
     /** A file system may expose the blocks of a deleted segment after a crash. */
@@ -133,13 +135,57 @@ class WriteAheadLogTest {
 
     @Test
     void discardedRecordsDoNotReturnAfterTheNextCrash() throws IOException {
-        Files.delete(segment(4));
-        reopenAt(3);
-        for (long record = 4; record <= 6; record++) {
-            assertThat(log.append(changes(record))).isEqualTo(record);
-        }
+        StoreFiles.flip(segment(7), 0);
+        reopenAt(6);
 
-        assertThat(replay(3)).isEqualTo(records(4, 6));
+        assertThat(log.append(changes(7))).isEqualTo(7);
+
+        assertThat(replay(6)).containsExactly(7L);
+    }
+
+    @Test
+    void lossOfTheLastSyncedRecordIsDamage() throws IOException {
+        log.sync();
+        byte[] intact = Files.readAllBytes(segment(7));
+
+        for (int length = 0; length < 2 * RECORD_BYTES; length++) {
+            Files.write(segment(7), Arrays.copyOf(intact, length));
+            assertDamaged(0, 7 + length / RECORD_BYTES);
+        }
+        Files.delete(segment(7));
+        assertDamaged(0, 7);
+    }
+
+    @Test
+    void laterRecordProvesASyncThatTheMarkHasLost() throws IOException {
+        log.sync();
+        log.append(changes(9));
+        loseMark();
+
+        StoreFiles.flip(segment(7), RECORD_BYTES + 20);
+
+        assertDamaged(0, 8);
+    }
+
+    /** A disk persists unsynced blocks in any order, and may destroy the one that it is writing. */
+    @Test
+    void noSubsetOfTheUnsyncedWritesIsDamage() throws IOException {
+        log.append(changes(9));
+        byte[] intact = Arrays.copyOf(Files.readAllBytes(segment(7)), SEGMENT_BYTES);
+        int block = RECORD_BYTES / 3;
+        StoreFiles.flip(dir.resolve(SyncMark.FILE), 0);
+
+        for (int lost = 1; lost < 1 << 9; lost++) {
+            byte[] torn = intact.clone();
+            for (int at = 0; at < torn.length; at++) {
+                if ((lost & (1 << (at / block))) != 0) {
+                    torn[at] = 0;
+                }
+            }
+            Files.write(segment(7), torn);
+
+            assertThat(replay(6)).isEqualTo(records(7, 6 + Integer.numberOfTrailingZeros(lost) / 3));
+        }
     }
 
     @Test
@@ -157,7 +203,7 @@ class WriteAheadLogTest {
 
             assertThat(replay(checkpoint)).isEqualTo(records(checkpoint + 1, 8));
             assertThat(DiskImage.segments(temp)).hasSize(3 - (int) checkpoint / 3);
-            assertThat(log.files().keySet()).isEqualTo(DiskImage.walBytes(temp).keySet());
+            assertThat(log.files().keySet()).isEqualTo(DiskImage.content(temp).keySet());
         }
     }
 
@@ -169,7 +215,7 @@ class WriteAheadLogTest {
         assertThat(log.bytes()).isEqualTo(Files.size(segment(7)));
 
         log.deleteUpTo(8);
-        assertThat(dir).isEmptyDirectory();
+        assertThat(DiskImage.segments(temp)).isEmpty();
         assertThat(log.bytes()).isZero();
         assertThat(log.append(changes(9))).isEqualTo(9);
         assertThat(replay(8)).containsExactly(9L);
@@ -234,6 +280,17 @@ class WriteAheadLogTest {
         log.deleteUpTo(8);
 
         assertThat(DiskImage.segments(temp)).containsExactly(segment(9));
+    }
+
+    /** As a power failure may. */
+    private void loseMark() throws IOException {
+        new SyncMark(dir, 0).close();
+    }
+
+    private void assertDamaged(long checkpoint, long record) {
+        assertThatThrownBy(() -> replay(checkpoint))
+                .isInstanceOf(StoreDamagedException.class)
+                .hasMessageStartingWith("record " + record + " of the write-ahead log");
     }
 
     private static ByteWriter changes(long record) {

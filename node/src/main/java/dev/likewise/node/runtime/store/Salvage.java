@@ -1,0 +1,87 @@
+package dev.likewise.node.runtime.store;
+
+import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.node.runtime.store.Keys.Family;
+import dev.likewise.replication.store.StoreException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Copies what is readable in a damaged store into a new one, and leaves the original untouched. The copy may lack any
+ * row, so it serves only to recover writes, and no replica may run on it.
+ */
+public final class Salvage {
+
+    /** What the recovery of writes reads. */
+    private static final List<Family> FAMILIES = List.of(Family.META, Family.REGISTERS, Family.ELEMENTS, Family.LOG);
+
+    private static final int BATCH_BYTES = 1 << 20;
+
+    private final Tables copy;
+    private final BooleanSupplier cancelled;
+    private Batch batch = new Batch();
+
+    private Salvage(Tables copy, BooleanSupplier cancelled) {
+        this.copy = copy;
+        this.cancelled = cancelled;
+    }
+
+    /**
+     * Makes the copy. Blocks.
+     *
+     * @param from the data directory of the damaged store
+     * @param to a data directory that does not exist, on the same file system
+     * @return the damage to the write-ahead log, whose lost records leave no trace in the copy
+     * @throws StoreException if the disk has no room for the copy
+     */
+    public static List<String> copy(Path from, Path to, StoreSettings settings, BooleanSupplier cancelled)
+            throws IOException {
+        long needed = new DataDirectory(from).diskBytes() + settings.writeBufferBytes();
+        if (from.toFile().getUsableSpace() < needed) {
+            throw new StoreException(
+                    "no space left to read the damaged store in " + from + ": free " + (needed >> 20) + " MiB",
+                    null,
+                    true);
+        }
+        try (Tables copy = Tables.open(Files.createDirectories(to.resolve("db")), settings, Tables.OpenMode.CREATE)) {
+            return new Salvage(copy, cancelled).run(from.resolve("db"), to.resolve("scratch"));
+        }
+    }
+
+    private List<String> run(Path damaged, Path scratch) throws IOException {
+        TableSalvage tables = new TableSalvage(damaged, scratch);
+        for (Family family : FAMILIES) {
+            tables.read(family, (key, value) -> put(family, key, value));
+        }
+        MetadataCopy.read(damaged).ifPresent(rows -> rows.forEach(batch::putMeta));
+        writeBatch();
+        long checkpoint = Database.checkpoint(copy.get(Family.META, Keys.CHECKPOINT));
+        List<String> lost = WalReader.read(damaged, checkpoint, (record, changes, afterGap) -> {
+            batch.changes().raw(changes);
+            writeBatch();
+        });
+        copy.flush(true);
+        new SyncMark(copy.dir(), 0).close();
+        return lost;
+    }
+
+    private void put(Family family, byte[] key, byte[] value) throws IOException {
+        batch.key().raw(key);
+        batch.put(family, value);
+        if (batch.changes().size() >= BATCH_BYTES) {
+            writeBatch();
+        }
+    }
+
+    private void writeBatch() throws IOException {
+        if (cancelled.getAsBoolean()) {
+            throw new InterruptedIOException("the node is shutting down");
+        }
+        copy.write(batch);
+        batch = new Batch();
+    }
+}

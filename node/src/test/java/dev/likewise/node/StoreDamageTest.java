@@ -1,0 +1,155 @@
+package dev.likewise.node;
+
+import static dev.likewise.node.TestCluster.awaitTotals;
+import static dev.likewise.node.TestCluster.likes;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.Health.HealthIssue;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.runtime.disk.QuarantinedStore;
+import dev.likewise.testkit.Slow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+
+/** How real nodes respond to damaged files. */
+@Slow
+class StoreDamageTest {
+
+    private static final String DAMAGED = "LikewiseStoreDamaged";
+
+    @TempDir
+    Path dir;
+
+    private TestCluster cluster;
+
+    @BeforeEach
+    void open() {
+        cluster = new TestCluster(dir);
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    /** A write that no peer has is in both its register and its delta, so one damaged file cannot destroy it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"registers", "log", "meta"})
+    void rebuildSavesUnreplicatedWritesDespiteALostTable(String family) throws Exception {
+        Node us = cluster.bootstrap("us");
+        likes(us, 0, 100);
+        awaitTotals(100, cluster.bootstrap("eu"));
+        cluster.stop("eu");
+        likes(us, 100, 300);
+        TestCluster.tap(us, "p0", "u0", false).get();
+        cluster.stop("us");
+        Files.delete(largestTable("us", family));
+
+        us = cluster.start(cluster.config("us"));
+        awaitAlert(us, DAMAGED);
+        assertThat(us.view().notReadable()).isPresent();
+        Node eu = cluster.start(cluster.config("eu"));
+
+        awaitTotals(299, us, eu);
+        awaitAlert(us, "LikewiseStoreRebuilt");
+        assertThat(MeasuredCluster.scrape(us).sum("likewise_store_damaged")).isZero();
+    }
+
+    @Test
+    void loneNodeServesReadsAndStaysDamagedUntilTheFileIsIntactAgain() throws Exception {
+        likes(cluster.bootstrap("us"), 0, 2_000);
+        cluster.stop("us");
+        Path table = largestTable("us", "registers");
+        flipABit(table);
+
+        awaitAlert(cluster.start(cluster.config("us")), DAMAGED);
+        cluster.stop("us");
+        Node us = cluster.start(withoutBackgroundChecks("us"));
+
+        assertThat(us.view().notReady()).get().asString().contains(table.toString());
+        assertThat(us.view().notReadable()).isEmpty();
+        assertThat(TestCluster.total(us)).isEqualTo(2_000);
+        assertThat(MeasuredCluster.scrape(us).sum("likewise_store_damaged")).isOne();
+
+        cluster.stop("us");
+        flipABit(table);
+        likes(cluster.bootstrap("us"), 2_000, 2_001);
+        awaitTotals(2_001, cluster.get("us"));
+    }
+
+    @Test
+    void donorWithUnnoticedDamageOffersNoSnapshot() throws Exception {
+        likes(cluster.bootstrap("us"), 0, 2_000);
+        awaitTotals(2_000, cluster.bootstrap("eu"));
+        cluster.stop("us");
+        cluster.stop("eu");
+        Files.delete(dir.resolve("us/db/CURRENT"));
+        flipABit(largestTable("eu", "elements"));
+        Node eu = cluster.start(withoutBackgroundChecks("eu"));
+        assertThat(eu.view().notReady()).isEmpty();
+
+        Node us = cluster.start(cluster.config("us"));
+
+        ReplicaId damaged = us.view().self();
+        awaitAlert(eu, DAMAGED);
+        await().during(Duration.ofSeconds(2)).until(() -> us.view().self().equals(damaged));
+        assertThat(QuarantinedStore.all(dir.resolve("us"))).isEmpty();
+        assertThat(QuarantinedStore.all(dir.resolve("eu"))).isEmpty();
+        assertThatThrownBy(() -> Node.start(cluster.config("us"))).hasMessageContaining("in use by another process");
+    }
+
+    private NodeConfig withoutBackgroundChecks(String region) {
+        return cluster.config(region).with("audit-interval", "0ms");
+    }
+
+    private static void awaitAlert(Node node, String alert) {
+        await().untilAsserted(() -> assertThat(node.view().health().issues())
+                .extracting(HealthIssue::alert)
+                .contains(alert));
+    }
+
+    private static void flipABit(Path table) throws IOException {
+        byte[] bytes = Files.readAllBytes(table);
+        bytes[bytes.length / 3] ^= 1;
+        Files.write(table, bytes, StandardOpenOption.WRITE);
+    }
+
+    private Path largestTable(String region, String family) throws IOException, RocksDBException {
+        List<Path> tables = new ArrayList<>();
+        try (Stream<Path> files = Files.list(dir.resolve(region).resolve("db"));
+                Options options = new Options()) {
+            for (Path file :
+                    files.filter(name -> name.toString().endsWith(".sst")).toList()) {
+                try (SstFileReader reader = new SstFileReader(options)) {
+                    reader.open(file.toString());
+                    if (new String(reader.getTableProperties().getColumnFamilyName(), UTF_8).equals(family)) {
+                        tables.add(file);
+                    }
+                }
+            }
+        }
+        return tables.stream()
+                .max(Comparator.comparingLong(file -> file.toFile().length()))
+                .orElseThrow();
+    }
+}

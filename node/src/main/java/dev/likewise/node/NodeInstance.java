@@ -636,6 +636,10 @@ final class NodeInstance implements AutoCloseable {
      */
     void requestRebootstrap(Successor successor) {
         writeRecovery.close();
+        if (damage.isDone()) {
+            // The disk may have refused the first attempt.
+            home.markDamaged(damage.join());
+        }
         home.requestRebootstrap(engine.self(), successor);
     }
 

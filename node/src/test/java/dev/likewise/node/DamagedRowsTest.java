@@ -225,7 +225,7 @@ class DamagedRowsTest {
     }
 
     @Test
-    void recoveryRestoresAllOtherLikesAndReportsThatItIsIncomplete() throws Exception {
+    void recoveryTakesAnUnreadableLikeFromItsDeltaAndReportsTheRow() throws Exception {
         Node us = cluster.bootstrap("us");
         Node eu = cluster.start(cluster.config("eu").with("bootstrap", "true").with("shutdown-sync-timeout", "100ms"));
         // With an erasure, the recovery also checks each write against it.
@@ -251,7 +251,7 @@ class DamagedRowsTest {
 
         assertThat(awaitAlert(again, "LikewiseRecoveryIncomplete").detail())
                 .contains("Skipped rows or damaged files: 1");
-        TestCluster.awaitTotals(99, us, again);
+        TestCluster.awaitTotals(100, us, again);
         QuarantinedStore.remove(dir.resolve("eu"), old.incarnation());
         assertThat(MeasuredCluster.scrape(again).sum("likewise_incomplete_recoveries"))
                 .isZero();

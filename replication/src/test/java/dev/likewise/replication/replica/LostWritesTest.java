@@ -177,6 +177,27 @@ class LostWritesTest {
         assertThat(findings(lost())).contains("u UNREPLICATED", "v UNREPLICATED", "w UNREPLICATED");
     }
 
+    @Test
+    void lostRegisterIsTakenFromItsDeltaUnlessItMayHaveBeenPurged() {
+        threeLikes();
+        old.draft().erase(RegisterKey.like("p", "u")).commit();
+        assertThat(findings(lost())).containsExactly("v NEWER", "w NEWER", "u NEWER");
+
+        old.draft()
+                .state(state -> state.withPurged(
+                        VersionVector.EMPTY, stamp(1_000_000, B).time()))
+                .commit();
+        assertThat(findings(lost())).containsExactly("v NEWER", "w NEWER");
+    }
+
+    @Test
+    void tombstonesComeLast() {
+        threeLikes();
+        step(Steps.unlike("p", "u"));
+
+        assertThat(findings(lost())).containsExactly("v NEWER", "w NEWER", "u NEWER");
+    }
+
     // ---- reapplying ----
 
     private static Stamp stamp(long micros, ReplicaId replica) {

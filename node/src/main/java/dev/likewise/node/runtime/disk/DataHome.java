@@ -194,7 +194,7 @@ public final class DataHome {
     }
 
     /** Durably records damage to the store, so that a restart does not hide it. Throws {@link UncheckedIOException}. */
-    public void markDamaged(String damage) {
+    public synchronized void markDamaged(String damage) {
         files.write(DataFiles.DAMAGED, List.of(damage));
     }
 

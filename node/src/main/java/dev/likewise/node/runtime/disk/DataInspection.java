@@ -120,6 +120,11 @@ public record DataInspection(
     private static DataInspection withStore(Path dir) throws IOException {
         OptionalLong holder = holder(dir.resolve("db").resolve("LOCK"));
         try {
+            List<String> damage = holder.isPresent() ? List.of() : RocksNodeStore.verify(dir, table -> false);
+            if (!damage.isEmpty()) {
+                throw new StoreException(
+                        "cannot read the store in " + dir + " (" + damage.get(0) + "): check the disk", null);
+            }
             StoreIdentity identity = DataDirectory.identity(dir);
             Store store = new Store(
                     identity.cluster(),

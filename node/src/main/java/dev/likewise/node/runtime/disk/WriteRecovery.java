@@ -95,7 +95,8 @@ public final class WriteRecovery implements AutoCloseable {
         this.worker = supervisor.worker("recovery");
         this.home = home;
         this.engine = engine;
-        restoring = isPending() && engine.members().cluster().equals(ClusterId.foundedBy(engine.self()));
+        restoring = home.files().damagedStores().stream().anyMatch(home.files().unrecovered()::contains)
+                && engine.members().cluster().equals(ClusterId.foundedBy(engine.self()));
         if (restoring) {
             engine.availability().refuse(Cause.RESTORING, "restoring the readable data of a damaged store");
         }

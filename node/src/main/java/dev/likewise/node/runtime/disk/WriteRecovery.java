@@ -178,7 +178,8 @@ public final class WriteRecovery implements AutoCloseable {
         Path dir = home.files().quarantineDir(name);
         Path salvaged = dir.resolve("salvaged");
         Trees.remove(salvaged);
-        List<String> damage = new DataFiles(dir).read(DataFiles.DAMAGED).orElseGet(() -> RocksNodeStore.verify(dir));
+        List<String> damage = new ArrayList<>(RocksNodeStore.verify(dir));
+        new DataFiles(dir).read(DataFiles.DAMAGED).ifPresent(damage::addAll);
         if (damage.isEmpty()) {
             recover(dir, dir, List.of());
         } else {

@@ -43,6 +43,9 @@ final class WriteRecoveryReport implements AutoCloseable {
     private static final String UNREADABLE = "unreadable";
     private static final String UNVERIFIED = "unverified_deltas";
 
+    /** A recovery may cover a whole store, and a line is several times as large as a stored write. */
+    private static final int RECOVERED_LINES_MAX = 100_000;
+
     private final Path unfinished;
     private final Path file;
     private final JsonGenerator out;
@@ -141,8 +144,9 @@ final class WriteRecoveryReport implements AutoCloseable {
 
     /** Adds a write that this recovery or an earlier one has applied. */
     synchronized void recovered(LostWrites.LostWrite tap) {
-        recovered++;
-        line(() -> describe(tap, RECOVERED));
+        if (++recovered <= RECOVERED_LINES_MAX) {
+            line(() -> describe(tap, RECOVERED));
+        }
     }
 
     /** Adds a write that is not applied, because a newer removal may have been purged. */

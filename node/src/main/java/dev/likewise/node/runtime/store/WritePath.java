@@ -111,7 +111,7 @@ final class WritePath {
     private Failure permanent(String what, IOException e) {
         return new Failure(
                 StoreHealth.NEEDS_REOPEN,
-                what + dir + " (" + e.getMessage() + "): writes are suspended until the store is reopened;"
+                what + dir + " (" + e.getMessage() + "): writes are suspended until it works again;"
                         + " check the disk",
                 e);
     }

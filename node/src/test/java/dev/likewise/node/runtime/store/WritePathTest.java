@@ -133,7 +133,7 @@ class WritePathTest {
         assertThatThrownBy(writes::sync)
                 .isInstanceOf(StoreException.class)
                 .hasMessageContaining("cannot sync")
-                .hasMessageContaining("until the store is reopened");
+                .hasMessageContaining("until it works again");
         wal.syncFault = null;
         assertThatThrownBy(writes::sync).isInstanceOf(StoreException.class);
         assertThatThrownBy(() -> writes.write(BATCH)).isInstanceOf(StoreException.class);

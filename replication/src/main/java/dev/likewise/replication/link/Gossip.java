@@ -224,7 +224,7 @@ public final class Gossip {
         }
         if (refused.isEmpty()) {
             accept(now, link, peer, hello);
-        } else if (isRetired() && succession.isDonor(own(), peer)) {
+        } else if (isRetired() && succession.isDonor(own(), peer) && !isUninvited(link, peer, hello)) {
             link.donor = Optional.of(peer);
         } else {
             boolean offersSnapshot = peer.isRetired()
@@ -246,7 +246,7 @@ public final class Gossip {
     }
 
     private void accept(Now now, Link link, Party peer, HelloFrame hello) {
-        if (!link.dialled && isUninvited(peer, hello)) {
+        if (isUninvited(link, peer, hello)) {
             drop(now, link, "this node is empty, and asks its own peers first");
             return;
         }
@@ -265,8 +265,9 @@ public final class Gossip {
     }
 
     /** An empty node must not fall to a cluster that dials it by mistake, before its own peers have responded. */
-    private boolean isUninvited(Party peer, HelloFrame hello) {
-        return members.table().cluster().isNone()
+    private boolean isUninvited(Link link, Party peer, HelloFrame hello) {
+        return !link.dialled
+                && members.table().cluster().isNone()
                 && !peer.cluster().isNone()
                 && !unmet.isEmpty()
                 && peer.namesakesAt(hello.getDialedAddress(), own()).noneMatch(peer.members()::isActive);

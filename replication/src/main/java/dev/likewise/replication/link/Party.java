@@ -104,8 +104,12 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards, boolean i
                                 other.shards.get(shard).applied().asMap().keySet()));
     }
 
-    /** Whether this cluster was founded on a backup of the other, or on the remains of a damaged store. */
-    boolean isRestoredFrom(Party other) {
+    /** Whether this is the other's cluster, or one that was founded on a backup or a damaged store of it. */
+    boolean continues(Party other) {
+        return !isStrangerTo(other) || isRestoredFrom(other);
+    }
+
+    private boolean isRestoredFrom(Party other) {
         return members.founderOf(other.cluster()).isPresent();
     }
 

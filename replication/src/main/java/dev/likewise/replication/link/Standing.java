@@ -11,7 +11,7 @@ import java.util.List;
  * @param awaited the unreachable members that could remove the obstacle by providing a snapshot
  * @param conflicts the nodes of other clusters, or of a diverged part of this one, that it has met recently
  * @param donors if the node is retired or damaged, the members in sight that it can copy once they offer a snapshot
- * @param damaged the other members whose stores are damaged
+ * @param damaged the nodes in sight with a damaged store of this cluster, or of one that it has replaced
  */
 public record Standing(
         Obstacle obstacle,

@@ -81,6 +81,10 @@ final class Succession {
 
     void linked(ReplicaId peer) {
         encounters.remove(peer);
+        encounters
+                .values()
+                .removeIf(met ->
+                        met.peer().isDamaged() && met.peer().id().fullName().equals(peer.fullName()));
     }
 
     void tick(long ticks) {
@@ -91,10 +95,8 @@ final class Succession {
 
     /** See {@link Gossip#standing}. */
     Standing standing(Party own, Links links, boolean isNameTaken, boolean mayFound) {
-        List<ReplicaId> damagedMembers = ofOwnCluster(own)
-                .filter(Party::isDamaged)
+        List<ReplicaId> damagedMembers = peers().filter(peer -> peer.isDamaged() && own.continues(peer))
                 .map(Party::id)
-                .filter(own.members()::isActive)
                 .toList();
         if (own.isRetired()) {
             return new Standing(
@@ -147,7 +149,7 @@ final class Succession {
     /** @param lacksDonor whether this node is joining without a donor, so that it may need one that it has retired */
     private List<Conflict> conflicts(Party own, boolean lacksDonor) {
         return encounters.values().stream()
-                .filter(met -> !met.peer().isRetired())
+                .filter(met -> !met.peer().isRetired() || (met.peer().isDamaged() && !own.continues(met.peer())))
                 .filter(met -> own.isStrangerTo(met.peer())
                         || (!own.isRetired() && own.hasDivergedFrom(met.peer()))
                         || (damaged && met.peer().canDonateTo(own) && isOlder(met.peer(), own))
@@ -232,9 +234,7 @@ final class Succession {
 
     /** A damaged node also counts on an intact store that is retired, because that continues as the last copy. */
     private List<ReplicaId> donors(Party own) {
-        return encounters.values().stream()
-                .map(Encounter::peer)
-                .filter(peer -> isDonor(own, peer)
+        return peers().filter(peer -> isDonor(own, peer)
                         || (damaged
                                 && peer.isRetired()
                                 && peer.isComplete()
@@ -276,9 +276,7 @@ final class Succession {
                     node + " can be rebuilt from " + names(donors(own))
                             + ". Wait until that node has verified its files, and see 'likewise status' there if it does not accept writes");
         }
-        Optional<Party> other = encounters.values().stream()
-                .map(Encounter::peer)
-                .filter(peer -> peer.canDonateTo(own) && (!own.isStrangerTo(peer) || peer.isRestoredFrom(own)))
+        Optional<Party> other = peers().filter(peer -> peer.canDonateTo(own) && peer.continues(own))
                 .findFirst();
         if (!force && other.isPresent()) {
             throw new IllegalStateException(
@@ -320,16 +318,24 @@ final class Succession {
     /** Returns the addresses that a retired node dials. It has no links, so its own table does not grow. */
     Stream<String> addresses(Party own) {
         MemberTable known = knownMembers(own);
-        return known.asMap().keySet().stream()
+        // A donor of another cluster may stop dialing before it has verified its files.
+        Stream<String> ofDonor = chosenDonor.map(encounters::get).map(Encounter::peer).stream()
+                .flatMap(donor -> donor.members().get(donor.id()).gossip().stream());
+        Stream<String> ofMembers = known.asMap().keySet().stream()
                 .filter(member -> known.isActive(member) || encounters.containsKey(member))
                 .flatMap(member -> known.get(member).gossip().stream());
+        return Stream.concat(ofDonor, ofMembers);
     }
 
     private MemberTable knownMembers(Party own) {
         return ofOwnCluster(own).map(Party::members).reduce(own.members(), MemberTable::merge);
     }
 
+    private Stream<Party> peers() {
+        return encounters.values().stream().map(Encounter::peer);
+    }
+
     private Stream<Party> ofOwnCluster(Party own) {
-        return encounters.values().stream().map(Encounter::peer).filter(peer -> !own.isStrangerTo(peer));
+        return peers().filter(peer -> !own.isStrangerTo(peer));
     }
 }

@@ -46,6 +46,8 @@ public sealed interface Input {
         void deriveRows(DeriveRows rows);
 
         void purgeEntries(PurgeCounterEntries purge);
+
+        void inheritHorizon(InheritHorizon inherited);
     }
 
     /**
@@ -344,6 +346,14 @@ public sealed interface Input {
         @Override
         public void accept(InputVisitor visitor) {
             visitor.purgeEntries(this);
+        }
+    }
+
+    /** Raises the horizon to that of the store from which all registers came. A restart drops the request. */
+    record InheritHorizon(HybridTimestamp horizon) implements Input {
+        @Override
+        public void accept(InputVisitor visitor) {
+            visitor.inheritHorizon(this);
         }
     }
 }

@@ -459,6 +459,11 @@ public final class Replica implements Stepper {
         }
 
         @Override
+        public void inheritHorizon(Input.InheritHorizon inherited) {
+            step.markPurged(VersionVector.EMPTY, inherited.horizon());
+        }
+
+        @Override
         public void purgeEntries(Input.PurgeCounterEntries purge) {
             // During a snapshot merge, counter entries are ahead of the applied vector.
             if (!isPending()) {

@@ -1,6 +1,7 @@
 package dev.likewise.node.runtime.disk;
 
 import dev.likewise.crdt.ClusterId;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Writes.SubmitResult;
 import dev.likewise.node.json.JsonException;
@@ -11,6 +12,7 @@ import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.Salvage;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
+import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.NodeStore;
@@ -48,6 +50,7 @@ import org.slf4j.LoggerFactory;
 public final class WriteRecovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WriteRecovery.class);
     private static final int IN_FLIGHT = 256;
+    private static final long HORIZON_POLL_MILLIS = 50;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final DataHome home;
@@ -214,9 +217,20 @@ public final class WriteRecovery implements AutoCloseable {
                         engine.store().shard(shard),
                         key -> !engine.members().cell().held().contains(key));
                 requireStored(resubmitAll(unsent, old, report));
+                if (restoring && home.files().unrecovered().size() == 1) {
+                    inheritHorizon(shard, old.shard(shard).state().horizon());
+                }
                 report.unverified(shard, unsent.unverified(readable.equals(dir)));
             }
             LOG.warn("recovered writes from {}: {}", dir, report.finish());
+        }
+    }
+
+    /** Keeps the nodes that join later from reviving what the damaged store has removed and purged. */
+    private void inheritHorizon(int shard, HybridTimestamp horizon) throws InterruptedException {
+        while (engine.views().get(shard).horizon().compareTo(horizon) < 0) {
+            engine.deliver(shard, new Input.InheritHorizon(horizon));
+            requireStored(!stopping.await(HORIZON_POLL_MILLIS, TimeUnit.MILLISECONDS));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterId;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.Gossip;
@@ -10,6 +11,7 @@ import dev.likewise.replication.link.Standing;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.replica.LostWrites;
+import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.wire.Frames;
 import java.util.List;
@@ -88,6 +90,41 @@ enum BootstrapMutation implements Mutation {
         @Override
         public Successor successor(Successor correct) {
             return new Successor(correct.reason(), correct.members(), Successor.Mode.JOIN);
+        }
+    },
+    /** A donor offers a snapshot without verifying its files. */
+    DONOR_UNVERIFIED(Detector.scenario("donor-has-latent-damage")) {
+        @Override
+        public long verifiedSince(long correct) {
+            return Long.MIN_VALUE;
+        }
+    },
+    /** A donor relies on any earlier verification. */
+    DONOR_VERIFIED_ONCE(Detector.scenario("donor-has-latent-damage")) {
+        @Override
+        public long verifiedSince(long correct) {
+            return Long.MIN_VALUE + 1;
+        }
+    },
+    /** A damaged node merely retires itself, so it may continue as the last copy. */
+    DAMAGED_STORE_KEPT(Detector.scenario("donor-has-latent-damage")) {
+        @Override
+        public void storeDamaged(Gossip gossip, Now now) {
+            gossip.retireSelf(now, "its store is damaged");
+        }
+    },
+    /** A Hello does not mention damage, so an intact store waits for a damaged one that has more data. */
+    DAMAGE_UNANNOUNCED(Detector.scenario("intact-member-is-retired")) {
+        @Override
+        public Frame sent(Frame frame, Gossip gossip) {
+            return withHello(frame, HelloFrame.Builder::clearDamaged);
+        }
+    },
+    /** A cluster that is founded on a damaged store forgets what that store has purged. */
+    HORIZON_NOT_INHERITED(Detector.scenario("older-copy-joins-after-a-loss")) {
+        @Override
+        public HybridTimestamp inheritedHorizon(HybridTimestamp correct) {
+            return HybridTimestamp.ZERO;
         }
     },
     /** Health ignores the nodes that are not members. */

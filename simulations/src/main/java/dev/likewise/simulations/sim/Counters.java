@@ -66,6 +66,7 @@ final class Counters {
         ROLLED_BACK("disks_rolled_back"),
         RESTORED("disks_restored"),
         COPIED("disks_copied"),
+        DAMAGED("disks_damaged"),
         STRANGERS("strangers_started"),
         INTERVENTIONS("operator_interventions"),
         RETIRED("replicas_retired"),

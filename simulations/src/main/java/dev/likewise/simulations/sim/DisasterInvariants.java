@@ -67,7 +67,7 @@ final class DisasterInvariants implements World.Checker {
     private final Map<ReplicaId, Set<ReplicaId>> donors = new HashMap<>();
 
     private long commits;
-    private boolean lostDisks;
+    private long lastLossMillis = -1;
 
     DisasterInvariants(World world, Workload workload) {
         this.world = world;
@@ -142,7 +142,7 @@ final class DisasterInvariants implements World.Checker {
         if (!node.isStranger()) {
             table.retired().stream().filter(retired -> !retired.equals(node.id)).forEach(world.dismissed::add);
         }
-        if (table.isRetired(node.id) && !isSuspect(node)) {
+        if (table.isRetired(node.id) && node.damage.isIntact() && !isSuspect(node)) {
             throw new InvariantViolation(
                     "a member with an intact disk never has to re-bootstrap",
                     node,
@@ -206,7 +206,7 @@ final class DisasterInvariants implements World.Checker {
     void destroy(Runnable destruction) {
         Map<RegisterKey, StoredRegister> before = newest();
         destruction.run();
-        lostDisks = true;
+        lastLossMillis = world.time.millis();
         losses.replaceAll((attempt, disks) -> disks + 1);
         Map<RegisterKey, StoredRegister> after = newest();
         before.forEach((key, stored) -> {
@@ -218,8 +218,8 @@ final class DisasterInvariants implements World.Checker {
         });
     }
 
-    boolean hasLostDisks() {
-        return lostDisks;
+    long lastLossMillis() {
+        return lastLossMillis;
     }
 
     /** Notes that an operator has forced a node to join, although some member still has what the node has removed. */
@@ -348,7 +348,7 @@ final class DisasterInvariants implements World.Checker {
     boolean hasConverged() {
         List<SimNode> members = members();
         boolean work = members.stream()
-                .allMatch(node -> node.process() != null && node.process().storeHealthy());
+                .allMatch(node -> node.process() != null && node.process().storeHealthy() && node.damage.isIntact());
         if (!work
                 || !world.disasters.isStable()
                 || !workload.isIdle()

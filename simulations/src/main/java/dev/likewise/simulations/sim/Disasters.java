@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Loses, rolls back, restores and copies disks, and retires replicas. A quarantined node re-bootstraps as a new
+ * Loses, damages, rolls back, restores and copies disks, and retires replicas. A quarantined node re-bootstraps as a new
  * incarnation. Disasters do not overlap: the next one begins only when all nodes agree on the membership.
  */
 final class Disasters {
@@ -52,7 +52,9 @@ final class Disasters {
         /** Starts a restored backup beside the cluster. */
         RESTORE_TEST,
         /** Retires random replicas through random nodes, while the earlier retirements are still taking effect. */
-        RETIRE_CARELESSLY
+        RETIRE_CARELESSLY,
+        /** Damages the stores of random members. Latent damage does not delay the next disaster. */
+        DAMAGE
     }
 
     private static final List<Kind> KINDS = List.of(Kind.values());
@@ -201,6 +203,7 @@ final class Disasters {
                         .ifPresent(disk ->
                                 afterMillis(500, ISOLATED_MAX_MILLIS, strangers.restoredCopy(node, disk)::destroy));
             case RETIRE_CARELESSLY -> retireCarelessly(random.between(2, 4));
+            case DAMAGE -> damage(node);
         }
     }
 
@@ -241,6 +244,20 @@ final class Disasters {
         afterMillis(0, 500, () -> {
             if (times > 1 && !stopped) {
                 retireCarelessly(times - 1);
+            }
+        });
+    }
+
+    private void damage(SimNode node) {
+        DiskDamage.Kind kind = random.coin() ? DiskDamage.Kind.LATENT : random.pick(List.of(DiskDamage.Kind.values()));
+        node.damage.inflict(kind);
+        afterMillis(0, 500, () -> {
+            if (!stopped && node.process() != null && kind != DiskDamage.Kind.LATENT && random.coin()) {
+                node.crash();
+                afterMillis(1, 500, node::boot);
+            }
+            if (!stopped && random.coin()) {
+                damage(random.pick(members()));
             }
         });
     }
@@ -432,8 +449,9 @@ final class Disasters {
                 world.counters.increment(Counter.REBOOTSTRAPS);
                 world.trace.log(node.index, () -> "is replaced: " + successor.reason());
                 node.crash();
+                ReplicaId old = node.id;
                 node.rebootstrap(successor);
-                world.identity.replaced(node, successor, invariants.hasLostDisks());
+                world.identity.replaced(node, old, successor, invariants.lastLossMillis());
                 afterMillis(1, 500, node::boot);
                 if (!plan.equals(Plan.NOTHING) && random.chance(LOST_WHILE_REBOOTSTRAPPING_PERCENT)) {
                     ReplicaId next = node.id;

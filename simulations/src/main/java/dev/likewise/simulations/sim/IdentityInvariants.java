@@ -1,6 +1,7 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.ClusterId;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.link.Standing;
@@ -17,6 +18,12 @@ final class IdentityInvariants {
     private final World world;
     private final Map<ReplicaId, SimProcess> lastProcess = new HashMap<>();
 
+    /** The replicas that continue with the store of a retired one, which may be outdated. */
+    private final Set<ReplicaId> lastCopies = new HashSet<>();
+
+    /** When each replica first retired itself. */
+    private final Map<ReplicaId, Long> retiredMillis = new HashMap<>();
+
     /** The processes that were stuck without saying so at the last check. */
     private Set<SimProcess> silent = Set.of();
 
@@ -31,6 +38,7 @@ final class IdentityInvariants {
     /** Checks an input before it reaches a shard. */
     void delivered(SimProcess to, int shard, Input input) {
         if (input instanceof Input.Received received) {
+            requireUndamaged(to, "it receives a message");
             SimProcess from = lastProcess.get(received.from());
             if (from.node.isStranger() != to.node.isStranger()
                     || from.members().cluster().conflictsWith(to.members().cluster())) {
@@ -40,17 +48,68 @@ final class IdentityInvariants {
         }
     }
 
-    /** Checks a node that has just been replaced. A lost disk may have been that of its donor. */
-    void replaced(SimNode node, Successor successor, boolean anyDiskLost) {
-        ClusterId cluster = successor.members().cluster();
-        if (!anyDiskLost
-                && world.nodes.stream()
-                        .noneMatch(other -> !other.isAbsent()
-                                && !other.isJoining()
-                                && other.cluster().equals(cluster))) {
-            throw new InvariantViolation(
-                    "the last complete copy is never given up", node, InvariantViolation.ANY, successor.reason());
+    void membersChanged(SimNode node, MemberTable table) {
+        if (table.isRetired(node.id)) {
+            retiredMillis.putIfAbsent(node.id, world.time.millis());
         }
+    }
+
+    void decided(SimProcess process, Successor successor) {
+        if (successor.mode() == Successor.Mode.KEEP) {
+            requireUndamaged(process, "it continues as the last copy");
+        } else if (successor.mode() == Successor.Mode.FOUND) {
+            checkIntervention(process.node);
+        }
+    }
+
+    private static void requireUndamaged(SimProcess process, String what) {
+        if (process.isDamaged()) {
+            throw new InvariantViolation(
+                    "a damaged store never serves as a member again", process.node, InvariantViolation.ANY, what);
+        }
+    }
+
+    /** Checks that a node on which an operator acts could not have repaired its damage by itself. */
+    void checkIntervention(SimNode node) {
+        for (SimNode other : completeMembersOf(node.cluster())) {
+            if (node.process().isDamaged()
+                    && other.damage.isIntact()
+                    && !lastCopies.contains(other.id)
+                    && world.checker instanceof DisasterInvariants disasters
+                    && !disasters.isSuspect(other)
+                    && !disasters.isSuspect(node)) {
+                throw new InvariantViolation(
+                        "with an intact member, damage is repaired without an operator",
+                        node,
+                        InvariantViolation.ANY,
+                        other.id + " is intact");
+            }
+        }
+    }
+
+    /** Checks a node that has just been replaced. A disk that was lost or damaged since it retired may be its donor's. */
+    void replaced(SimNode node, ReplicaId old, Successor successor, long lastLossMillis) {
+        if (successor.mode() == Successor.Mode.KEEP) {
+            lastCopies.add(node.id);
+        }
+        long retired = retiredMillis.getOrDefault(old, 0L);
+        if (successor.mode() == Successor.Mode.JOIN
+                && lastLossMillis < retired
+                && completeMembersOf(successor.members().cluster()).stream()
+                        .noneMatch(other -> other.damage.wasIntactAt(retired))) {
+            throw new InvariantViolation(
+                    "no store is given up without a complete and intact copy",
+                    node,
+                    InvariantViolation.ANY,
+                    successor.reason());
+        }
+    }
+
+    private List<SimNode> completeMembersOf(ClusterId cluster) {
+        return world.nodes.stream()
+                .filter(node ->
+                        !node.isAbsent() && !node.isJoining() && node.cluster().equals(cluster))
+                .toList();
     }
 
     /** Call it periodically after the heal. A node has one period to notice. */

@@ -74,7 +74,7 @@ final class IdentityScenarios {
 
     private IdentityScenarios() {}
 
-    private static void likeEverywhere(Cluster cluster, String... users) {
+    static void likeEverywhere(Cluster cluster, String... users) {
         List.of(users).forEach(user -> cluster.like(0, user));
         cluster.await(
                 "all nodes have the likes",
@@ -82,7 +82,7 @@ final class IdentityScenarios {
                 () -> cluster.counts().stream().allMatch(count -> count == users.length));
     }
 
-    private static void unlikeAndPurge(Cluster cluster, int node, String user) {
+    static void unlikeAndPurge(Cluster cluster, int node, String user) {
         cluster.unlike(node, user);
         cluster.run(100);
         cluster.await(
@@ -232,7 +232,7 @@ final class IdentityScenarios {
         cluster.require("the donor is still a member", cluster.world.node(0).id.equals(donor));
     }
 
-    private static void convergeUnattended(Cluster cluster, long count) {
+    static void convergeUnattended(Cluster cluster, long count) {
         cluster.converge();
         cluster.require("no operator is needed", cluster.counter(Counter.INTERVENTIONS) == 0);
         cluster.requireMemberCounts(count);

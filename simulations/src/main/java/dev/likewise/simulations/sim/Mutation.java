@@ -260,6 +260,19 @@ interface Mutation {
         return backup.foundedBy(self);
     }
 
+    /** Returns the tick since which a donor must have verified its files. */
+    default long verifiedSince(long correct) {
+        return correct;
+    }
+
+    default HybridTimestamp inheritedHorizon(HybridTimestamp correct) {
+        return correct;
+    }
+
+    default void storeDamaged(Gossip gossip, Now now) {
+        gossip.storeDamaged(now, "its store is damaged");
+    }
+
     default Successor successor(Successor correct) {
         return correct;
     }

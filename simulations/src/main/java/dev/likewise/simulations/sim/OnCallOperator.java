@@ -17,15 +17,18 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
         List<SimNode> members = world.disasters.members();
         if (members.stream().allMatch(node -> node.process() != null)) {
             world.identity.checkHealth(members);
-            if (acts && !restoreIfNoneHasData(members)) {
+            if (acts && !restoreIfNoneHasData(members) && !acceptLossIfAdvised(members)) {
                 members.forEach(this::followAdvice);
             }
         }
         world.time.afterMillis(PERIOD_MILLIS, () -> visit(true));
     }
 
-    private boolean restoreIfNoneHasData(List<SimNode> members) {
-        if (!members.stream().allMatch(node -> node.process().standing().obstacle() == Obstacle.NO_DONOR)) {
+    private boolean restoreIfNoneHasData(List<SimNode> all) {
+        List<SimNode> members =
+                all.stream().filter(node -> !node.isInAccidentalCluster()).toList();
+        if (members.isEmpty()
+                || !members.stream().allMatch(node -> node.process().standing().obstacle() == Obstacle.NO_DONOR)) {
             return false;
         }
         members.stream()
@@ -39,6 +42,29 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
                     node.boot();
                 });
         return true;
+    }
+
+    /** Runs the command on one node only, and forces it if the members that are awaited are gone. */
+    private boolean acceptLossIfAdvised(List<SimNode> members) {
+        for (SimNode node : members) {
+            Standing standing = node.process().standing();
+            if (standing.obstacle() == Obstacle.DAMAGED
+                    && standing.donors().isEmpty()
+                    && world.intended.contains(node.cluster())
+                    && standing.conflicts().stream()
+                            .noneMatch(conflict -> conflict.shouldJoin() && isIntended(conflict))
+                    && members.stream().noneMatch(other -> standing.awaited().contains(other.id))) {
+                intervene(node, "accepts the loss");
+                node.process().acceptLoss(!standing.awaited().isEmpty());
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isIntended(Conflict conflict) {
+        return world.disasters.members().stream()
+                .anyMatch(other -> other.id.equals(conflict.peer()) && !other.isInAccidentalCluster());
     }
 
     private void followAdvice(SimNode node) {
@@ -69,8 +95,7 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
         } else {
             // Where the nodes cannot tell which of two clusters is the real one, the operator can.
             standing.conflicts().stream()
-                    .filter(conflict -> members.stream()
-                            .anyMatch(other -> other.id.equals(conflict.peer()) && !other.isInAccidentalCluster()))
+                    .filter(this::isIntended)
                     .filter(conflict -> conflict.shouldJoin() || node.isInAccidentalCluster())
                     .findFirst()
                     .ifPresent(conflict -> join(node, conflict));
@@ -85,6 +110,9 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
             return;
         }
         intervene(node, "ends " + conflict);
+        if (!node.isInAccidentalCluster()) {
+            world.identity.checkIntervention(node);
+        }
         if (conflict.undoesRemovals()) {
             invariants.giveUpPurges(node);
         }

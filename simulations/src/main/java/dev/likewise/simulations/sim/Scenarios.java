@@ -158,6 +158,7 @@ final class Scenarios {
                     FORKS,
                     RestoreScenarios.ALL,
                     IdentityScenarios.ALL,
+                    DamageScenarios.ALL,
                     AntiEntropyScenarios.ALL,
                     FeedScenarios.ALL,
                     ErasureScenarios.ALL,

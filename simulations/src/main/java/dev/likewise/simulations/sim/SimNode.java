@@ -31,6 +31,7 @@ final class SimNode {
     final int index;
     final Timeline.Clock clock;
     final DiskFaults faults;
+    final DiskDamage damage;
     final IdempotencyRecords idempotencyRecords = new IdempotencyRecords();
     ReplicaId id;
     List<String> peers;
@@ -78,6 +79,7 @@ final class SimNode {
         long skewMax = world.plan.faults().skewMicros();
         this.clock = new Timeline.Clock(world.time, random.between(-skewMax, skewMax), random.below(1_000_000));
         this.faults = new DiskFaults(random.split());
+        this.damage = new DiskDamage(world, this);
         this.store = MemoryNodeStore.create(world.shards(), faults);
     }
 
@@ -214,6 +216,7 @@ final class SimNode {
     void replaceStore(MemoryNodeStore other) {
         world.duplicated.add(id);
         store = other;
+        damage.clear();
     }
 
     /** Whether there is no machine. */
@@ -227,6 +230,7 @@ final class SimNode {
             crash(store.unsynced(), true);
         }
         absent = true;
+        damage.clear();
         quarantinedStores.clear();
     }
 
@@ -278,6 +282,7 @@ final class SimNode {
             world.duplicated.add(owner);
         }
         store = disk;
+        damage.clear();
         id = owner;
         retiresPreviousIncarnations = false;
         startMode = StartMode.INITIALIZED;
@@ -305,6 +310,11 @@ final class SimNode {
         world.intended.add(cluster());
     }
 
+    /** Whether the node has accepted a loss, and has yet to recover its data. */
+    boolean isRestoring() {
+        return !quarantinedStores.isEmpty() && cluster().equals(ClusterId.foundedBy(id));
+    }
+
     boolean isStranger() {
         return strangerNumber > 0;
     }
@@ -326,6 +336,7 @@ final class SimNode {
     /** Begins a new incarnation. No process may be running. */
     void rebootstrap(Successor successor) {
         MemberTable members = successor.members();
+        boolean founds = successor.mode() == Successor.Mode.FOUND;
         retiresPreviousIncarnations |= !members.cluster().equals(cluster());
         if (successor.mode() == Successor.Mode.KEEP) {
             boolean duplicated = world.duplicated.contains(id);
@@ -336,9 +347,16 @@ final class SimNode {
             }
         } else {
             quarantinedStores.addLast(new DiskImage(id, store));
-            begin(MemoryNodeStore.create(store.shards(), faults), id, StartMode.JOINING);
+            begin(
+                    MemoryNodeStore.create(store.shards(), faults),
+                    id,
+                    founds ? StartMode.INITIALIZED : StartMode.JOINING);
+            damage.clear();
         }
-        store.saveMembers(members);
+        store.saveMembers(founds ? members.foundedBy(id) : members);
+        if (founds && world.intended.contains(members.cluster())) {
+            world.intended.add(cluster());
+        }
         world.trace.log(index, () -> "re-bootstraps as " + id);
     }
 

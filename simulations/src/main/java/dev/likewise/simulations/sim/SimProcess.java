@@ -15,6 +15,7 @@ import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.link.Standing;
+import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Input;
@@ -24,6 +25,7 @@ import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.replica.StepOutcome.WriteResult.WriteResultKind;
 import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.store.StoreException;
+import dev.likewise.replication.wire.Message;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * One process of a node, which runs the production links, drivers and replicas on virtual time. It follows the driver
@@ -54,6 +57,7 @@ final class SimProcess implements LinkDriver {
     private boolean alive = true;
     private boolean storeHealthy = true;
     private boolean draining;
+    private boolean damaged;
     private long pausedUntil;
     private long delayedUntil;
     private long sendsAt;
@@ -80,12 +84,13 @@ final class SimProcess implements LinkDriver {
         eraser = new SimEraser(world, this);
         simRegion = new SimRegion(world, this);
         gossip = new Gossip(
-                settings, node.id, addresses, members, this::views, random.generator(), this, simRegion.region);
+                settings, node.id, addresses, members, this::reportedViews, random.generator(), this, simRegion.region);
         cell = new SimCell(world, this, gossip);
     }
 
     void start() {
         world.identity.started(this);
+        node.damage.processStarted();
         if (node.beginning() == StartMode.BOOTSTRAP) {
             gossip.allowFounding(world.plan.replicas().relayGraceMillis());
         }
@@ -121,6 +126,11 @@ final class SimProcess implements LinkDriver {
         return alive;
     }
 
+    /** Whether this process has found damage in its store. */
+    boolean isDamaged() {
+        return damaged;
+    }
+
     boolean storeHealthy() {
         return storeHealthy;
     }
@@ -131,6 +141,24 @@ final class SimProcess implements LinkDriver {
 
     List<ShardView> views() {
         return List.copyOf(views);
+    }
+
+    private List<ShardView> reportedViews() {
+        if (!node.damage.isOnStandIn()) {
+            return views();
+        }
+        MemoryNodeStore empty = MemoryNodeStore.create(views.size());
+        return IntStream.range(0, views.size())
+                .mapToObj(shard -> Mutation.NONE
+                        .replica(
+                                world.plan.replicas(),
+                                node.id,
+                                shard,
+                                MemberTable.EMPTY,
+                                empty.shard(shard),
+                                StartMode.JOINING)
+                        .view())
+                .toList();
     }
 
     Stability stability() {
@@ -246,6 +274,7 @@ final class SimProcess implements LinkDriver {
     @Override
     public void membersChanged(MemberTable table) {
         world.checker.membersChanged(node, table);
+        world.identity.membersChanged(node, table);
         members = table;
         if (storeHealthy) {
             saveMembers();
@@ -275,11 +304,12 @@ final class SimProcess implements LinkDriver {
 
     @Override
     public boolean isIntactSince(long ticks) {
-        return true;
+        return node.damage.isIntactSince(world.mutation.verifiedSince(ticks));
     }
 
     @Override
     public void replaceWith(Successor successor) {
+        world.identity.decided(this, successor);
         if (world.disasters != null) {
             world.disasters.replace(this, world.mutation.successor(successor));
         } else if (world.cells != null) {
@@ -290,7 +320,7 @@ final class SimProcess implements LinkDriver {
     // ---- taps ----
 
     boolean acceptsWrites() {
-        return !draining && !isJoining() && !members.isRetired(node.id);
+        return !draining && !isJoining() && !node.isRestoring() && !members.isRetired(node.id);
     }
 
     void deliver(Input.LocalWrite tap) {
@@ -399,6 +429,11 @@ final class SimProcess implements LinkDriver {
         command(() -> gossip.join(node.clock.now(), gossip.donorIn(cluster, force)));
     }
 
+    /** Runs {@code likewise cluster accept-loss}, which the node may refuse. */
+    void acceptLoss(boolean force) {
+        command(() -> gossip.acceptLoss(node.clock.now(), force));
+    }
+
     private void command(Runnable command) {
         run(() -> {
             try {
@@ -422,6 +457,10 @@ final class SimProcess implements LinkDriver {
             world.counters.increment(Counter.FRAMES_LOST);
             return;
         }
+        if (send.message() instanceof Message.SnapshotPart && !node.damage.isIntact()) {
+            after(0, node.damage::find);
+            return;
+        }
         sendsAt = Math.max(sendsAt, world.time.now() + random.below(200));
         after(sendsAt - world.time.now(), () -> gossip.send(node.clock.now(), send.to(), shard, send.message()));
     }
@@ -437,7 +476,19 @@ final class SimProcess implements LinkDriver {
         after(random.between(1, RECOVERY_MAX_MICROS), () -> recover(inSync));
     }
 
+    /** Freezes the store for as long as this process runs. */
+    void storeDamaged() {
+        world.trace.log(node.index, () -> "reports a damaged store");
+        damaged = true;
+        storeHealthy = false;
+        steps.abandon();
+        world.mutation.storeDamaged(gossip, node.clock.now());
+    }
+
     private void recover(boolean inSync) {
+        if (damaged) {
+            return;
+        }
         if (inSync) {
             node.reopenStore();
         }

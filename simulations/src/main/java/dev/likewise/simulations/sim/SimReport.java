@@ -92,12 +92,13 @@ final class SimReport {
                 Text.count(all.of(Counter.FRAMES_LOST), "lost frame"));
         field(
                 "Disks",
-                "%s, %,d lost, %,d rolled back, %,d restored, %,d copied",
+                "%s, %,d lost, %,d rolled back, %,d restored, %,d copied, %,d damaged",
                 Text.count(all.of(Counter.STORE_FAULTS), "error"),
                 all.of(Counter.LOST),
                 all.of(Counter.ROLLED_BACK),
                 all.of(Counter.RESTORED),
-                all.of(Counter.COPIED));
+                all.of(Counter.COPIED),
+                all.of(Counter.DAMAGED));
         field(
                 "Recovery",
                 "%s, %s, %s",

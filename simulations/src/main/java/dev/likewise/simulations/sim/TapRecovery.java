@@ -1,5 +1,6 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.feature.erasure.ErasureRecoveryFilter;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostWrites;
@@ -112,7 +113,27 @@ final class TapRecovery {
         }
     }
 
+    /** Returns whether the horizons are durable. Otherwise the next published step repeats the recovery. */
+    private boolean inheritHorizons(SimNode.DiskImage old) {
+        boolean durable = true;
+        for (int shard = 0; shard < world.shards(); shard++) {
+            HybridTimestamp horizon = world.mutation.inheritedHorizon(
+                    old.store().shard(shard).state().horizon());
+            if (process.view(shard).horizon().compareTo(horizon) < 0) {
+                process.deliver(shard, new Input.InheritHorizon(horizon));
+                durable = false;
+            }
+        }
+        return durable;
+    }
+
     private void advance() {
+        if (isPrepared
+                && node.isRestoring()
+                && node.quarantinedStores().size() == 1
+                && !inheritHorizons(node.quarantinedStores().getFirst())) {
+            return;
+        }
         if (isPrepared) {
             node.quarantinedStores().removeFirst();
         }

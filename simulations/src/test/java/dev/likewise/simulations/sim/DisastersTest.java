@@ -28,6 +28,7 @@ class DisastersTest {
             assertThat(counters.of(counter)).as(counter.name()).isPositive();
         }
         assertThat(counters.of(Counter.RECOVERED)).isPositive();
+        assertThat(counters.of(Counter.DAMAGED)).isPositive();
         assertThat(counters.of(Counter.ERASURES)).isPositive();
         assertThat(counters.of(Counter.IMPORTS)).isPositive();
         assertThat(counters.of(Counter.EXPORTS_DEFERRED)).isPositive();

@@ -44,7 +44,7 @@ class HelpTest {
                 likewise: --seed: 'x' (expected: a whole number): see 'likewise sim --help'
                 likewise: sim has no option '--sedes': did you mean '--seed'? See 'likewise sim --help'
                 likewise: --seeds: 0 (expected: 1 or more): see 'likewise sim --help'
-                likewise: --faults: quake (expected: all, or one of partition,one-way,ring,isolate,loss,delay,kill,pause,restart,skew,jump,disk-full,fsync,power-loss,lost-disk): see 'likewise chaos --help'
+                likewise: --faults: quake (expected: all, or one of partition,one-way,ring,isolate,loss,delay,kill,pause,restart,skew,jump,disk-full,fsync,power-loss,corrupt,lost-disk): see 'likewise chaos --help'
                 """);
     }
 }

@@ -114,8 +114,8 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--cells",
             description = "Send all clients through one gateway per region, and split the cell behind them during the"
-                    + " faults, twice if time permits. Excludes --nodes and the faults isolate-node, skew, jump and"
-                    + " lost-disk.")
+                    + " faults, twice if time permits. Excludes --nodes and the faults isolate-node, skew, jump,"
+                    + " corrupt and lost-disk.")
     private boolean cells;
 
     @Option(

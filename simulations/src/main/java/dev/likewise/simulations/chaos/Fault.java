@@ -3,6 +3,7 @@ package dev.likewise.simulations.chaos;
 import dev.likewise.simulations.chaos.Cluster.Site;
 import dev.likewise.simulations.chaos.check.HistoryEvent.Clocks;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 
 /**
  * A temporary fault. The static methods inject the faults that work on both processes and containers.
@@ -28,9 +29,13 @@ public record Fault(String name, Target target, Clocks clocks, Injector injector
     /**
      * An active fault.
      *
-     * @param detail what the fault affects, for the report
+     * @param detail what the fault affects, for the report; read again when the fault has ended
      */
-    public record Injected(String detail, Recovery recovery) {}
+    public record Injected(Supplier<String> detail, Recovery recovery) {
+        public Injected(String detail, Recovery recovery) {
+            this(() -> detail, recovery);
+        }
+    }
 
     /** Ends a fault, and waits until the node accepts writes again. */
     @FunctionalInterface

@@ -30,6 +30,7 @@ enum FaultKind {
     DISK_FULL(Target.NODES, "a disk runs out of space", "mkfs.ext4"),
     FSYNC(Target.NODES, "some or all syncs of a node fail", "strace"),
     POWER_LOSS(Target.NODES, "a disk loses what was not synced", "mkfs.ext4", "xfs_io"),
+    CORRUPT(Target.NODES, "a bit flips in a table file, and the node rebuilds itself from a peer"),
     LOST_DISK(Target.NODES, "a disk is destroyed, its replica retired, and a new node joins");
 
     private static final Map<String, String> PACKAGES = Map.of(
@@ -78,7 +79,7 @@ enum FaultKind {
             case PARTITION, ONE_WAY, RING, ISOLATE, ISOLATE_NODE, LOSS -> Set.of(Tool.FIREWALL);
             case DISK_FULL, POWER_LOSS -> Set.of(Tool.DISKS);
             case SKEW, JUMP -> Set.of(Tool.CLOCKS);
-            case DELAY, KILL, PAUSE, RESTART, FSYNC, LOST_DISK -> Set.of();
+            case DELAY, KILL, PAUSE, RESTART, FSYNC, CORRUPT, LOST_DISK -> Set.of();
         };
     }
 
@@ -96,7 +97,8 @@ enum FaultKind {
         return switch (this) {
             case ISOLATE_NODE -> Optional.of("a cell has one node per region");
             case SKEW, JUMP -> Optional.of("the lower bound of a gateway's count depends on accurate clocks");
-            case LOST_DISK -> Optional.of("the checker cannot tell which taps a lost disk of a splitting cell had");
+            case CORRUPT, LOST_DISK ->
+                Optional.of("the checker cannot tell which taps a lost disk of a splitting cell had");
             default -> Optional.empty();
         };
     }

@@ -80,13 +80,12 @@ final class Nemesis implements Callable<Void> {
     private void inject(Fault fault) throws Exception {
         long begin = recorder.now();
         Injected injected = fault.injector().inject(random);
-        String description = fault.name() + " " + injected.detail();
-        progress.accept(description);
+        progress.accept(fault.name() + " " + injected.detail().get());
         try {
             stop.pause(random.nextInt(FAULT_MILLIS_MIN, FAULT_MILLIS_MAX));
         } finally {
             end(fault, injected, begin);
-            progress.accept(description + " is over");
+            progress.accept(fault.name() + " " + injected.detail().get() + " is over");
         }
     }
 
@@ -96,7 +95,12 @@ final class Nemesis implements Callable<Void> {
             injected.recovery().end();
         } finally {
             recorder.add(new HistoryEvent.FaultInjected(
-                    fault.name(), fault.target().name(), injected.detail(), fault.clocks(), begin, recorder.now()));
+                    fault.name(),
+                    fault.target().name(),
+                    injected.detail().get(),
+                    fault.clocks(),
+                    begin,
+                    recorder.now()));
         }
     }
 }

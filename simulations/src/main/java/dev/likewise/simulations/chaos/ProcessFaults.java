@@ -8,12 +8,15 @@ import dev.likewise.simulations.chaos.Fault.Injected;
 import dev.likewise.simulations.chaos.check.HistoryEvent;
 import dev.likewise.simulations.chaos.check.Recorder;
 import dev.likewise.simulations.process.ChildProcess;
+import dev.likewise.simulations.process.NodeProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Injects each {@link FaultKind} into a cluster of processes. */
@@ -72,6 +75,7 @@ final class ProcessFaults {
             case DISK_FULL -> this::fillDisk;
             case FSYNC -> this::failSyncs;
             case POWER_LOSS -> this::powerLoss;
+            case CORRUPT -> this::corrupt;
             case LOST_DISK -> this::loseDisk;
         };
     }
@@ -209,13 +213,9 @@ final class ProcessFaults {
         linkFaultLock.lock();
         try {
             ProcessSite site = any(random);
-            List<ProcessSite> others =
-                    cluster.sites().stream().filter(other -> other != site).toList();
+            List<ProcessSite> others = othersThan(site);
             long safeBefore = recorder.now();
-            JsonNode state = http.get(state(site))
-                    .orElseThrow(() -> new IllegalStateException(site.name() + " does not report its state"));
-            String replica = state.path("replica").asText();
-            await().atMost(TIMEOUT).until(() -> allHave(others, replica, state));
+            String replica = awaitReplication(site);
             if (!cluster.siblings(site).isEmpty()) {
                 // First only siblings receive the node's taps, then no node does. A false "region" therefore loses a
                 // tap.
@@ -230,6 +230,78 @@ final class ProcessFaults {
             linkFaultLock.unlock();
             throw e;
         }
+    }
+
+    /**
+     * Flips a bit while a node is stopped, and waits until it reports the file. Its peers stay out of reach until the
+     * fault ends, when it must rebuild itself without an operator.
+     */
+    private Injected corrupt(SplittableRandom random) throws Exception {
+        linkFaultLock.lock();
+        try {
+            ProcessSite site = any(random);
+            long safeBefore = recorder.now();
+            String replica = awaitReplication(site);
+            site.stop();
+            String file = NodeProcess.corruptTable(site.process().data(), random);
+            for (ProcessSite peer : othersThan(site)) {
+                http.call("PUT", link(peer, site), "{\"state\":\"partitioned\"}");
+            }
+            site.launch();
+            awaitAdmin(
+                    site,
+                    "health",
+                    "has not reported " + file,
+                    health -> health.toString().contains(file));
+            recorder.add(new HistoryEvent.DiskLost(site.name(), safeBefore, recorder.now()));
+            StringBuilder detail = new StringBuilder(site.name() + ", " + file + ", detected" + atNow());
+            return new Injected(detail::toString, () -> {
+                try {
+                    for (ProcessSite peer : othersThan(site)) {
+                        http.call("DELETE", link(peer, site), "");
+                    }
+                    awaitAdmin(
+                            site,
+                            "status",
+                            "has not rebuilt itself",
+                            status -> !status.path("replica").asText().equals(replica)
+                                    && status.path("ready").asBoolean());
+                    site.process().awaitReady();
+                    detail.append(", rebuilt").append(atNow());
+                } finally {
+                    linkFaultLock.unlock();
+                }
+            });
+        } catch (Exception | Error e) {
+            linkFaultLock.unlock();
+            throw e;
+        }
+    }
+
+    private String atNow() {
+        return String.format(Locale.ROOT, " at %.1f s", recorder.now() / 1e6);
+    }
+
+    private void awaitAdmin(ProcessSite site, String route, String otherwise, Predicate<JsonNode> condition) {
+        await(site.name() + " " + otherwise)
+                .atMost(TIMEOUT)
+                .failFast(site::requireAlive)
+                .until(() -> http.get(site.adminUrl() + "/v1/admin/" + route)
+                        .filter(condition)
+                        .isPresent());
+    }
+
+    private List<ProcessSite> othersThan(ProcessSite site) {
+        return cluster.sites().stream().filter(other -> other != site).toList();
+    }
+
+    /** Waits until all peers have what the node has written so far, and returns its replica id. */
+    private String awaitReplication(ProcessSite site) throws InterruptedException {
+        JsonNode state = http.get(state(site))
+                .orElseThrow(() -> new IllegalStateException(site.name() + " does not report its state"));
+        String replica = state.path("replica").asText();
+        await().atMost(TIMEOUT).until(() -> allHave(othersThan(site), replica, state));
+        return replica;
     }
 
     /** Drops the node's frames to these peers until its process exits, and lets clients tap briefly. */

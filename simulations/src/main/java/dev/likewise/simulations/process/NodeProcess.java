@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
@@ -244,6 +245,20 @@ public final class NodeProcess implements AutoCloseable {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
+        }
+    }
+
+    /** Flips a bit in the first block of a random table file of a closed store, and returns the file's name. */
+    public static String corruptTable(Path directory, SplittableRandom random) throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve("db"))) {
+            List<Path> tables = files.filter(file -> file.toString().endsWith(".sst"))
+                    .sorted()
+                    .toList();
+            Path table = tables.get(random.nextInt(tables.size()));
+            byte[] bytes = Files.readAllBytes(table);
+            bytes[random.nextInt(Long.BYTES)] ^= 1;
+            Files.write(table, bytes);
+            return table.getFileName().toString();
         }
     }
 

@@ -9,6 +9,7 @@ import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -100,6 +101,17 @@ class ChaosCommandTest {
         assertThat(chart.counts().get(0).series())
                 .extracting(line -> line.get(line.size() - 1))
                 .containsExactly(total, total, total);
+    }
+
+    @Test
+    void reportShowsThatACorruptedNodeIsRebuilt() {
+        Path out = directory.resolve("run");
+        String arguments = "--duration 4s --regions us,eu --workload hot --rate 20 --faults corrupt --out " + out;
+
+        assertThat(run(arguments.split(" "))).as("%s", printed).isZero();
+        assertThat(out.resolve("report.html"))
+                .content(StandardCharsets.UTF_8)
+                .containsPattern("sst, detected at [0-9.]+ s, rebuilt at");
     }
 
     @Test

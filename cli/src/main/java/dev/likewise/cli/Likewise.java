@@ -18,12 +18,12 @@ import dev.likewise.cli.command.ExplainCommand;
 import dev.likewise.cli.command.ExportCommand;
 import dev.likewise.cli.command.FaultCommand;
 import dev.likewise.cli.command.ImportCommand;
-import dev.likewise.cli.command.JoinCommand;
 import dev.likewise.cli.command.LikedCommand;
 import dev.likewise.cli.command.ListCommand;
 import dev.likewise.cli.command.MembersCommand;
 import dev.likewise.cli.command.ModerateCommand;
 import dev.likewise.cli.command.PeersCommand;
+import dev.likewise.cli.command.RebootstrapCommand;
 import dev.likewise.cli.command.RelationCommand;
 import dev.likewise.cli.command.RetireCommand;
 import dev.likewise.cli.command.SplitCommand;
@@ -185,7 +185,9 @@ public final class Likewise extends CommandGroup {
                 .addSubcommand(command(new MembersCommand(shell), "List the current and former cluster members"))
                 .addSubcommand(command(new PeersCommand(shell), "Show a node's links and replication lag"))
                 .addSubcommand(command(new RetireCommand(shell), "Remove a replica permanently"))
-                .addSubcommand(command(new JoinCommand(shell), "Merge a node into another cluster"))
+                .addSubcommand(command(new RebootstrapCommand.Join(shell), "Merge a node into another cluster"))
+                .addSubcommand(
+                        command(new RebootstrapCommand.AcceptLoss(shell), "Continue with what a damaged node can read"))
                 .addSubcommand(command(new AuditCommand(shell), "Verify stored data, or confirm an erasure"))
                 .addSubcommand(command(new WaitCommand(shell), "Wait until nodes have converged"));
     }

@@ -276,6 +276,14 @@ public final class AdminClient implements AutoCloseable {
                 .value();
     }
 
+    /** Lets a damaged node found a new cluster, and returns the id of the one that it leaves. */
+    public String acceptLoss(boolean force, boolean dryRun) {
+        return caller.send(
+                        post("accept-loss", Map.of("force", force, "dry_run", dryRun)),
+                        json -> json.text("previous_cluster_id"))
+                .value();
+    }
+
     /**
      * Copies the node's store into its backup directory and waits for completion.
      *

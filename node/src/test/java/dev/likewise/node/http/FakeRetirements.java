@@ -27,12 +27,21 @@ final class FakeRetirements implements Retirements {
     }
 
     @Override
+    public CompletableFuture<ClusterId> acceptLoss(boolean force, boolean dryRun) {
+        return respond(force || dryRun, new ClusterId(1));
+    }
+
+    @Override
     public CompletableFuture<ReplicaId> join(ClusterId cluster, boolean force, boolean dryRun) {
-        if (cluster.isNone()) {
-            return CompletableFuture.failedFuture(new ServiceException(ErrorCode.CONFLICT, "no such cluster"));
+        return respond(!cluster.isNone(), ReplicaId.parse("us/n1/a"));
+    }
+
+    private <T> CompletableFuture<T> respond(boolean isAllowed, T result) {
+        if (!isAllowed) {
+            return CompletableFuture.failedFuture(new ServiceException(ErrorCode.CONFLICT, "refused"));
         }
         return failure == null
-                ? CompletableFuture.completedFuture(ReplicaId.parse("us/n1/a"))
+                ? CompletableFuture.completedFuture(result)
                 : CompletableFuture.failedFuture(new IllegalStateException(failure));
     }
 }

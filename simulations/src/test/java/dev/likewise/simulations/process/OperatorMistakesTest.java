@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.simulations.chaos.Http;
 import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -201,6 +203,105 @@ class OperatorMistakesTest {
         followAdvice(eu, "cluster join");
 
         awaitHealthy(110, us, eu);
+    }
+
+    @Test
+    void twoDamagedMembersAcceptTheLossOnceAndMerge() throws Exception {
+        assertThatThrownBy(() -> acceptLoss(us)).hasMessageContaining("no loss to accept");
+        us.stop();
+        tap("POST", eu, 100, 110);
+        eu.stop();
+        NodeProcess.corruptTable(us.data(), new SplittableRandom(1));
+        NodeProcess.corruptTable(eu.data(), new SplittableRandom(2));
+        us.start(both);
+        awaitHealth(us, "LikewiseStoreDamaged", "Start eu/eu-1");
+        assertThatThrownBy(() -> acceptLoss(us)).hasMessageContaining("has not heard from eu/eu-1");
+
+        eu.start(both);
+        both.forEach(node -> awaitHealth(node, "No member has an intact copy", ".sst"));
+        followAdvice(us, "accept-loss --admin");
+        String join = advice(eu, "cluster join");
+        assertThatThrownBy(() -> acceptLoss(eu)).hasMessageContaining("cluster join " + status(us, "cluster_id"));
+        awaitHealth(us, "eu/eu-1 has a damaged store");
+        shell(join + " --yes");
+
+        awaitHealth(eu, "LikewiseStoreRebuilt");
+        awaitCount(110, us, eu);
+        assertThat(status(eu, "cluster_id")).isEqualTo(status(us, "cluster_id")).isNotEqualTo(production);
+    }
+
+    @Test
+    void olderCopyThatJoinsAfterALossRevivesNoPurgedUnlike() throws Exception {
+        String older = status(eu, "replica");
+        eu.stop();
+        shell("likewise cluster retire " + older + " --yes --admin " + us.adminUrl());
+        tap("DELETE", us, 0, 1);
+        awaitPurge(us);
+        us.stop();
+        NodeProcess.corruptTable(us.data(), new SplittableRandom(2));
+        us.start(both);
+        awaitHealth(us, "No other member has a copy");
+        followAdvice(us, "accept-loss");
+        awaitHealth(us, "LikewiseStoreRebuilt");
+        awaitCount(99, us);
+
+        eu.start(both);
+        awaitHealth(eu, "LikewiseClusterConflict");
+        shell("likewise cluster join " + status(us, "cluster_id") + " --yes --admin " + eu.adminUrl());
+
+        advice(eu, " import ");
+        awaitCount(99, us, eu);
+    }
+
+    @Test
+    void joiningNodeFollowsItsDamagedDonor() throws Exception {
+        us.stop();
+        tap("POST", eu, 100, 110);
+        quarantineAsDamaged(eu);
+        NodeProcess.corruptTable(us.data(), new SplittableRandom(2));
+        us.start(both);
+        awaitHealth(us, "LikewiseStoreDamaged");
+        eu.start(both);
+
+        awaitHealth(eu, "The store of us/us-1 is damaged");
+        followAdvice(us, "accept-loss --admin");
+        followAdvice(eu, "cluster join");
+
+        awaitCount(110, us, eu);
+    }
+
+    @Test
+    void joiningNodeReturnsToItsDamagedStoreIfTheDonorIsLost() throws Exception {
+        us.kill();
+        quarantineAsDamaged(eu);
+        eu.start(both);
+
+        String putBack = advice(eu, "cp -a");
+        eu.stop();
+        shell(putBack);
+        eu.start(both);
+        followAdvice(eu, "accept-loss --force");
+
+        awaitHealth(eu, "LikewiseStoreRebuilt");
+        awaitCount(100, eu);
+    }
+
+    /** Leaves a stopped node as it is right after it has given up a damaged store. */
+    private void quarantineAsDamaged(NodeProcess node) throws Exception {
+        backUp(node, "now");
+        node.kill();
+        node.loseDisk();
+        shell("likewise restore " + home.resolve("now") + " --data " + node.data() + " --yes --join " + production);
+        node.start(both);
+        advice(node, "--only-member");
+        node.stop();
+        Path store = node.data()
+                .resolve(new DataFiles(node.data()).oldestUnrecovered().orElseThrow());
+        Files.writeString(store.resolve("damaged"), NodeProcess.corruptTable(store, new SplittableRandom(1)));
+    }
+
+    private static void acceptLoss(NodeProcess node) throws IOException {
+        shell("likewise cluster accept-loss --yes --admin " + node.adminUrl());
     }
 
     private NodeProcess node(String machine, String region, String name) throws IOException {

@@ -43,6 +43,7 @@ public record AdminFeature(
                 RouteSpec.get("/v1/admin/state", node::digests),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/retire", changes::retire),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/join", changes::join),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/accept-loss", changes::acceptLoss),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", changes::backUp),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", changes::startAudit),
                 RouteSpec.get("/v1/admin/audits/{audit}", changes::auditReport)));

@@ -19,6 +19,7 @@ import dev.likewise.node.http.server.Response;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The routes for maintenance tasks. Retirement and backup respond when they have finished, whereas an audit continues
@@ -61,12 +62,25 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
     void join(Request request, Responder responder) {
         JsonFields fields = JsonFields.read(request.body());
         fields.requireOnly(Set.of(CLUSTER_ID, FORCE, DRY_RUN));
-        retirements
-                .join(clusterId(fields.text(CLUSTER_ID)), fields.flag(FORCE, false), fields.flag(DRY_RUN, false))
-                .whenComplete((donor, failure) -> responder.respond(
-                        failure == null
-                                ? Response.uncached(HttpResponseStatus.ACCEPTED, Map.of("donor", donor))
-                                : refusal("not joined: ", failure)));
+        ClusterId cluster = clusterId(fields.text(CLUSTER_ID));
+        accept(retirements.join(cluster, fields.flag(FORCE, false), fields.flag(DRY_RUN, false)), "donor", responder);
+    }
+
+    /** {@code POST /v1/admin/accept-loss}: responds before the node founds its new cluster. */
+    void acceptLoss(Request request, Responder responder) {
+        JsonFields fields = JsonFields.read(request.body());
+        fields.requireOnly(Set.of(FORCE, DRY_RUN));
+        accept(
+                retirements.acceptLoss(fields.flag(FORCE, false), fields.flag(DRY_RUN, false)),
+                "previous_cluster_id",
+                responder);
+    }
+
+    private static void accept(CompletionStage<?> decision, String field, Responder responder) {
+        decision.whenComplete((value, failure) -> responder.respond(
+                failure == null
+                        ? Response.uncached(HttpResponseStatus.ACCEPTED, Map.of(field, value.toString()))
+                        : refusal("nothing has changed: ", failure)));
     }
 
     private static ClusterId clusterId(String text) {

@@ -469,9 +469,13 @@ public enum Alert {
      * @param values one for each placeholder in the summary
      */
     HealthIssue issue(List<String> nodes, String detail, List<Step> steps, Object... values) {
+        return issue(nodes, detail, advice, steps, values);
+    }
+
+    private HealthIssue issue(List<String> nodes, String detail, String remedy, List<Step> steps, Object... values) {
         String runbook = title().toLowerCase(Locale.ROOT);
         return new HealthIssue(
-                title(), level, nodes, format(summary, values), detail, danger, impact, advice, steps, runbook);
+                title(), level, nodes, format(summary, values), detail, danger, impact, remedy, steps, runbook);
     }
 
     /** Creates a {@link #NOT_WRITABLE} issue. Only some causes leave the store intact, and only some end by themselves. */
@@ -502,6 +506,11 @@ public enum Alert {
                 advice,
                 steps,
                 title.toLowerCase(Locale.ROOT));
+    }
+
+    /** Creates a {@link #STORE_DAMAGED} issue, whose remedy depends on the other members. */
+    static HealthIssue storeDamaged(String node, String detail, String advice, List<Step> steps) {
+        return STORE_DAMAGED.issue(List.of(node), detail, advice, steps, node);
     }
 
     /** Creates the issue for a cell whose users this cluster holds, although no reachable member has its name. */

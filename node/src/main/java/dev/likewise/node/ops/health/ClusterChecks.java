@@ -12,6 +12,7 @@ import dev.likewise.node.api.Health.Step;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.ops.health.Alert.Notice;
 import dev.likewise.node.ops.health.HealthReport.Machine;
+import dev.likewise.replication.link.Standing;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,6 +40,7 @@ final class ClusterChecks {
     private final ReplicaId self;
     private final MemberTable members;
     private final List<PeerStatus> peers;
+    private final Standing standing;
     private final Map<ReplicaId, HealthReport> reports;
     private final Map<ReplicaId, Machine> machines;
     private final Machine localMachine;
@@ -52,11 +54,13 @@ final class ClusterChecks {
             ReplicaId self,
             MemberTable members,
             List<PeerStatus> peers,
+            Standing standing,
             Map<ReplicaId, HealthReport> reports,
             Map<ReplicaId, Machine> machines) {
         this.self = self;
         this.members = members;
         this.peers = peers;
+        this.standing = standing;
         this.reports = new TreeMap<>(reports);
         this.machines = machines;
         this.localMachine = reports.get(self).machine();
@@ -64,8 +68,9 @@ final class ClusterChecks {
 
     Health evaluate() {
         reports.values().forEach(report -> issues.addAll(report.issues()));
+        standing.damaged().forEach(this::reportDamaged);
         members.active().stream()
-                .filter(member -> !isAlive(member))
+                .filter(member -> !isAlive(member) && !respondsWithoutLink(member))
                 .collect(Collectors.groupingBy(ReplicaId::region, TreeMap::new, Collectors.toList()))
                 .forEach(this::reportMissing);
         List<ReplicaId> alive = members.active().stream().filter(this::isAlive).toList();
@@ -148,6 +153,20 @@ final class ClusterChecks {
     /** Returns whether the member is this node, or has a link to this node or one of its peers. */
     private boolean isAlive(ReplicaId member) {
         return member.equals(self) || reports.keySet().stream().anyMatch(reporter -> links(reporter, member));
+    }
+
+    /** A damaged node has no links, but still exchanges Hellos. */
+    private boolean respondsWithoutLink(ReplicaId member) {
+        return standing.damaged().contains(member)
+                || (standing.obstacle() == Standing.Obstacle.DAMAGED
+                        && !standing.awaited().contains(member));
+    }
+
+    private void reportDamaged(ReplicaId member) {
+        List<Step> steps = Stream.ofNullable(machines.get(member))
+                .map(machine -> machine.likewise("check what it is waiting for:", "status"))
+                .toList();
+        issues.add(Alert.storeDamaged(member.fullName(), "", "Follow 'likewise status' on that node.", steps));
     }
 
     private boolean isReplaced(ReplicaId member) {
@@ -294,6 +313,12 @@ final class ClusterChecks {
     }
 
     private String state(ReplicaId member, List<HealthIssue> own) {
+        if (own.stream().anyMatch(issue -> issue.alert().equals(Alert.STORE_DAMAGED.title()))) {
+            return "damaged, not accepting writes";
+        }
+        if (!isAlive(member) && respondsWithoutLink(member)) {
+            return "not linked";
+        }
         if (!isAlive(member)) {
             return isReplaced(member) ? "previous incarnation" : "cannot be reached";
         }

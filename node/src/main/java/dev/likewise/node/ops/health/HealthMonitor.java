@@ -282,7 +282,7 @@ public final class HealthMonitor implements AutoCloseable {
         reports.put(view.self(), new HealthReport(own.machine(), linked(peers), own.issues(), own.serving()));
         Map<ReplicaId, Machine> known = new HashMap<>(machines);
         reports.forEach((replica, report) -> known.put(replica, report.machine()));
-        return new ClusterChecks(view.self(), view.members(), peers, reports, known).evaluate();
+        return new ClusterChecks(view.self(), view.members(), peers, view.standing(), reports, known).evaluate();
     }
 
     @Override

@@ -76,10 +76,7 @@ final class LocalChecks {
         warnings.clear();
         issues.addAll(workers(machine, supervisor));
         StandingChecks standing = new StandingChecks(
-                machine,
-                config.data().toAbsolutePath().normalize(),
-                facts.members().cluster(),
-                facts.standing());
+                machine, config.data().toAbsolutePath().normalize(), facts.members(), facts.standing());
         issues.addAll(standing.conflicts());
         facts.notReady()
                 .ifPresent(reason -> standing.obstacle(reason)

@@ -3,6 +3,7 @@ package dev.likewise.node.ops.health;
 import static dev.likewise.node.ops.health.Formats.quoted;
 
 import dev.likewise.crdt.ClusterId;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Health.Danger;
 import dev.likewise.node.api.Health.HealthIssue;
@@ -24,9 +25,9 @@ import java.util.stream.Collectors;
  * Explains a node's {@link Standing} to operators.
  *
  * @param data the absolute path of the data directory
- * @param cluster the node's own cluster
+ * @param members the node's own table
  */
-record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing standing) {
+record StandingChecks(Machine machine, Path data, MemberTable members, Standing standing) {
     /** Returns one issue for each cluster with which the node has a conflict. */
     List<HealthIssue> conflicts() {
         return standing.conflicts().stream()
@@ -45,10 +46,10 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
                 .map(conflict -> conflict.peer().fullName() + " at " + conflict.address())
                 .distinct()
                 .collect(Collectors.joining(", "));
-        String cause = other.equals(cluster)
-                ? "Cluster " + cluster + " has diverged: this node and " + peers
+        String cause = other.equals(cluster())
+                ? "Cluster " + cluster() + " has diverged: this node and " + peers
                         + " have each gone on without the other."
-                : "This node is in cluster " + cluster + ", and has met " + peers + " of cluster " + other
+                : "This node is in cluster " + cluster() + ", and has met " + peers + " of cluster " + other
                         + ". If they are meant to be separate, as a backup test or staging is, remove the --peer that"
                         + " connects them and restart that node.";
         // A node cannot tell whether it is the stray one, so it never asks the other side to join it.
@@ -62,7 +63,7 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
                 .map(this::joinStep)
                 .stream()
                 .toList();
-        return all.stream().anyMatch(conflict -> conflict.concerns(cluster))
+        return all.stream().anyMatch(conflict -> conflict.concerns(cluster()))
                 ? Alert.CLUSTER_CONFLICT.issue(List.of(node), detail, steps, node)
                 : Notice.STRANGER.issue(node, detail, steps);
     }
@@ -85,10 +86,10 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
 
     /** Returns why the node rejects writes, if waiting may not end that. Reads the disk. */
     Optional<HealthIssue> obstacle(String reason) {
-        String awaited =
-                standing.awaited().stream().map(ReplicaId::fullName).distinct().collect(Collectors.joining(", "));
+        String awaited = names(standing.awaited());
         return switch (standing.obstacle()) {
-            case NONE, DAMAGED -> Optional.empty();
+            case NONE -> Optional.empty();
+            case DAMAGED -> Optional.of(damaged(reason, awaited));
             case NO_DONOR -> Optional.of(noDonor(awaited));
             case RETIRED ->
                 Optional.of(notWritable(
@@ -97,7 +98,7 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
                         Danger.AT_RISK,
                         "Its store may be the last complete copy, so the node keeps it.",
                         awaited.isEmpty()
-                                ? "It continues as soon as another member accepts writes."
+                                ? "It continues as soon as another member accepts writes and has verified its files."
                                 : "Start " + awaited + ", or repair the network.",
                         standing.awaited().stream()
                                 .map(member -> machine.likewise(
@@ -108,7 +109,7 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
                         "a-retired-node-is-waiting"));
             case NAME_TAKEN ->
                 Optional.of(notWritable(
-                        "cannot join, because a node with its name is running in cluster " + cluster,
+                        "cannot join, because a node with its name is running in cluster " + cluster(),
                         "",
                         Danger.SAFE,
                         "That cluster is not affected.",
@@ -120,14 +121,66 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
         };
     }
 
-    private HealthIssue noDonor(String awaited) {
-        boolean canJoin = standing.conflicts().stream().anyMatch(this::advisesJoining);
+    private ClusterId cluster() {
+        return members.cluster();
+    }
+
+    private static String names(List<ReplicaId> replicas) {
+        return replicas.stream().map(ReplicaId::fullName).distinct().collect(Collectors.joining(", "));
+    }
+
+    private boolean canJoin() {
+        return standing.conflicts().stream().anyMatch(this::advisesJoining);
+    }
+
+    private HealthIssue damaged(String reason, String awaited) {
         String advice;
-        if (cluster.isNone()) {
+        List<Step> steps = List.of();
+        if (!standing.donors().isEmpty()) {
+            advice = "Wait. It rebuilds itself from " + names(standing.donors())
+                    + " once that node accepts writes and has verified its own files, which can take minutes.";
+        } else if (cluster().isNone()) {
+            advice = "It has never had any data, so restart it with an empty directory.";
+        } else if (canJoin()) {
+            advice =
+                    "If the node that it has met continues with its data, join that node, which adds the writes that are"
+                            + " readable here. Otherwise run 'likewise cluster accept-loss --dry-run'.";
+        } else if (!awaited.isEmpty()) {
+            advice = "Start " + awaited + ", or repair the network. It then rebuilds itself from an intact member.";
+            steps = acceptLoss("only if the disk of " + awaited + " is permanently lost", " --force");
+        } else if (!standing.damaged().isEmpty()) {
+            advice = "No member has an intact copy. Accept the loss on one node only, and then join it from the others,"
+                    + " which adds what they can read.";
+            steps = acceptLoss("unless another node has done so", "");
+        } else {
+            advice = "No other member has a copy. Accept the loss of the unreadable writes, or move its directory aside"
+                    + " and restore a backup with --only-member, which loses all writes since that backup.";
+            steps = acceptLoss("unless you restore a backup", "");
+        }
+        return Alert.storeDamaged(machine.node(), reason, advice, steps);
+    }
+
+    private List<Step> acceptLoss(String condition, String options) {
+        Step accept = machine.likewise(
+                condition + ", continue with the readable data (this cannot be undone):",
+                "cluster accept-loss" + options);
+        return members.cell().isNone()
+                ? List.of(accept)
+                : List.of(
+                        accept,
+                        machine.likewise("once it has recovered the data, let the gateways use it:", "cells recover"));
+    }
+
+    private HealthIssue noDonor(String awaited) {
+        String advice;
+        if (cluster().isNone()) {
             advice =
                     "Give it a running --peer that has the data. To start a new cluster instead, empty its directory and add --bootstrap.";
-        } else if (canJoin) {
+        } else if (canJoin()) {
             advice = "If the cluster that it has met replaces its own, join that one.";
+        } else if (awaited.isEmpty() && !standing.damaged().isEmpty()) {
+            advice = "The store of " + names(standing.damaged())
+                    + " is damaged. Follow 'likewise status' there, and then join the cluster that results.";
         } else {
             advice = (awaited.isEmpty()
                             ? "Give it a running --peer that has the data."
@@ -137,7 +190,7 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
         }
         List<Step> steps = new DataFiles(data)
                 .oldestUnrecovered()
-                .filter(any -> !canJoin)
+                .filter(store -> !canJoin() && (standing.damaged().isEmpty() || !isDamaged(store)))
                 .map(store -> List.of(restoreStep(store), machine.start()))
                 .orElse(List.of());
         return notWritable(
@@ -150,12 +203,21 @@ record StandingChecks(Machine machine, Path data, ClusterId cluster, Standing st
                 "every-node-is-joining");
     }
 
+    private boolean isDamaged(Path store) {
+        return new DataFiles(data).damagedStores().contains(store.getFileName().toString());
+    }
+
+    /** A damaged store cannot be restored, so the node runs on it again, and then advises accepting the loss. */
     private Step restoreStep(Path store) {
         Path aside = Path.of(data + "." + store.getFileName());
+        Path moved = aside.resolve(store);
+        String restore = isDamaged(store)
+                ? "mkdir -m 700 " + quoted(data) + " && cp -a " + quoted(moved.resolve("db")) + " "
+                        + quoted(moved.resolve("damaged")) + " " + quoted(data)
+                : Formats.program() + " restore " + quoted(moved) + " --data " + quoted(data) + " --only-member";
         return machine.shell(
                 "only if no active member has the data, stop it and run this as its user:",
-                "mv " + quoted(data) + " " + quoted(aside) + " && " + Formats.program() + " restore "
-                        + quoted(aside.resolve(store)) + " --data " + quoted(data) + " --only-member");
+                "mv " + quoted(data) + " " + quoted(aside) + " && " + restore);
     }
 
     private HealthIssue notWritable(

@@ -210,7 +210,7 @@ class ChecksTest {
     private static Health evaluate(MemberTable members, Map<ReplicaId, HealthReport> reports) {
         Map<ReplicaId, Machine> machines = new HashMap<>();
         members.active().forEach(member -> machines.put(member, machine(member)));
-        return new ClusterChecks(US, members, List.of(), reports, machines).evaluate();
+        return new ClusterChecks(US, members, List.of(), Standing.GOOD, reports, machines).evaluate();
     }
 
     @Test
@@ -241,6 +241,28 @@ class ChecksTest {
                 .extracting(Step::command)
                 .containsExactly(
                         "likewise status --admin url", "start eu-1", "likewise status --admin url", "start us-2");
+    }
+
+    @Test
+    void damagedPeerIsNotReportedAsUnreachable() {
+        Standing standing = new Standing(Standing.Obstacle.NONE, List.of(), List.of(), List.of(), List.of(EU));
+        Health health = new ClusterChecks(
+                        US, members(US, EU), List.of(), standing, Map.of(US, report(US, List.of())), Map.of())
+                .evaluate();
+
+        assertThat(health.headline()).isEqualTo("eu/eu-1 has a damaged store");
+        assertThat(health.danger()).isEqualTo(Danger.DAMAGED);
+    }
+
+    @Test
+    void damagedNodeWithADonorIsNotAdvisedToAcceptALoss() {
+        Standing standing = new Standing(Standing.Obstacle.DAMAGED, List.of(US_2), List.of(), List.of(EU), List.of());
+        HealthIssue issue = new StandingChecks(machine(US), CONFIG.data(), members(US, US_2, EU), standing)
+                .obstacle("000012.sst")
+                .orElseThrow();
+
+        assertThat(issue.advice()).contains("rebuilds itself from eu/eu-1");
+        assertThat(issue.steps()).isEmpty();
     }
 
     @Test

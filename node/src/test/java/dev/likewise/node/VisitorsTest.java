@@ -19,6 +19,7 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.feature.likes.SessionToken;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.node.runtime.disk.FileDamage;
 import dev.likewise.node.runtime.disk.Restore;
 import dev.likewise.node.runtime.disk.Trees;
 import dev.likewise.testkit.Slow;
@@ -38,6 +39,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -467,6 +469,28 @@ class VisitorsTest {
                 assertThat(Files.getPosixFilePermissions(dir.resolve("visitor.key")))
                         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
             }
+        }
+    }
+
+    @Test
+    void damagedKeyIsRepairedButAReplacedOneIsNot(@TempDir Path home) throws Exception {
+        try (TestCluster blog = new TestCluster(home)) {
+            NodeConfig config = blog.config("us").with("bootstrap", "true").with("auth", "visitor");
+            Path key = config.data().resolve("visitor.key");
+            String token = visitor(blog.start(config));
+            for (FileDamage damage : FileDamage.values()) {
+                blog.stop("us");
+                damage.apply(key, new Random(1));
+                assertThat(get(blog.start(config), "/v1/me/likes", token).status())
+                        .as("%s", damage)
+                        .isEqualTo(200);
+            }
+
+            Files.writeString(key, "the key that replaces a stolen one\n");
+            await().until(() -> get(blog.get("us"), "/v1/me/likes", token).status() == 401);
+            blog.stop("us");
+            Files.delete(key);
+            assertThat(get(blog.start(config), "/v1/me/likes", token).status()).isEqualTo(401);
         }
     }
 }

@@ -11,7 +11,8 @@ class VisitorsThroughGatewayTest {
     @Nested
     @ThroughGateway.Except({
         "nodeWithoutPeersGeneratesAndPersistsItsKey: a gateway has no disk, so it is given its key",
-        "restoredNodeAcceptsTheTokensOfItsGeneratedKey: a gateway has no generated key to back up"
+        "restoredNodeAcceptsTheTokensOfItsGeneratedKey: a gateway has no generated key to back up",
+        "damagedKeyIsRepairedButAReplacedOneIsNot: a gateway has no generated key"
     })
     class VisitorsViaGateway extends VisitorsTest {}
 }

@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
@@ -42,6 +43,20 @@ public final class PrivateFiles {
     /** As {@link Files#newOutputStream}, with mode 0600 for a new file. */
     public static OutputStream newOutputStream(Path file) throws IOException {
         return Channels.newOutputStream(open(file, StandardOpenOption.TRUNCATE_EXISTING));
+    }
+
+    /** Creates or replaces a file atomically, through {@code NAME.new}. Durable on return. */
+    public static void replace(Path file, byte[] content) throws IOException {
+        Path directory = createDirectories(file.toAbsolutePath().getParent());
+        Path unfinished = directory.resolve(file.getFileName() + ".new");
+        try (FileChannel out = open(unfinished, StandardOpenOption.TRUNCATE_EXISTING)) {
+            Channels.newOutputStream(out).write(content);
+            out.force(true);
+        }
+        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        try (FileChannel names = FileChannel.open(directory)) {
+            names.force(true);
+        }
     }
 
     /**

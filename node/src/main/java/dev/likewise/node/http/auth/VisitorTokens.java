@@ -14,16 +14,13 @@ import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import dev.likewise.node.http.auth.TokenVerifier.VerifiedToken;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
-import dev.likewise.node.security.PrivateFiles;
+import dev.likewise.node.security.VisitorKeyFile;
 import dev.likewise.replication.wire.Chain;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.text.ParseException;
 import java.time.Duration;
@@ -71,7 +68,8 @@ public final class VisitorTokens {
     VisitorTokens(VisitorSettings settings) throws KeyFileException {
         this.settings = settings;
         SecretFile file = keyFile(settings.keyFile());
-        keys = file.lines().stream()
+        List<String> lines = file.lines();
+        keys = lines.stream()
                 .map(line -> line.getBytes(StandardCharsets.ISO_8859_1))
                 .toList();
         if (keys.isEmpty() || keys.size() > KeySet.TRIES_MAX) {
@@ -79,6 +77,19 @@ public final class VisitorTokens {
         }
         if (keys.stream().anyMatch(key -> key.length < KEY_BYTES)) {
             throw file.invalid("holds a key that is too short", null);
+        }
+        if (lines.stream().anyMatch(VisitorKeyFile::isDamaged)) {
+            throw file.invalid(
+                    "holds a damaged key: "
+                            + (settings.generatesKey() ? "restart the node to repair it" : "copy it from another node"),
+                    null);
+        }
+        if (settings.generatesKey()) {
+            try {
+                new VisitorKeyFile(file.path()).saveSpare(lines);
+            } catch (IOException e) {
+                throw file.invalid("cannot be copied: " + e, e);
+            }
         }
         fingerprints = keys.stream()
                 .map(key -> KeySet.fingerprint(file.setting(), key))
@@ -97,22 +108,13 @@ public final class VisitorTokens {
                         + " characters; 'openssl rand -base64 32' prints one");
     }
 
-    /** Generates a key file that only its owner can read, unless the file exists. Blocks until the file is durable. */
+    /** Generates a key file that only its owner can read, or repairs it. Blocks until the file is durable. */
     public static void generateKeyFile(Path file) throws KeyFileException {
-        if (Files.exists(file)) {
-            return;
-        }
         try {
-            Path directory =
-                    PrivateFiles.createDirectories(file.toAbsolutePath().getParent());
-            Path temporary = Files.createTempFile(directory, "visitor", ".new");
-            Files.writeString(temporary, random(KEY_BYTES) + "\n", StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-            try (FileChannel names = FileChannel.open(directory)) {
-                names.force(true);
-            }
+            new VisitorKeyFile(file).repairOrCreate(random(KEY_BYTES));
         } catch (IOException e) {
-            throw keyFile(file).invalid("cannot be created: " + e, e);
+            throw keyFile(file)
+                    .invalid("cannot be created: " + (e instanceof FileSystemException ? e : e.getMessage()), e);
         }
     }
 

@@ -3198,7 +3198,7 @@ paths:
       summary: Back up the store
       description: >-
         Copies the store to a new directory in `backup-dir` while writes continue, and responds once the copy is
-        durable. The response is 409 if another backup is running, the directory cannot be used, `backup-dir` is not
+        durable and verified. The response is 409 if another backup is running, the directory cannot be used, `backup-dir` is not
         set, or the node is still joining. If the node has generated a `visitor.key`, the backup includes that secret.
       requestBody:
         required: true
@@ -5474,7 +5474,7 @@ components:
           description: When the backup began, by this node's clock.
         bytes:
           type: integer
-          description: The size of its files; on the same file system, it shares some of them with the store.
+          description: The size of the store's files in it.
         name:
           type: string
         path:

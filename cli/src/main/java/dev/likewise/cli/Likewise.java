@@ -162,7 +162,9 @@ public final class Likewise extends CommandGroup {
                         command(new ImportCommand(shell), "Import likes from a dump or an archive"),
                         command(new ExportCommand(shell), "Export likes, comments and settings"),
                         command(new EraseCommand(shell), "Erase users or posts in all regions"),
-                        command(new BackupCommand(shell), "Back up the store of a running node"),
+                        command(new BackupCommand(shell), "Back up the store of a running node, or verify a backup")
+                                .addSubcommand(
+                                        command(new BackupCommand.Verify(shell), "Check every file of a backup")),
                         command(new RestoreCommand(shell), "Restore a backup into a data directory"),
                         command(new SalvageCommand(shell), "List or remove quarantined stores")));
         sections.put(

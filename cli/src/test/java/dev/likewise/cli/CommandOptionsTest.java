@@ -95,6 +95,7 @@ class CommandOptionsTest {
             new Use("gateway", "", null),
             new Use("dev", "", null),
             new Use("demo", "", null),
+            new Use("backup verify", "", null),
             new Use("restore", "", null),
             new Use("salvage", "", null),
             new Use("cluster", "", null),

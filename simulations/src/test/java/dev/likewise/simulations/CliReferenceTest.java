@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import dev.likewise.cli.Likewise;
 import dev.likewise.cli.base.BaseCommand;
+import dev.likewise.cli.base.CommandGroup;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.testkit.GeneratedDocs;
 import java.io.IOException;
@@ -81,9 +82,9 @@ class CliReferenceTest {
         listed.forEach((title, commands) -> sections.put(
                 title,
                 commands.stream()
-                        .flatMap(command -> command.getSubcommands().isEmpty()
-                                ? Stream.of(command)
-                                : command.getSubcommands().values().stream())
+                        .flatMap(command ->
+                                Stream.concat(Stream.of(command), command.getSubcommands().values().stream()))
+                        .filter(command -> !(command.getCommand() instanceof CommandGroup))
                         .map(CommandLine::getCommandSpec)
                         .toList()));
         return sections;

@@ -1,6 +1,7 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.base.AdminOptions;
+import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.Confirmation;
 import dev.likewise.cli.client.AdminClient;
@@ -13,10 +14,14 @@ import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.node.api.Backups.Backup;
 import dev.likewise.node.json.JsonText;
+import dev.likewise.node.runtime.disk.BackupFiles;
 import java.net.SocketTimeoutException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -25,8 +30,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = "Copies a running node's store into a new directory in its backup-dir. The copy includes all"
-                + " taps acknowledged so far, and is the input of 'likewise restore'. On the store's file system a"
-                + " backup is fast but shares files with the store, so copy it elsewhere. If the node has generated a"
+                + " taps acknowledged so far, and is the input of 'likewise restore'. The copy shares no files with"
+                + " the store, and is verified before it counts as a success. If the node has generated a"
                 + " visitor.key, the backup includes that secret.",
         footer = {
             "",
@@ -34,13 +39,15 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  likewise backup us-2026-11-29 --dry-run",
-            "  likewise backup eu-2026-11-29 --yes --json --admin http://127.0.0.1:7081"
+            "  likewise backup eu-2026-11-29 --yes --json --admin http://127.0.0.1:7081",
+            "  likewise backup verify /var/backups/eu-2026-11-29"
         })
 public final class BackupCommand extends ClientCommand {
     private static final Duration NO_TIMEOUT = Duration.ofDays(20);
 
     @Parameters(
             paramLabel = "NAME",
+            arity = "0..1",
             description = "A new name for the backup and its directory: letters, digits, '.', '_' and '-'.")
     String name;
 
@@ -56,6 +63,10 @@ public final class BackupCommand extends ClientCommand {
 
     @Override
     protected int run(Output output) {
+        // The parser would also demand a required parameter before the subcommand.
+        if (name == null) {
+            throw Failure.usage("NAME is missing: see 'likewise backup --help'");
+        }
         if (name.contains("/")) {
             throw Failure.usage("NAME: '" + Text.printable(name)
                     + "' (expected: a name without a path; backups are made in the node's own backup-dir)");
@@ -108,6 +119,43 @@ public final class BackupCommand extends ClientCommand {
             Backup backup = made.value();
             output.line("backup of " + backup.replica() + " as of " + JsonText.time(backup.at()) + " in "
                     + Text.printable(backup.path().toString()) + ": " + Text.bytes(backup.bytes()));
+        }
+    }
+
+    /** {@code likewise backup verify}. */
+    @Command(
+            name = "verify",
+            description =
+                    "Compares every file of a backup with its checksum, and names those that are damaged or missing."
+                            + " It needs no node and changes nothing. Exits with status 1 if the backup is damaged.",
+            footer = {
+                "",
+                "Examples:",
+                "  likewise backup verify /var/backups/monday",
+                "  likewise backup verify /mnt/copied/monday --json"
+            })
+    public static final class Verify extends BaseCommand {
+        @Parameters(paramLabel = "DIR", description = "The directory of a backup or of a quarantined store.")
+        Path dir;
+
+        public Verify(Shell shell) {
+            super(shell);
+        }
+
+        @Override
+        protected int run(Output output) {
+            List<String> damage = BackupFiles.verify(dir);
+            boolean intact = damage.isEmpty();
+            if (output.isJson()) {
+                output.json(new TreeMap<>(Map.of("path", dir.toString(), "intact", intact, "damage", damage)));
+            } else {
+                damage.forEach(file -> output.line(Text.printable(file)));
+                output.verdict(
+                        intact,
+                        Text.printable(dir.toString())
+                                + (intact ? " is intact" : " is damaged: make a new backup, or use another one"));
+            }
+            return intact ? ExitCode.OK : ExitCode.NO;
         }
     }
 }

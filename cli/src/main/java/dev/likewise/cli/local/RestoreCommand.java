@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description = "Restores a backup into a data directory where no node runs. Use --only-member"
-                + " to test a backup or to rebuild a lost cluster, and --join to replace one lost node. An interrupted"
-                + " restore can be repeated.",
+                + " to test a backup or to rebuild a lost cluster, and --join to replace one lost node. The copy is verified,"
+                + " and a failed or interrupted restore can be repeated.",
         footer = {
             "",
             "Examples:",

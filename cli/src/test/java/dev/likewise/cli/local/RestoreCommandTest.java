@@ -59,7 +59,7 @@ class RestoreCommandTest {
             CommandRun refused = CommandRun.of(
                     "backup", "--yes", "monday", "--admin", running.json().text("admin"));
             assertThat(refused.exitCode()).isEqualTo(ExitCode.REFUSED);
-            assertThat(refused.err()).contains("is not empty, it holds 'backup': choose another name");
+            assertThat(refused.err()).contains("is not empty, it holds 'SHA256SUMS': choose another name");
         }
         assertThat(CommandRun.of("restore", "--yes", backup.toString(), "--data", data.toString())
                         .err())
@@ -161,5 +161,31 @@ class RestoreCommandTest {
         assertThat(Files.exists(dir.resolve("again"))).isFalse();
         assertThat(CommandRun.of("restore", "--yes", dir.toString()).err())
                 .isEqualTo("likewise: --data is missing: see 'likewise restore --help'\n");
+    }
+
+    @Test
+    void verifyNamesEveryDamagedFile() throws IOException {
+        Path backup = dir.resolve("backups/monday");
+        try (RunningCommand running = new RunningCommand(node(dir.resolve("data")))) {
+            CommandRun.of("backup", "--yes", "monday", "--admin", running.json().text("admin"));
+        }
+        CommandRun intact = CommandRun.of("backup", "verify", backup.toString());
+        assertThat(intact.lines()).containsExactly(backup + " is intact");
+        assertThat(intact.exitCode()).isEqualTo(ExitCode.OK);
+
+        Files.delete(backup.resolve("backup"));
+        Files.writeString(backup.resolve("db/CURRENT"), "other");
+        CommandRun damaged = CommandRun.of("backup", "verify", backup.toString());
+        assertThat(damaged.lines())
+                .containsExactly(
+                        backup + "/backup is missing",
+                        backup + "/db/CURRENT does not match its checksum",
+                        backup + " is damaged: make a new backup, or use another one");
+        assertThat(damaged.exitCode()).isEqualTo(ExitCode.NO);
+        assertThat(CommandRun.of("--json", "backup", "verify", backup.toString())
+                        .json()
+                        .flag("intact"))
+                .isFalse();
+        assertThat(CommandRun.of("backup", "verify", dir + "/data").exitCode()).isEqualTo(ExitCode.USAGE);
     }
 }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.node.runtime.disk.DataFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,19 +20,16 @@ class SalvageCommandTest {
     @BeforeEach
     void quarantined() throws IOException {
         Path first = quarantined("homq35v4", "this replica, eu/eu-1/homq35v4, is retired");
-        Files.writeString(first.resolve("report.jsonl"), """
-                {"old":"eu/eu-1/homq35v4","new":"eu/eu-1/homq382a"}
-                {"recovered":1040,"superseded":10,"withheld":5,"unreplicated":2,"unverified_deltas":0}
-                """);
+        new DataFiles(first).write("totals", List.of("eu/eu-1/homq382a", "1040", "10", "5", "2", "0", "0"));
         quarantined("homq39s9", "restored from a backup of 2026-11-29T10:00:00Z");
-        Files.writeString(data.resolve("unsent"), "homq39s9\n");
+        new DataFiles(data).write("unsent", List.of("homq39s9"));
     }
 
     private Path quarantined(String incarnation, String reason) throws IOException {
         Path quarantined = data.resolve("quarantined").resolve(incarnation);
         Files.createDirectories(quarantined.resolve("db"));
         Files.write(quarantined.resolve("db/000007.sst"), new byte[300_000]);
-        Files.writeString(quarantined.resolve("why"), "eu/eu-1/" + incarnation + "\n" + reason + "\n");
+        new DataFiles(quarantined).write("why", List.of("eu/eu-1/" + incarnation, reason));
         return quarantined;
     }
 
@@ -53,7 +52,7 @@ class SalvageCommandTest {
                         "INCARNATION  REPLICA  SIZE       RECOVERED                                                REASON",
                         "homq35v4     eu/eu-1  293.2 KiB  1,040 writes, 10 superseded, 5 withheld, 2 unreplicated"
                                 + "  this replica, eu/eu-1/homq35v4, is retired",
-                        "homq39s9     eu/eu-1  293.0 KiB  not yet                                                "
+                        "homq39s9     eu/eu-1  293.1 KiB  not yet                                                "
                                 + "  restored from a backup of 2026-11-29T10:00:00Z");
         assertThat(run.err().lines())
                 .containsExactly(

@@ -13,7 +13,7 @@ public interface Backups {
      * Only one backup runs at a time.
      *
      * @param name also the name of the directory, which must be empty or absent
-     * @return completes when the backup is durable, or fails with a {@link BackupException}, in which case partial
+     * @return completes when the backup is durable and verified, or fails with a {@link BackupException}, in which case partial
      *     files are removed if possible
      */
     CompletionStage<Backup> backUp(BackupName name);

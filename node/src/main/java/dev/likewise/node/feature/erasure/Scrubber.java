@@ -83,17 +83,14 @@ final class Scrubber {
 
     /** Ignores a file that is corrupt or belongs to a previous replica, which only costs one extra scrub. */
     private ScrubResult lastScrub() {
-        try {
-            return files.read(FILE)
-                    .filter(lines -> lines.get(0).equals(engine.self().toString()))
-                    .map(lines -> new ScrubResult(
-                            Long.parseLong(lines.get(1)),
-                            HybridTimestamp.parse(lines.get(2)),
-                            Set.copyOf(lines.subList(3, lines.size()))))
-                    .orElse(ScrubResult.NONE);
-        } catch (IllegalArgumentException | IndexOutOfBoundsException corrupt) {
-            return ScrubResult.NONE;
-        }
+        return files.read(FILE)
+                .filter(lines ->
+                        !lines.isEmpty() && lines.get(0).equals(engine.self().toString()))
+                .map(lines -> new ScrubResult(
+                        Long.parseLong(lines.get(1)),
+                        HybridTimestamp.parse(lines.get(2)),
+                        Set.copyOf(lines.subList(3, lines.size()))))
+                .orElse(ScrubResult.NONE);
     }
 
     private void write(ScrubResult lastScrub) {

@@ -1,28 +1,28 @@
 package dev.likewise.node.runtime.disk;
 
 import dev.likewise.node.config.AuthSettings.VisitorSettings;
+import dev.likewise.node.security.CheckedText;
 import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.replication.replica.Replica.StartMode;
 import java.io.IOException;
-import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The marker files next to the store in a data directory. Each write is atomic and durable. All methods block on disk
  * I/O and throw {@link UncheckedIOException}.
+ *
+ * <p>Each marker has a checksum and a spare copy, {@code NAME.copy}, so damage to one file or its loss changes nothing.
+ * If neither is intact, the marker still exists but has no lines, and its reader must assume the worst.
  *
  * <ul>
  *   <li>{@code joining}: the node is empty and has not completed its initial sync, or it is a bootstrap node that has
@@ -52,6 +52,7 @@ public final class DataFiles {
     static final String PREVIOUS_INCARNATIONS = "previous-incarnations";
     private static final String BACKED_UP = "backed-up";
     private static final String RESTORING = "restoring";
+    private static final String SPARE = ".copy";
 
     private final Path dir;
 
@@ -65,8 +66,9 @@ public final class DataFiles {
 
     /** Returns a file's modification time, in millisecond precision. */
     Instant writtenAt(String name) {
-        return get(
-                () -> Files.getLastModifiedTime(dir.resolve(name)).toInstant().truncatedTo(ChronoUnit.MILLIS));
+        return get(() -> Files.getLastModifiedTime(dir.resolve(Files.exists(dir.resolve(name)) ? name : name + SPARE))
+                .toInstant()
+                .truncatedTo(ChronoUnit.MILLIS));
     }
 
     /** Returns the parent directory of all quarantined stores. */
@@ -92,7 +94,7 @@ public final class DataFiles {
     public List<String> damagedStores() {
         return Stream.ofNullable(quarantineRoot().toFile().list())
                 .flatMap(Stream::of)
-                .filter(name -> Files.exists(quarantineDir(name).resolve(DAMAGED)))
+                .filter(name -> new DataFiles(quarantineDir(name)).exists(DAMAGED))
                 .sorted()
                 .toList();
     }
@@ -109,28 +111,13 @@ public final class DataFiles {
         });
     }
 
-    /** Returns the time of the latest backup, or empty if there is none or the marker is unreadable. */
+    /** Returns the time of the latest backup, or empty if there is none. A forgotten one is overdue. */
     Optional<Instant> backedUp() {
-        try {
-            return read(BACKED_UP).map(lines -> Instant.parse(String.join("", lines)));
-        } catch (DateTimeParseException e) {
-            return Optional.empty();
-        }
+        return read(BACKED_UP).map(lines -> lines.isEmpty() ? Instant.EPOCH : Instant.parse(lines.get(0)));
     }
 
     void markBackedUp(Instant at) {
         write(BACKED_UP, List.of(at.toString()));
-    }
-
-    /** Copies the generated visitor key, if there is one. Like every file written here, the copy is private. */
-    void copyVisitorKeyTo(DataFiles other) {
-        read(VISITOR_KEY).ifPresent(lines -> other.write(VISITOR_KEY, lines));
-    }
-
-    /** Also removes a partial copy. */
-    void removeVisitorKey() throws IOException {
-        Files.deleteIfExists(dir.resolve(VISITOR_KEY));
-        Files.deleteIfExists(dir.resolve(VISITOR_KEY + ".new"));
     }
 
     /** This file exists from the first to the last step of a restore. */
@@ -143,7 +130,7 @@ public final class DataFiles {
     }
 
     boolean isJoining() {
-        return Files.exists(dir.resolve(JOINING));
+        return exists(JOINING);
     }
 
     /** Returns how an empty shard is to be interpreted in this directory. */
@@ -173,7 +160,7 @@ public final class DataFiles {
 
     /** Returns whether the node started with an empty directory and has not yet retired its previous incarnations. */
     public boolean mayHavePreviousIncarnations() {
-        return Files.exists(dir.resolve(PREVIOUS_INCARNATIONS));
+        return exists(PREVIOUS_INCARNATIONS);
     }
 
     public void markPreviousIncarnationsRetired() {
@@ -182,7 +169,18 @@ public final class DataFiles {
 
     /** Returns the names of the quarantined stores whose writes are not recovered yet, oldest first. */
     List<String> unrecovered() {
-        return read(UNSENT).orElse(List.of());
+        return read(UNSENT)
+                .map(names -> names.isEmpty() ? storesWithoutReport() : names)
+                .orElse(List.of());
+    }
+
+    private List<String> storesWithoutReport() {
+        return Stream.ofNullable(quarantineRoot().toFile().list())
+                .flatMap(Stream::of)
+                .filter(name -> Files.exists(quarantineDir(name).resolve("db"))
+                        && WriteRecoveryReport.totals(quarantineDir(name)).isEmpty())
+                .sorted()
+                .toList();
     }
 
     /** Returns the oldest quarantined store whose writes are not recovered yet, relative to this directory. */
@@ -208,34 +206,37 @@ public final class DataFiles {
         }
     }
 
-    /** The lines of a file; empty if the file does not exist. */
+    /** Returns these names together with those of their spare copies and temporary files. */
+    static Set<String> withCopies(String... names) {
+        return Stream.of(names)
+                .flatMap(name -> Stream.of(name, name + ".new", name + SPARE, name + SPARE + ".new"))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    boolean exists(String name) {
+        return Files.isRegularFile(dir.resolve(name)) || Files.isRegularFile(dir.resolve(name + SPARE));
+    }
+
+    /** Returns the lines of a marker, which are none if both copies are damaged; empty if it does not exist. */
     public Optional<List<String>> read(String name) {
-        return get(() -> {
-            try {
-                return Optional.of(Files.readAllLines(dir.resolve(name), StandardCharsets.UTF_8));
-            } catch (NoSuchFileException e) {
-                return Optional.empty();
-            }
-        });
+        // Checked before and after, because a marker that is just being created or deleted is not damaged.
+        return !exists(name)
+                ? Optional.empty()
+                : get(() -> CheckedText.read(dir.resolve(name)))
+                        .or(() -> get(() -> CheckedText.read(dir.resolve(name + SPARE))))
+                        .or(() -> exists(name) ? Optional.of(List.of()) : Optional.empty());
     }
 
     public void write(String name, List<String> lines) {
-        Path unfinished = dir.resolve(name + ".new");
         get(() -> {
-            PrivateFiles.createDirectories(dir);
-            try (Writer out =
-                    new OutputStreamWriter(PrivateFiles.newOutputStream(unfinished), StandardCharsets.UTF_8)) {
-                for (String line : lines) {
-                    out.append(line).append('\n');
-                }
-            }
-            Trees.force(unfinished);
-            return Files.move(unfinished, dir.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            PrivateFiles.replace(dir.resolve(name), CheckedText.encode(lines));
+            PrivateFiles.replace(dir.resolve(name + SPARE), CheckedText.encode(lines));
+            return null;
         });
-        sync();
     }
 
     void delete(String name) {
+        get(() -> Files.deleteIfExists(dir.resolve(name + SPARE)));
         get(() -> Files.deleteIfExists(dir.resolve(name)));
         sync();
     }

@@ -42,8 +42,8 @@ public final class DataHome {
     private static final Logger LOG = LoggerFactory.getLogger(DataHome.class);
 
     /** Left by an unfinished start, or created by the file system. */
-    private static final Set<String> STARTUP_LEFTOVERS = Set.of(
-            "joining", "joining.new", "previous-incarnations", "previous-incarnations.new", "db.new", "lost+found");
+    private static final Set<String> STARTUP_LEFTOVERS =
+            DataFiles.withCopies("joining", "previous-incarnations", "db.new", "lost+found");
 
     private final NodeConfig config;
     private final StoreSettings options;
@@ -143,7 +143,10 @@ public final class DataHome {
             return known;
         }
         List<String> damage = RocksNodeStore.verify(
-                config.data(), table -> known.get().contains(table.getFileName().toString()));
+                config.data(),
+                table -> known.get().isEmpty()
+                        || known.get().contains(table.getFileName().toString()),
+                bytes -> {});
         if (damage.isEmpty()) {
             LOG.warn("The damage that was found earlier is gone: {}", known.get());
             files.delete(DataFiles.DAMAGED);

@@ -67,14 +67,11 @@ public record DataInspection(
         BACKUP_UNFINISHED
     }
 
-    private static final Set<String> OWN_NAMES = Set.of(
+    private static final Set<String> OWN_NAMES = DataFiles.withCopies(
             "joining",
-            "joining.new",
             "rebootstrapping",
-            "rebootstrapping.new",
             "restoring",
             "unsent",
-            "unsent.new",
             "quarantined",
             "db.new",
             "backup.new",
@@ -120,7 +117,8 @@ public record DataInspection(
     private static DataInspection withStore(Path dir) throws IOException {
         OptionalLong holder = holder(dir.resolve("db").resolve("LOCK"));
         try {
-            List<String> damage = holder.isPresent() ? List.of() : RocksNodeStore.verify(dir, table -> false);
+            List<String> damage =
+                    holder.isPresent() ? List.of() : RocksNodeStore.verify(dir, table -> false, bytes -> {});
             if (!damage.isEmpty()) {
                 throw new StoreException(
                         "cannot read the store in " + dir + " (" + damage.get(0) + "): check the disk", null);
@@ -141,9 +139,9 @@ public record DataInspection(
         DataFiles files = new DataFiles(dir);
         List<DirectoryMarker> marks = new ArrayList<>();
         addIf(marks, files.isJoining(), DirectoryMarker.JOINING);
-        addIf(marks, Files.exists(dir.resolve(Rebootstrap.FILE)), DirectoryMarker.REBOOTSTRAPPING);
+        addIf(marks, files.exists(Rebootstrap.FILE), DirectoryMarker.REBOOTSTRAPPING);
         addIf(marks, files.isRestoring(), DirectoryMarker.RESTORING);
-        addIf(marks, Files.exists(dir.resolve(DataFiles.UNSENT)), DirectoryMarker.UNSENT);
+        addIf(marks, files.exists(DataFiles.UNSENT), DirectoryMarker.UNSENT);
         addIf(marks, Files.exists(files.quarantineRoot()), DirectoryMarker.QUARANTINED);
         addIf(marks, Files.exists(dir.resolve("db.new")), DirectoryMarker.STORE_UNFINISHED);
         addIf(marks, Files.exists(files.unfinishedBackup()), DirectoryMarker.BACKUP_UNFINISHED);

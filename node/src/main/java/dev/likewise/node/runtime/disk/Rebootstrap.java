@@ -63,6 +63,16 @@ final class Rebootstrap {
                         Base64.getEncoder().encodeToString(Canonical.MEMBER_TABLE.encode(successor.members()))));
     }
 
+    private static Optional<List<String>> intent(DataFiles files) {
+        Optional<List<String>> intent = files.read(FILE);
+        if (intent.filter(List::isEmpty).isPresent()) {
+            throw DiskException.refused(
+                    "both copies of '" + files.dir().resolve(FILE)
+                            + "' are damaged: move the data directory aside, then start the node with a running --peer or restore a backup");
+        }
+        return intent;
+    }
+
     private static Successor.Mode modeOf(List<String> intent) {
         return Successor.Mode.valueOf(intent.get(2));
     }
@@ -73,7 +83,7 @@ final class Rebootstrap {
 
     /** Returns the name of the store that is being quarantined, if any. */
     static Optional<String> inProgress(DataFiles files) {
-        return files.read(FILE).map(Rebootstrap::quarantineName);
+        return intent(files).map(Rebootstrap::quarantineName);
     }
 
     /** The incarnation, unless that name is taken: a replica restored from a copy can be quarantined twice. */
@@ -109,7 +119,7 @@ final class Rebootstrap {
 
     /** Completes a pending re-bootstrap, if any. Call this before opening the store. Blocks on disk I/O. */
     void finish() {
-        Optional<List<String>> intent = files.read(FILE);
+        Optional<List<String>> intent = intent(files);
         if (intent.isPresent()) {
             ReplicaId old = ReplicaId.parse(intent.get().get(0));
             if (RocksNodeStore.exists(files.dir())) {

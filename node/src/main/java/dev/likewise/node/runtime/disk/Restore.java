@@ -18,7 +18,6 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -34,21 +33,11 @@ import java.util.Set;
  * directory, and allows the whole restore to be rerun after a crash.
  */
 public final class Restore {
-    private static final String DB = "db";
-    private static final String UNFINISHED = "db.new";
+    private static final String DB = BackupFiles.DB;
     private static final String LOST_AND_FOUND = "lost+found";
     /** Left by an unfinished restore, or created by the file system. */
-    private static final Set<String> RESTORE_LEFTOVERS = Set.of(
-            "restoring",
-            DB,
-            UNFINISHED,
-            "rebootstrapping",
-            "rebootstrapping.new",
-            DataFiles.PREVIOUS_INCARNATIONS,
-            DataFiles.PREVIOUS_INCARNATIONS + ".new",
-            DataFiles.VISITOR_KEY,
-            DataFiles.VISITOR_KEY + ".new",
-            LOST_AND_FOUND);
+    private static final Set<String> RESTORE_LEFTOVERS = DataFiles.withCopies(
+            "restoring", DB, Rebootstrap.FILE, DataFiles.PREVIOUS_INCARNATIONS, DataFiles.VISITOR_KEY, LOST_AND_FOUND);
 
     /**
      * The source of a restore.
@@ -117,38 +106,56 @@ public final class Restore {
 
     /** Whether a directory is a backup or a quarantined store, on which no node may run. */
     static boolean isSource(Path dir) {
-        return Files.isRegularFile(dir.resolve(BackupManifest.FILE))
-                || Files.isRegularFile(dir.resolve(Rebootstrap.WHY));
+        return BackupFiles.isBackup(dir) || new DataFiles(dir).exists(Rebootstrap.WHY);
+    }
+
+    static void requireSource(Path dir) {
+        if (!isSource(dir)) {
+            String reason = !Files.isDirectory(dir)
+                    ? "there is no such directory"
+                    : Files.isExecutable(dir) ? "it has no file 'backup'" : "no permission";
+            throw notABackup(dir, reason);
+        }
+    }
+
+    private static DiskException notABackup(Path dir, String reason) {
+        return DiskException.refused(
+                "'" + dir + "' is not a backup (" + reason + "): specify a directory created by 'likewise backup'");
     }
 
     private static Source source(Path backup) {
-        Optional<BackupManifest> manifest;
+        requireSource(backup);
         try {
-            manifest = BackupManifest.read(backup);
-        } catch (IllegalArgumentException e) {
-            throw DiskException.refused(
-                    "'" + backup + "' is not a backup that this version can read: " + e.getMessage());
+            return BackupManifest.read(backup)
+                    .map(made -> new Source(
+                            made.replica(),
+                            Optional.of(made.cluster()),
+                            Optional.of(made.clusterId()),
+                            made.at(),
+                            "restored from a backup of " + made.at()))
+                    .or(() -> quarantinedSource(backup))
+                    .filter(any -> RocksNodeStore.exists(backup))
+                    .orElseThrow(() -> {
+                        requireIntact(backup);
+                        return damaged(backup, List.of("its file '" + Rebootstrap.WHY + "' is unreadable"));
+                    });
         } catch (UncheckedIOException e) {
-            throw DiskException.refused("'" + backup + "' is not a backup (" + Trees.reason(e.getCause())
-                    + "): specify a directory created by 'likewise backup'");
+            throw notABackup(backup, Trees.reason(e.getCause()));
         }
-        Optional<Source> source = manifest.map(made -> new Source(
-                        made.replica(),
-                        Optional.of(made.cluster()),
-                        Optional.of(made.clusterId()),
-                        made.at(),
-                        "restored from a backup of " + made.at()))
-                .or(() -> quarantinedSource(backup));
-        if (source.isEmpty()) {
-            String reason = Files.isDirectory(backup) ? "it has no file 'backup'" : "there is no such directory";
-            throw DiskException.refused("'" + backup + "' is not a backup (" + reason
-                    + "): specify a directory created by 'likewise backup'");
+    }
+
+    private static void requireIntact(Path backup) {
+        List<String> damage = BackupFiles.verify(backup);
+        if (!damage.isEmpty()) {
+            throw damaged(backup, damage);
         }
-        if (!RocksNodeStore.exists(backup)) {
-            throw DiskException.refused(
-                    "'" + backup + "' is an incomplete backup, its store is missing: use another one");
-        }
-        return source.get();
+    }
+
+    private static DiskException damaged(Path backup, List<String> damage) {
+        return DiskException.refused(
+                "'" + backup + "' is damaged (" + String.join("; ", damage)
+                        + "): restore another backup. If no other copy of the"
+                        + " data is left, copy its 'db' into a new data directory, start the node there, and follow 'likewise status'");
     }
 
     private static Optional<Source> quarantinedSource(Path dir) {
@@ -193,7 +200,7 @@ public final class Restore {
     /**
      * Performs the restore. Durable on return; it can be rerun after a crash or failure.
      *
-     * @throws DiskException if the disk fails, or another restore is running in the directory
+     * @throws DiskException if the backup is damaged, the disk fails, or another restore is running in the directory
      */
     public Restored run() {
         try {
@@ -230,9 +237,8 @@ public final class Restore {
     private Restored restore(FileLock lock) throws IOException {
         clear();
         copy();
-        long bytes = Trees.bytes(data.dir().resolve(UNFINISHED));
+        long bytes = Trees.bytes(data.dir().resolve(DB));
         Adjusted adjusted = adjust();
-        finish();
         if (!lock.isValid()) {
             throw new IOException("the lock on " + data.restoring() + " was lost");
         }
@@ -247,24 +253,32 @@ public final class Restore {
     /** Step 1: removes what an earlier attempt left. */
     void clear() throws IOException {
         Trees.remove(data.dir().resolve(DB));
-        Trees.remove(data.dir().resolve(UNFINISHED));
-        data.removeVisitorKey();
+        data.delete(DataFiles.VISITOR_KEY);
         data.delete(Rebootstrap.FILE);
         data.delete(DataFiles.PREVIOUS_INCARNATIONS);
     }
 
-    /** Step 2: copies the files. */
+    /** Step 2: copies the files, and verifies the copy. */
     void copy() throws IOException {
-        Path copy = data.dir().resolve(UNFINISHED);
-        Trees.copy(backup.resolve(DB), copy, () -> {});
-        Trees.sync(copy, () -> {});
-        // A quarantined store leaves its node's key in the data directory above it.
-        new DataFiles(source.cluster().isPresent() ? backup : backup.resolve("../..")).copyVisitorKeyTo(data);
+        try {
+            BackupFiles copy = new BackupFiles(data.dir(), () -> {});
+            copy.copyStore(backup);
+            // A quarantined store leaves its node's key in the data directory above it.
+            copy.copyVisitorKey(source.cluster().isPresent() ? backup : backup.resolve("../.."));
+            if (!copy.expect(backup).isEmpty() || !copy.damage().isEmpty()) {
+                throw new IOException("the copy differs from the backup, which is intact");
+            }
+        } catch (IOException | StoreException e) {
+            clear();
+            // Find out which disk is at fault.
+            requireIntact(backup);
+            throw e instanceof IOException io ? io : new IOException(e.getMessage(), e);
+        }
     }
 
     /** Step 3: checks that the store matches its metadata, and decides how the node starts. */
     Adjusted adjust() {
-        try (RocksNodeStore store = RocksNodeStore.openUnfinished(data.dir(), StoreSettings.DEFAULT)) {
+        try (RocksNodeStore store = RocksNodeStore.open(data.dir(), StoreSettings.DEFAULT)) {
             StoreIdentity identity = store.identity();
             if (!identity.replica().equals(source.replica())
                     || source.clusterId()
@@ -298,12 +312,5 @@ public final class Restore {
         data.markStartedEmpty();
         Rebootstrap.begin(data, source.replica(), new Successor(source.reason(), members, Successor.Mode.JOIN));
         return members;
-    }
-
-    /** Step 4: moves the store into place. */
-    void finish() throws IOException {
-        Path dir = data.dir();
-        Files.move(dir.resolve(UNFINISHED), dir.resolve(DB), StandardCopyOption.ATOMIC_MOVE);
-        data.sync();
     }
 }

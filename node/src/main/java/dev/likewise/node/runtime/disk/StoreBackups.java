@@ -14,22 +14,20 @@ import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -39,14 +37,15 @@ import org.slf4j.LoggerFactory;
  * Creates online backups of a store and the generated visitor key, one at a time. Thread-safe.
  *
  * <p>The store first writes a checkpoint inside the data directory, which consists mostly of hard links. The checkpoint
- * is then moved to the backup directory, or copied if that is on another file system, so a slow backup disk does not
- * slow down the store. The {@link BackupManifest} is written last and marks the backup as complete.
+ * is then copied, even within one file system, because a bad block in a shared file would destroy the store and all its
+ * backups. Once the copy is verified, the {@link BackupManifest} marks the backup as complete.
  */
 public final class StoreBackups implements Backups, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreBackups.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
-    private static final String DB = "db";
-    private static final String UNFINISHED = "db.new";
+    private static final String DB = BackupFiles.DB;
+    /** Room for the log and a flush. A compaction also needs as much as the store occupies. */
+    private static final long HEADROOM_BYTES = 128L << 20;
 
     private final DataFiles files;
     private final Optional<Path> backupDir;
@@ -161,7 +160,7 @@ public final class StoreBackups implements Backups, AutoCloseable {
         } catch (UncheckedIOException e) {
             throw failed(dir, Trees.reason(e.getCause()), e);
         } catch (StoreException | IllegalStateException e) {
-            // A closed store throws IllegalStateException.
+            // A closed store and a canceled copy throw IllegalStateException.
             throw failed(dir, e.getMessage(), e);
         } finally {
             cleanUp(dir, wasThere, made);
@@ -201,10 +200,12 @@ public final class StoreBackups implements Backups, AutoCloseable {
             throw refused("'" + dir + "' is not empty, it holds '" + others.get(0) + "': choose another name");
         }
         PrivateFiles.restrict(dir);
-        Files.delete(Files.createFile(dir.resolve(UNFINISHED)));
+        // From here on, no node starts in this directory.
+        PrivateFiles.open(dir.resolve(BackupFiles.SUMS), StandardOpenOption.CREATE_NEW)
+                .close();
     }
 
-    private Backup write(BackupName name, Path dir) throws IOException {
+    private Backup write(BackupName name, Path dir) throws IOException, BackupException {
         check();
         Instant at = clock.instant().truncatedTo(ChronoUnit.MILLIS);
         if (!(store.get() instanceof RocksNodeStore source)) {
@@ -213,28 +214,66 @@ public final class StoreBackups implements Backups, AutoCloseable {
         files.removeUnfinishedBackup();
         Path checkpointDir = files.unfinishedBackup();
         PrivateFiles.createDirectories(checkpointDir);
-        source.checkpoint(checkpointDir.resolve(DB));
-        PrivateFiles.restrict(checkpointDir.resolve(DB));
-        check();
-        move(checkpointDir.resolve(DB), dir.resolve(UNFINISHED));
-        Trees.sync(dir.resolve(UNFINISHED), this::check);
-        long bytes = Trees.bytes(dir.resolve(UNFINISHED));
-        Files.move(dir.resolve(UNFINISHED), dir.resolve(DB), StandardCopyOption.ATOMIC_MOVE);
-        files.copyVisitorKeyTo(new DataFiles(dir));
-        new BackupManifest(
-                        source.identity().cluster(),
-                        source.members().cluster(),
-                        source.identity().replica(),
-                        at)
-                .write(dir);
-        return new Backup(source.identity().replica(), at, bytes, name.text(), dir);
+        try {
+            source.checkpoint(checkpointDir.resolve(DB));
+            long bytes = Trees.bytes(checkpointDir);
+            BackupFiles copy = new BackupFiles(dir, new Pace(requireSpace(dir, bytes)));
+            copy.copyStore(checkpointDir);
+            files.removeUnfinishedBackup();
+            copy.copyVisitorKey(files.dir());
+            requireNone(copy.damage());
+            ReplicaId replica = source.identity().replica();
+            requireNone(copy.complete(new BackupManifest(
+                    source.identity().cluster(), source.members().cluster(), replica, at)));
+            return new Backup(replica, at, bytes, name.text(), dir);
+        } catch (IOException | StoreException e) {
+            // Either disk may be at fault.
+            source.suspect();
+            throw e;
+        }
     }
 
-    private void move(Path from, Path to) throws IOException {
-        try {
-            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        } catch (AtomicMoveNotSupportedException e) {
-            Trees.copy(from, to, this::check);
+    private static void requireNone(List<String> damage) throws IOException {
+        if (!damage.isEmpty()) {
+            throw new IOException(
+                    "the copy is damaged: " + String.join("; ", damage) + ". The node now verifies its own files:"
+                            + " if 'likewise status' reports no damage, check the backup's disk and try again");
+        }
+    }
+
+    /** Returns the free space of the node's disk at which the backup must give up. */
+    private long requireSpace(Path dir, long bytes) throws IOException, BackupException {
+        long free = files.dir().toFile().getUsableSpace();
+        long reserve = bytes + HEADROOM_BYTES;
+        // Two mounts of one file system are different FileStores.
+        if (free < bytes + reserve
+                && Files.getAttribute(dir, "unix:dev").equals(Files.getAttribute(files.dir(), "unix:dev"))) {
+            throw refused("'" + dir + "' is on the store's disk, which has " + (free >> 20)
+                    + " MiB free, but the copy and the node need " + (((bytes + reserve) >> 20) + 1)
+                    + " MiB: delete old backups, or put backup-dir on another disk");
+        }
+        // A node that is already short of space can still be backed up to another disk.
+        return Math.min(reserve, free / 2);
+    }
+
+    /** Rests as long as each chunk took, so that a backup uses a disk and a core for at most half of the time. */
+    private final class Pace implements Runnable {
+        private final long freeBytesMin;
+        private long resumedNanos = System.nanoTime();
+
+        Pace(long freeBytesMin) {
+            this.freeBytesMin = freeBytesMin;
+        }
+
+        @Override
+        public void run() {
+            check();
+            // The checkpoint keeps compacted files on the node's disk, wherever the copy goes.
+            if (files.dir().toFile().getUsableSpace() < freeBytesMin) {
+                throw new IllegalStateException("the node's own disk is filling up: free some space there");
+            }
+            LockSupport.parkNanos(Math.min(System.nanoTime() - resumedNanos, TimeUnit.SECONDS.toNanos(1)));
+            resumedNanos = System.nanoTime();
         }
     }
 
@@ -256,9 +295,9 @@ public final class StoreBackups implements Backups, AutoCloseable {
         }
     }
 
-    private void check() throws IOException {
+    private void check() {
         if (stopping) {
-            throw new IOException("the node is shutting down");
+            throw new IllegalStateException("the node is shutting down");
         }
     }
 
@@ -267,9 +306,10 @@ public final class StoreBackups implements Backups, AutoCloseable {
         try {
             files.removeUnfinishedBackup();
             if (!made) {
-                Trees.remove(dir.resolve(UNFINISHED));
-                Trees.remove(dir.resolve(DB));
-                new DataFiles(dir).removeVisitorKey();
+                for (String entry : List.of(BackupManifest.FILE, DB, DataFiles.VISITOR_KEY, BackupFiles.SUMS)) {
+                    Trees.remove(dir.resolve(entry));
+                    Trees.remove(dir.resolve(entry + ".new"));
+                }
                 if (!wasThere) {
                     Files.deleteIfExists(dir);
                 }
@@ -296,58 +336,35 @@ public final class StoreBackups implements Backups, AutoCloseable {
      */
     record BackupManifest(String cluster, ClusterId clusterId, ReplicaId replica, Instant at) {
         static final String FILE = "backup";
-        private static final String CLUSTER_ID = "cluster-id";
         private static final String TITLE = "likewise backup 1";
-        private static final String CLUSTER = "cluster";
-        private static final String REPLICA = "replica";
-        private static final String AT = "at";
 
-        /** Writes the manifest durably; throws {@link java.io.UncheckedIOException}. */
-        void write(Path dir) {
-            new DataFiles(dir)
-                    .write(
-                            FILE,
-                            List.of(
-                                    TITLE,
-                                    CLUSTER + " " + cluster,
-                                    CLUSTER_ID + " " + clusterId,
-                                    REPLICA + " " + replica,
-                                    AT + " " + at));
+        List<String> lines() {
+            return List.of(TITLE, "cluster " + cluster, "cluster-id " + clusterId, "replica " + replica, "at " + at);
         }
 
         /**
-         * Reads the manifest, or returns empty if the file does not exist.
+         * Reads the manifest, or returns empty if it is missing or damaged.
          *
-         * @throws IllegalArgumentException if it is corrupt or was written by another version
+         * @throws DiskException if another version wrote it
          */
         static Optional<BackupManifest> read(Path dir) {
-            return new DataFiles(dir).read(FILE).map(BackupManifest::of);
-        }
-
-        private static BackupManifest of(List<String> lines) {
-            if (lines.isEmpty() || !lines.get(0).equals(TITLE)) {
-                throw new IllegalArgumentException(
-                        "its file '" + FILE + "' does not begin with '" + TITLE + "', so another version wrote it");
-            }
-            Map<String, String> values = new HashMap<>();
-            for (String line : lines.subList(1, lines.size())) {
-                int blank = line.indexOf(' ');
-                if (blank > 0) {
-                    values.put(line.substring(0, blank), line.substring(blank + 1));
-                }
-            }
-            if (!values.keySet().containsAll(List.of(CLUSTER, CLUSTER_ID, REPLICA, AT))) {
-                throw new IllegalArgumentException("its file '" + FILE + "' is incomplete");
-            }
-            try {
-                return new BackupManifest(
-                        values.get(CLUSTER),
-                        ClusterId.parse(values.get(CLUSTER_ID)),
-                        ReplicaId.parse(values.get(REPLICA)),
-                        Instant.parse(values.get(AT)));
-            } catch (DateTimeParseException e) {
-                throw new IllegalArgumentException("its file '" + FILE + "' has an invalid timestamp", e);
-            }
+            return new DataFiles(dir)
+                    .read(FILE)
+                    .filter(lines -> !lines.isEmpty())
+                    .map(lines -> {
+                        if (!lines.get(0).equals(TITLE)) {
+                            throw DiskException.refused("'" + dir + "' is a '" + lines.get(0) + "', not a '" + TITLE
+                                    + "', so another version wrote it: use that version");
+                        }
+                        List<String> values = lines.stream()
+                                .map(line -> line.substring(line.indexOf(' ') + 1))
+                                .toList();
+                        return new BackupManifest(
+                                values.get(1),
+                                ClusterId.parse(values.get(2)),
+                                ReplicaId.parse(values.get(3)),
+                                Instant.parse(values.get(4)));
+                    });
         }
     }
 }

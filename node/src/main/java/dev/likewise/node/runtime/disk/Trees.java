@@ -1,7 +1,5 @@
 package dev.likewise.node.runtime.disk;
 
-import dev.likewise.node.security.PrivateFiles;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -20,68 +18,8 @@ import java.util.stream.Stream;
 
 /** Recursive operations on directories. They do not follow symbolic links, and they block on disk I/O. */
 public final class Trees {
-    private static final long COPY_CHUNK_BYTES = 4L << 20;
-
-    /** Called between the parts of a long operation; throws to abort it. */
-    interface Checkpoint {
-        void check() throws IOException;
-    }
 
     private Trees() {}
-
-    /**
-     * Copies a directory; not durable on return.
-     *
-     * @param to must not exist, but its parent must
-     */
-    static void copy(Path from, Path to, Checkpoint checkpoint) throws IOException {
-        Files.walkFileTree(from, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path dir, BasicFileAttributes attributes) throws IOException {
-                PrivateFiles.createDirectories(to.resolve(from.relativize(dir).toString()));
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                copyFile(file, to.resolve(from.relativize(file).toString()), checkpoint);
-                return FileVisitResult.CONTINUE;
-            }
-        });
-    }
-
-    private static void copyFile(Path from, Path to, Checkpoint checkpoint) throws IOException {
-        try (FileChannel in = FileChannel.open(from, StandardOpenOption.READ);
-                FileChannel out = PrivateFiles.open(to, StandardOpenOption.CREATE_NEW)) {
-            long size = in.size();
-            for (long done = 0; done < size; ) {
-                checkpoint.check();
-                long copied = in.transferTo(done, Math.min(COPY_CHUNK_BYTES, size - done), out);
-                if (copied == 0) {
-                    throw new EOFException(from + " became shorter while it was copied");
-                }
-                done += copied;
-            }
-        }
-    }
-
-    /** Makes all files and directories in a directory durable, but not the directory's own name in its parent. */
-    static void sync(Path tree, Checkpoint checkpoint) throws IOException {
-        Files.walkFileTree(tree, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                checkpoint.check();
-                force(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path dir, IOException e) throws IOException {
-                force(dir);
-                return FileVisitResult.CONTINUE;
-            }
-        });
-    }
 
     /** Makes a file's content, or the names in a directory, durable. */
     static void force(Path path) throws IOException {

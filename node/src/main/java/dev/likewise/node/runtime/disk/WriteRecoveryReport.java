@@ -3,8 +3,6 @@ package dev.likewise.node.runtime.disk;
 import com.fasterxml.jackson.core.JsonEncoding;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.SerializedString;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.security.PrivateFiles;
@@ -19,12 +17,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The outcome of a {@link WriteRecovery}: the file {@code report.jsonl} next to the quarantined store, with one JSON
@@ -35,6 +32,9 @@ final class WriteRecoveryReport implements AutoCloseable {
     static final String UNREPLICATED_FILE = "unreplicated.ndjson";
 
     static final String FILE = "report.jsonl";
+    /** The marker from which the node reads the totals, because the report has no checksum. */
+    private static final String TOTALS = "totals";
+
     private static final String RECOVERED = "recovered";
     private static final String WITHHELD = "withheld";
     private static final String UNREPLICATED = "unreplicated";
@@ -46,6 +46,7 @@ final class WriteRecoveryReport implements AutoCloseable {
     /** A recovery may cover a whole store, and a line is several times as large as a stored write. */
     private static final int RECOVERED_LINES_MAX = 100_000;
 
+    private final ReplicaId self;
     private final Path unfinished;
     private final Path file;
     private final JsonGenerator out;
@@ -59,7 +60,8 @@ final class WriteRecoveryReport implements AutoCloseable {
     private long misdirected;
     private final Set<UnreadableRow> unreadable = new HashSet<>();
 
-    private WriteRecoveryReport(Path dir, JsonGenerator out, OutputStream importLines) {
+    private WriteRecoveryReport(Path dir, ReplicaId self, JsonGenerator out, OutputStream importLines) {
+        this.self = self;
         this.importFile = dir.resolve(UNREPLICATED_FILE);
         this.importLines = importLines;
         this.unfinished = dir.resolve(FILE + ".new");
@@ -75,7 +77,7 @@ final class WriteRecoveryReport implements AutoCloseable {
         WriteRecoveryReport report;
         try {
             OutputStream importLines = PrivateFiles.newOutputStream(dir.resolve(UNREPLICATED_FILE));
-            report = new WriteRecoveryReport(dir, out, new BufferedOutputStream(importLines));
+            report = new WriteRecoveryReport(dir, self, out, new BufferedOutputStream(importLines));
         } catch (IOException e) {
             out.close();
             throw e;
@@ -88,35 +90,16 @@ final class WriteRecoveryReport implements AutoCloseable {
     }
 
     /**
-     * Returns the totals of a complete report, or empty if there is none or it is unreadable. Reads the whole file.
+     * Returns the totals of a complete report, or empty if there is none or they are unreadable.
      *
      * @param dir the directory of the quarantined store
      */
-    static Optional<QuarantinedStore.RecoveryReport> totals(Path dir) throws IOException {
-        Path file = dir.resolve(FILE);
-        if (!Files.exists(file)) {
-            return Optional.empty();
-        }
-        Map<String, String> totals = new HashMap<>();
-        try (JsonParser in = new JsonFactory().createParser(file.toFile())) {
-            while (in.nextToken() != null) {
-                if (in.currentToken().isScalarValue()) {
-                    totals.put(in.currentName(), in.getText());
-                }
-            }
-            return Optional.of(new QuarantinedStore.RecoveryReport(
-                    file,
-                    totals.getOrDefault("new", ""),
-                    Long.parseLong(totals.get(RECOVERED)),
-                    Long.parseLong(totals.get(SUPERSEDED)),
-                    Long.parseLong(totals.get(WITHHELD)),
-                    Long.parseLong(totals.get(UNREPLICATED)),
-                    Long.parseLong(totals.get(UNVERIFIED)),
-                    Long.parseLong(totals.getOrDefault(MISDIRECTED, "0"))
-                            + Long.parseLong(totals.getOrDefault(UNREADABLE, "0"))));
-        } catch (JsonProcessingException | NumberFormatException e) {
-            return Optional.empty();
-        }
+    static Optional<QuarantinedStore.RecoveryReport> totals(Path dir) {
+        return new DataFiles(dir).read(TOTALS).filter(lines -> !lines.isEmpty()).map(lines -> {
+            long[] counts = lines.stream().skip(1).mapToLong(Long::parseLong).toArray();
+            return new QuarantinedStore.RecoveryReport(
+                    dir.resolve(FILE), lines.get(0), counts[0], counts[1], counts[2], counts[3], counts[4], counts[5]);
+        });
     }
 
     /**
@@ -233,6 +216,19 @@ final class WriteRecoveryReport implements AutoCloseable {
         out.close();
         Trees.force(unfinished);
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        new DataFiles(file.getParent())
+                .write(
+                        TOTALS,
+                        Stream.of(
+                                        self,
+                                        recovered,
+                                        superseded,
+                                        withheld,
+                                        unreplicated,
+                                        unverified,
+                                        misdirected + unreadable.size())
+                                .map(Object::toString)
+                                .toList());
         return recovered + " writes recovered, " + superseded + " superseded, " + withheld + " withheld, "
                 + (unreplicated > 0 ? unreplicated + " TO IMPORT because they never reached the cluster, " : "")
                 + (misdirected > 0 ? misdirected + " NOT RECOVERED because their users belong to another cell, " : "")

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.rocksdb.Options;
@@ -51,24 +52,13 @@ public final class DataDirectory {
     private static final int PROBE_BYTES = 64 << 10;
 
     private final Path dir;
-    private final String name;
 
     DataDirectory(Path dir) {
-        this(dir, "db");
-    }
-
-    private DataDirectory(Path dir, String name) {
         this.dir = dir.toAbsolutePath().normalize();
-        this.name = name;
-    }
-
-    /** A directory whose database is still named {@code db.new}. */
-    static DataDirectory unfinished(Path dir) {
-        return new DataDirectory(dir, UNFINISHED);
     }
 
     private Path db() {
-        return dir.resolve(name);
+        return dir.resolve("db");
     }
 
     /** Any file counts, because any other may be lost. */
@@ -166,7 +156,7 @@ public final class DataDirectory {
     Database open(StoreSettings options, OpenMode mode) {
         try {
             // RocksDB takes a truncated manifest for a torn one, and would delete the files that it no longer lists.
-            requireNone(inspect(options, table -> false));
+            requireNone(inspect(options, table -> false, bytes -> {}));
             return Database.recover(openLocked(db(), options, mode), options);
         } catch (IOException e) {
             throw new StoreException(openFailureMessage(e, options), e, e instanceof DiskFullException);
@@ -178,11 +168,11 @@ public final class DataDirectory {
      *
      * @param toRead selects the table files to compare with their checksums; of the others, only the size is checked
      */
-    List<String> inspect(StoreSettings options, Predicate<Path> toRead) throws IOException {
+    List<String> inspect(StoreSettings options, Predicate<Path> toRead, IntConsumer pace) throws IOException {
         List<String> damage = new ArrayList<>();
         try (Tables tables = openReadOnly(options)) {
             for (TableFile table : tables.files()) {
-                (toRead.test(table.path()) ? table.verify(bytes -> {}) : table.checkSize()).ifPresent(damage::add);
+                (toRead.test(table.path()) ? table.verify(pace) : table.checkSize()).ifPresent(damage::add);
             }
             long checkpoint = Database.checkpoint(tables.get(Family.META, Keys.CHECKPOINT));
             damage.addAll(WalReader.read(db(), checkpoint, (record, changes, afterGap) -> {}));

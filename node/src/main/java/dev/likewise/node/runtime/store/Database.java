@@ -132,16 +132,19 @@ final class Database implements Wal, AutoCloseable {
     void copyMetadata() {
         synchronized (metadataLock) {
             long checkpoint = checkpoint();
-            Batch rows = new Batch();
-            scan(Family.META, new byte[0], new byte[] {-1}, false, (key, value) -> {
-                rows.putMeta(key, value);
-                return true;
-            });
-            MetadataCopy.write(
-                    dir(),
-                    rows.putMeta(Keys.CHECKPOINT, Keys.buffer().u64(checkpoint).toBytes()));
+            copyMetadata(dir(), checkpoint);
             checkpointInMetadata = checkpoint;
         }
+    }
+
+    private void copyMetadata(Path to, long checkpoint) {
+        Batch rows = new Batch();
+        scan(Family.META, new byte[0], new byte[] {-1}, false, (key, value) -> {
+            rows.putMeta(key, value);
+            return true;
+        });
+        MetadataCopy.write(
+                to, rows.putMeta(Keys.CHECKPOINT, Keys.buffer().u64(checkpoint).toBytes()));
     }
 
     /** Runs write-backs on this executor from now on, rather than on the writing thread. */
@@ -342,6 +345,7 @@ final class Database implements Wal, AutoCloseable {
         writeBackAndFlush();
         long checkpoint = checkpoint();
         tables.copyTo(to);
+        copyMetadata(to, checkpoint);
         new SyncMark(to, checkpoint).close();
     }
 

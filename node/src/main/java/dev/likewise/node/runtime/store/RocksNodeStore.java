@@ -33,6 +33,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -143,13 +144,17 @@ public final class RocksNodeStore implements EngineStore {
      * @throws StoreException if there is no store of this version, or its files may not be read
      */
     public static List<String> verify(Path dir) {
-        return verify(dir, table -> true);
+        return verify(dir, table -> true, bytes -> {});
     }
 
-    /** Like {@link #verify(Path)}, but checks only the size of the table files that are not selected. */
-    public static List<String> verify(Path dir, Predicate<Path> tables) {
+    /**
+     * Like {@link #verify(Path)}, but checks only the size of the table files that are not selected.
+     *
+     * @param pace see {@link LiveFiles#verify}
+     */
+    public static List<String> verify(Path dir, Predicate<Path> tables, IntConsumer pace) {
         try {
-            return new DataDirectory(dir).inspect(StoreSettings.DEFAULT, tables);
+            return new DataDirectory(dir).inspect(StoreSettings.DEFAULT, tables, pace);
         } catch (IOException e) {
             throw new StoreException("cannot read the store in " + dir + " (" + e.getMessage() + ")", e);
         }
@@ -205,14 +210,6 @@ public final class RocksNodeStore implements EngineStore {
         RocksNodeStore store = open(new DataDirectory(dir), options, OpenMode.WITHOUT_COMPACTION);
         store.database.tables().damage().complete(damage);
         return store;
-    }
-
-    /**
-     * Opens the store in {@code db.new}, before its rename to {@code db}. Throws like {@link #open(Path,
-     * StoreSettings)}.
-     */
-    public static RocksNodeStore openUnfinished(Path dir, StoreSettings options) {
-        return open(DataDirectory.unfinished(dir), options, OpenMode.READ_WRITE);
     }
 
     private static RocksNodeStore open(DataDirectory directory, StoreSettings options, OpenMode mode) {
@@ -366,7 +363,7 @@ public final class RocksNodeStore implements EngineStore {
     public void requireReopenable() {
         database.tables().requireIntact();
         requireWorkingDisk(unflushedBytes());
-        DataDirectory.requireNone(verify(database.dir().getParent(), table -> false));
+        DataDirectory.requireNone(verify(database.dir().getParent(), table -> false, bytes -> {}));
     }
 
     private void requireWorkingDisk(long bytesWritten) {

@@ -20,6 +20,7 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.disk.QuarantinedStore.RecoveryState;
 import dev.likewise.node.runtime.disk.Restore.Restored;
+import dev.likewise.node.security.CheckedText;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -317,7 +318,7 @@ class BackupTest {
 
     /** Crashes after each step in turn. No node starts on the partial restore, and the second attempt succeeds. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4})
+    @ValueSource(ints = {0, 1, 2, 3})
     void crashedRestoreCanBeRerun(int steps) throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
@@ -351,13 +352,10 @@ class BackupTest {
         }
         if (steps == 1) {
             // In the middle of the step.
-            Files.delete(data("us").resolve("db.new/CURRENT"));
+            Files.delete(data("us").resolve("db/CURRENT"));
         }
         if (steps > 2) {
             restore.adjust();
-        }
-        if (steps > 3) {
-            restore.finish();
         }
     }
 
@@ -383,7 +381,7 @@ class BackupTest {
             assertThatThrownBy(() -> new Restore(dir.resolve("nowhere"), dir.resolve("new"), Optional.empty()).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("is not a backup (there is no such directory)");
-            Files.writeString(backup.resolve("backup"), "something else\n");
+            Files.write(backup.resolve("backup"), CheckedText.encode(List.of("likewise backup 2")));
             assertThatThrownBy(() -> new Restore(backup, dir.resolve("new"), Optional.empty()).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("another version wrote it");
@@ -425,7 +423,7 @@ class BackupTest {
             Backup made = backUp(us, "empty");
             assertThat(made.name()).isEqualTo("empty");
             assertThat(made.path()).isEqualTo(empty);
-            assertThat(names(empty)).containsExactly("backup", "db");
+            assertThat(names(empty)).containsExactly("SHA256SUMS", "backup", "db");
             assertThat(Files.readAllLines(empty.resolve("backup")))
                     .startsWith(
                             "likewise backup 1",
@@ -433,11 +431,11 @@ class BackupTest {
                             "cluster-id " + us.view().members().cluster(),
                             "replica " + us.view().self());
 
-            assertRefused(us, "empty", "is not empty, it holds 'backup': choose another name");
+            assertRefused(us, "empty", "is not empty, it holds 'SHA256SUMS': choose another name");
             assertRefused(us, "us", "is not empty, it holds 'backed-up': choose another name");
             Files.createFile(dir.resolve("file"));
             assertRefused(us, "file", "is not a directory");
-            assertThat(names(empty)).containsExactly("backup", "db");
+            assertThat(names(empty)).containsExactly("SHA256SUMS", "backup", "db");
             assertThat(names(data("us"))).doesNotContain("backup.new");
         }
     }
@@ -449,7 +447,7 @@ class BackupTest {
                     .with("bootstrap", "true")
                     .with("backup-dir", dir.resolve("a/b").toString()));
             assertThat(backUp(us, "c").path()).isEqualTo(dir.resolve("a/b/c"));
-            assertThat(names(dir.resolve("a/b/c"))).containsExactly("backup", "db");
+            assertThat(names(dir.resolve("a/b/c"))).containsExactly("SHA256SUMS", "backup", "db");
         }
     }
 

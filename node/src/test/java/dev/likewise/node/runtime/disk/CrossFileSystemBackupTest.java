@@ -58,6 +58,9 @@ class CrossFileSystemBackupTest {
             assertThat(dir.resolve("us/backup.new")).doesNotExist();
             cluster.stop("us");
             Trees.remove(dir.resolve("us"));
+            run("mount", "-o", "remount,ro", disk.toString());
+            assertThat(BackupFiles.verify(disk)).isEmpty();
+            run("env", "--chdir=" + disk, "sha256sum", "--check", "--strict", "--quiet", "SHA256SUMS");
             new Restore(disk, dir.resolve("us"), Optional.empty()).run();
 
             assertThat(count(cluster.start(cluster.config("us")), "p")).isEqualTo(2);
@@ -108,6 +111,27 @@ class CrossFileSystemBackupTest {
 
             assertThat(data.resolve("db/CURRENT")).exists();
             assertThat(data.resolve("restoring")).doesNotExist();
+        }
+    }
+
+    @Test
+    void backupLeavesTheNodeItsSpace() throws Exception {
+        run("mount", "-o", "remount,size=100m", disk.toString());
+        try (TestCluster cluster = new TestCluster(disk)) {
+            Node us = cluster.bootstrap("us");
+            assertThatThrownBy(() -> us.backups()
+                            .backUp(new BackupName("monday"))
+                            .toCompletableFuture()
+                            .get())
+                    .hasMessageContaining("put backup-dir on another disk");
+            assertThat(disk.resolve("monday")).doesNotExist();
+
+            cluster.stop("us");
+            cluster.start(cluster.config("us").with("backup-dir", dir.toString()))
+                    .backups()
+                    .backUp(new BackupName("monday"))
+                    .toCompletableFuture()
+                    .get();
         }
     }
 }

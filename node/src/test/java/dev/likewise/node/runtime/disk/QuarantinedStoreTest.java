@@ -30,12 +30,9 @@ class QuarantinedStoreTest {
         new DataFiles(createStore(incarnation)).write("why", List.of("eu/eu-1/" + incarnation, reason));
     }
 
-    private void report(String incarnation) throws IOException {
-        Files.writeString(data.resolve("quarantined").resolve(incarnation).resolve("report.jsonl"), """
-                {"old":"eu/eu-1/0a","new":"eu/eu-1/0c"}
-                {"outcome":"superseded","relation":1,"subject":"recovered","element":"withheld","present":true,"version":"x"}
-                {"recovered":40,"superseded":8,"withheld":3,"unreplicated":2,"unverified_deltas":1}
-                """);
+    private void report(String incarnation) {
+        new DataFiles(data.resolve("quarantined").resolve(incarnation))
+                .write("totals", List.of("eu/eu-1/0c", "40", "8", "3", "2", "1", "0"));
     }
 
     @Test

@@ -60,18 +60,13 @@ class RebootstrapTest {
         cluster.awaitConverged();
         ReplicaId old = eu.view().self();
         cluster.stop("eu");
-        copy(dir.resolve("eu/db"), dir.resolve("kept"));
+        FileDamage.copy(dir.resolve("eu/db"), dir.resolve("kept"));
         likes(cluster.start(cluster.config("eu")), 100, 150);
         cluster.awaitConverged();
         cluster.stop("eu");
         Trees.remove(dir.resolve("eu/db"));
-        copy(dir.resolve("kept"), dir.resolve("eu/db"));
+        FileDamage.copy(dir.resolve("kept"), dir.resolve("eu/db"));
         return old;
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        Files.createDirectories(to.getParent());
-        Trees.copy(from, to, () -> {});
     }
 
     /**
@@ -127,7 +122,7 @@ class RebootstrapTest {
             ReplicaId old = eu.view().self();
             NodeConfig config = cluster.config("eu");
             cluster.stop("eu");
-            copy(dir.resolve("eu/db"), dir.resolve("clone/db"));
+            FileDamage.copy(dir.resolve("eu/db"), dir.resolve("clone/db"));
             partition(us, "eu");
             Node first = cluster.start(config);
             try (Node clone =
@@ -155,7 +150,7 @@ class RebootstrapTest {
             assertThat(report("eu", old)).isNotEmpty();
             cluster.stop("eu");
             Trees.remove(dir.resolve("eu/db"));
-            copy(dir.resolve("kept"), dir.resolve("eu/db"));
+            FileDamage.copy(dir.resolve("kept"), dir.resolve("eu/db"));
 
             Node again = cluster.start(cluster.config("eu"));
             awaitNewIncarnation(again, old);

@@ -129,4 +129,23 @@ class DamagedBackupTest {
         assertThat(BackupFiles.verify(backup)).isEmpty();
         new Restore(backup, dir.resolve("again"), Optional.empty()).run();
     }
+
+    @Test
+    void adviceForTheLastCopyRecoversItsLikes() throws Exception {
+        cluster.stop("us");
+        Trees.remove(dir.resolve("us"));
+        Files.delete(backup.resolve("db/CURRENT"));
+        assertThatThrownBy(() -> new Restore(backup, dir.resolve("refused"), Optional.empty()).run())
+                .hasMessageContaining("copy its 'db' into a new data directory, start the node there");
+
+        FileDamage.copy(backup.resolve("db"), dir.resolve("us/db"));
+        Node again = cluster.start(cluster.config("us"));
+        await().ignoreExceptions()
+                .untilAsserted(() -> again.retirements()
+                        .acceptLoss(false, false)
+                        .toCompletableFuture()
+                        .get());
+        await().until(() -> again.view().notReady().isEmpty());
+        assertThat(TestCluster.total(again)).isEqualTo(200);
+    }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** What a bad disk does to a file. Files are changed in place, so a process that has one open sees the damage. */
@@ -21,20 +22,18 @@ public enum FileDamage {
 
     private static final int BLOCK_BYTES = 4096;
 
-    /** Damages a random place before the zeros with which a file may be preallocated, and returns its offset. */
+    /** Damages a file at a random byte other than zero, which is usually padding, and returns its offset. */
     public int apply(Path file, Random random) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        int live = bytes.length;
-        while (live > 0 && bytes[live - 1] == 0) {
-            live--;
-        }
-        int offset = (int) (random.nextDouble() * live);
+        int[] live =
+                IntStream.range(0, bytes.length).filter(at -> bytes[at] != 0).toArray();
+        int offset = live.length == 0 ? 0 : live[(int) (random.nextDouble() * live.length)];
         int bit = 1 << random.nextInt(Byte.SIZE);
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
             switch (this) {
                 case FLIPPED_BIT -> {
                     out.seek(offset);
-                    out.write(live == 0 ? bit : bytes[offset] ^ bit);
+                    out.write(live.length == 0 ? bit : bytes[offset] ^ bit);
                 }
                 case ZEROED_BLOCK -> {
                     int start = offset - offset % BLOCK_BYTES;

@@ -148,6 +148,16 @@ public final class Tampering implements AutoCloseable {
         }
     }
 
+    /** Adds a chunk as an interrupted snapshot leaves it. */
+    public static void stageChunk(Path dir) throws IOException {
+        try (Database database = new DataDirectory(dir).open(StoreFiles.SMALL, Tables.OpenMode.READ_WRITE)) {
+            Batch batch = new Batch();
+            Keys.stage(batch.key(), 0, 1, 1);
+            batch.put(Family.STAGE, new byte[100]);
+            database.write(batch);
+        }
+    }
+
     /** Marks the replica of a stopped node as retired in its own store. */
     public static void retire(Path data) {
         try (RocksNodeStore store = RocksNodeStore.open(data, StoreSettings.DEFAULT)) {

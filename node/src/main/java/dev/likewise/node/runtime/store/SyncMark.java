@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
  * of a log's end or of whole segments, which the log itself cannot show. Thread-safe.
  *
  * <p>It is written after each sync of the log but rarely synced itself, so after a power failure it may be behind,
- * though never ahead. Writes alternate between two blocks, each with the number and its complement, so that one of
- * them is always intact.
+ * though never ahead. Writes alternate between two blocks, each with the number and its complement, so that a torn
+ * write or a bad block leaves the other.
  */
 final class SyncMark implements AutoCloseable {
 

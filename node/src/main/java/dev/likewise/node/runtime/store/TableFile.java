@@ -1,12 +1,12 @@
 package dev.likewise.node.runtime.store;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
@@ -79,15 +79,22 @@ record TableFile(Path path, long bytes, int checksum) {
     private FileChannel openUncached() throws IOException {
         FileChannel direct = null;
         try {
-            direct = FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
+            direct = FileChannel.open(path, StandardOpenOption.READ, directOption());
             // Some file systems refuse direct I/O only at the first read, which must not pass for damage.
             direct.read(BUFFER.get().clear(), 0);
             return direct;
-        } catch (IOException | UnsupportedOperationException unsupported) {
+        } catch (IOException | ReflectiveOperationException | UnsupportedOperationException unsupported) {
             if (direct != null) {
                 direct.close();
             }
             return FileChannel.open(path, StandardOpenOption.READ);
         }
+    }
+
+    /** The option is in the module {@code jdk.unsupported}, which a Java runtime may lack. */
+    private static OpenOption directOption() throws ReflectiveOperationException {
+        return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")
+                .getField("DIRECT")
+                .get(null);
     }
 }

@@ -3363,7 +3363,7 @@ paths:
         - adminToken: []
       summary: Start an audit
       description: |
-        Checks the store against the counting invariants and, with `repair`, corrects what this node may correct. An
+        Checks the store against the counting invariants and has what it finds repaired. An
         audit needs no other node and delays no write: it reads a snapshot of each shard, at up to
         `audit-rows-per-second`. The audit of a post covers its comments, reactions and relations. Only one audit
         runs at a time, and starting one stops the background audit.
@@ -3374,13 +3374,13 @@ paths:
 
         | Kind | Finding | Repair |
         |---|---|---|
-        | `own_entry` | This node's counter entry is not the sum of its credits | Yes, unless a register is lost or changed |
-        | `foreign_entry` | The same for another replica, after convergence | Audit the node that `detail` names |
-        | `derived_entry` | The same for a retired replica | No |
+        | `own_entry` | This node's counter entry is not the sum of its credits | By anti-entropy; without peers, by the audit, unless a register is lost or changed |
+        | `foreign_entry` | The same for another replica, after convergence | By anti-entropy |
+        | `derived_entry` | The same for a retired replica | As for `own_entry` |
         | `count` | The entries do not add up to the number of likes, after convergence | Follows from the entries |
-        | `element_row_missing`, `element_row_stray` | A user's list lacks a post or has an extra one | Yes; only a full audit finds rows without any register |
+        | `element_row_missing`, `element_row_stray` | A user's list lacks a post or has an extra one | By the audit, unless a register is lost or changed; only a full audit finds rows without any register |
         | `damaged_comment` | A comment's register holds no comment | No; audit another node |
-        | `unreadable` | A row or the rest of a shard could not be read | No; the disk is damaged |
+        | `unreadable` | A row or the rest of a shard could not be read | A counter as for `own_entry`, and a register by anti-entropy |
       requestBody:
         required: true
         content:
@@ -5528,13 +5528,13 @@ components:
           maxItems: 1000
           items:
             $ref: "#/components/schemas/Id"
-        repair:
-          description: Repair this node's own counter entries and the rows of users' lists.
+        accept_loss:
+          description: On a node without peers, remove lost likes from the counts and lists that still show them.
           type: boolean
           default: false
     Audit:
       type: object
-      required: [id, state, detail, background, repair, posts, started_at, finished_at, progress, totals, shards, drift, in_flight]
+      required: [id, state, detail, background, accept_loss, posts, started_at, finished_at, progress, totals, shards, drift, in_flight]
       properties:
         id:
           type: string
@@ -5547,7 +5547,7 @@ components:
         background:
           description: Whether the node started the audit by its schedule.
           type: boolean
-        repair:
+        accept_loss:
           type: boolean
         posts:
           type: array
@@ -6485,7 +6485,7 @@ components:
           maxItems: 10000
           items:
             $ref: "#/components/schemas/ErasureProof"
-        repair:
+        scrub:
           type: boolean
           description: Scrub now instead of waiting for `scrub-interval`.
     ErasureAudit:

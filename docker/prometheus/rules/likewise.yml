@@ -90,7 +90,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has counts that do not match their likes (posts: {{ $value }})"
-          description: "These counts are wrong because of a disk fault or a bug. Save the output of an audit, then repair the counts."
+          description: "These counts are wrong because of a disk fault or a bug. Run an audit, which says what prevents their repair."
           runbook_url: docs/how-to/operate/runbooks/integrity.md#likewisecountdrift
       - alert: LikewiseViewStale
         expr: likewise_view_staleness_seconds > 10
@@ -304,8 +304,16 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} and a peer have different likes although they have applied the same deltas"
-          description: "One of the two has lost or corrupted likes. The nodes restore lost likes from each other. Audit both nodes, and check the disk of the one with findings."
+          description: "One of the two has lost or corrupted likes. The nodes restore lost likes from each other. Check the disk of the one whose log reports missing likes."
           runbook_url: docs/how-to/operate/runbooks/integrity.md#likewisedigestmismatch
+      - alert: LikewiseCountRepaired
+        expr: increase(likewise_count_repairs_total[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has repaired counts that did not match their likes"
+          description: "A disk fault or a bug had damaged them, on this node or on a peer. Save the logs, and check the disks."
+          runbook_url: docs/how-to/operate/runbooks/integrity.md#likewisecountrepaired
       - alert: LikewiseCertificateExpiring
         # Fires three weeks before expiry. Certificates that are valid for less than fifteen weeks are renewed later, so
         # for them it fires in the last fifth.

@@ -19,7 +19,7 @@ tests:
               severity: 'critical'
             exp_annotations:
               summary: 'us-1 has counts that do not match their likes (posts: 2)'
-              description: "These counts are wrong because of a disk fault or a bug. Save the output of an audit, then repair the counts."
+              description: "These counts are wrong because of a disk fault or a bug. Run an audit, which says what prevents their repair."
               runbook_url: docs/how-to/operate/runbooks/integrity.md#likewisecountdrift
       - eval_time: 14m
         alertname: LikewiseCountDrift
@@ -39,10 +39,28 @@ tests:
               severity: 'critical'
             exp_annotations:
               summary: 'us-1 and a peer have different likes although they have applied the same deltas'
-              description: "One of the two has lost or corrupted likes. The nodes restore lost likes from each other. Audit both nodes, and check the disk of the one with findings."
+              description: "One of the two has lost or corrupted likes. The nodes restore lost likes from each other. Check the disk of the one whose log reports missing likes."
               runbook_url: docs/how-to/operate/runbooks/integrity.md#likewisedigestmismatch
       - eval_time: 25m
         alertname: LikewiseDigestMismatch
+  - name: a repaired count is reported for a while
+    interval: 1m
+    input_series:
+      - series: 'likewise_count_repairs_total{instance="us-1"}'
+        values: '0 0 0 1x30'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: LikewiseCountRepaired
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'us-1 has repaired counts that did not match their likes'
+              description: "A disk fault or a bug had damaged them, on this node or on a peer. Save the logs, and check the disks."
+              runbook_url: docs/how-to/operate/runbooks/integrity.md#likewisecountrepaired
+      - eval_time: 25m
+        alertname: LikewiseCountRepaired
   - name: an audit that is overdue by a whole interval fires, but a disabled one does not
     interval: 1m
     input_series:

@@ -276,7 +276,7 @@ public final class Likewise extends CommandGroup {
     @Command(
             name = "cluster",
             description = "Inspects and manages the replicas of a cluster through a node's admin port.",
-            footer = {"", "Examples:", "  likewise cluster members", "  likewise cluster audit --repair"})
+            footer = {"", "Examples:", "  likewise cluster members", "  likewise cluster audit"})
     private static final class ClusterGroup extends CommandGroup {
 
         ClusterGroup(Shell shell) {

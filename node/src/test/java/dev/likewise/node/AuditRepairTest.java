@@ -17,6 +17,7 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.runtime.store.Tampering;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
+import dev.likewise.replication.store.UnreadableRowException;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Corrupts the store of one region, and checks that the audit finds the damage and repairs what it safely can. */
+/** Corrupts the store of one region, and checks that the audit finds the damage and has it repaired. */
 @Slow
 class AuditRepairTest {
     private static final Subject POST = Subject.post("p1");
@@ -85,8 +87,8 @@ class AuditRepairTest {
                 node -> node.view().shards().stream().map(ShardView::applied).toList());
     }
 
-    static AuditReport audit(Node node, boolean repair, String... posts) {
-        Audits.Started started = node.audits().start(new Audits.AuditRequest(List.of(posts), repair));
+    static AuditReport audit(Node node, String... posts) {
+        Audits.Started started = node.audits().start(new Audits.AuditRequest(List.of(posts), false));
         assertThat(started.fresh()).isTrue();
         await().until(() ->
                 node.audits().find(started.id()).orElseThrow().finishedAt().isPresent());
@@ -107,13 +109,14 @@ class AuditRepairTest {
     }
 
     private void assertClean(Node node) {
-        AuditReport report = audit(node, false);
+        AuditReport report = audit(node);
         assertThat(report.drift()).isEmpty();
         assertThat(report.inFlight()).isEmpty();
         assertThat(node.audits().summary().driftPosts()).isZero();
     }
 
     private void assertAllAgreeAndAreClean(long count) {
+        await().until(() -> Stream.of("us", "eu", "ap").allMatch(region -> count(cluster.get(region), "p1") == count));
         cluster.awaitConverged();
         for (String region : List.of("us", "eu", "ap")) {
             assertThat(count(cluster.get(region), "p1")).isEqualTo(count);
@@ -124,7 +127,7 @@ class AuditRepairTest {
     @Test
     void healthyStoresAreCleanAndTheReportShowsWhatWasRead() {
         for (String region : List.of("us", "eu", "ap")) {
-            AuditReport report = audit(cluster.get(region), false);
+            AuditReport report = audit(cluster.get(region));
             assertThat(report.drift()).isEmpty();
             assertThat(report.inFlight()).isEmpty();
             assertThat(report.shards())
@@ -148,7 +151,7 @@ class AuditRepairTest {
     @CsvSource({"5, 0", "0, 3", "1000000, 0"})
     void wrongOwnEntryIsFoundAndRepairedEverywhere(long positive, long negative) {
         Node us = tamper("us", store -> store.adjustEntry(POST, store.self(), positive, negative));
-        AuditReport found = audit(us, false);
+        AuditReport found = audit(us);
         AuditFinding entry = only(found, FindingKind.OWN_ENTRY);
         assertThat(entry.found() - entry.expected()).isEqualTo(positive - negative);
         assertThat(entry.repaired()).isFalse();
@@ -157,16 +160,11 @@ class AuditRepairTest {
         assertThat(only(found, FindingKind.COUNT).expected()).isEqualTo(USERS - 3);
         assertThat(us.audits().summary().driftPosts()).isEqualTo(1);
         assertThat(MeasuredCluster.scrape(us).sum("likewise_count_drift_posts")).isEqualTo(1);
-        assertThat(audit(cluster.get("eu"), false).drift()).isEmpty();
 
-        AuditReport repaired = audit(us, true);
-        assertThat(kinds(repaired)).containsExactlyInAnyOrder(FindingKind.OWN_ENTRY, FindingKind.COUNT);
-        assertThat(repaired.drift()).allMatch(AuditFinding::repaired);
-        assertThat(repaired.totals().repaired()).isEqualTo(2);
+        assertAllAgreeAndAreClean(USERS - 3);
         assertThat(us.audits().summary().driftPosts()).isZero();
         assertThat(MeasuredCluster.scrape(us).sum("likewise_count_drift_posts")).isZero();
         assertThat(MeasuredCluster.scrape(us).sum("likewise_audit_age_seconds")).isBetween(0.0, 600.0);
-        assertAllAgreeAndAreClean(USERS - 3);
     }
 
     @Test
@@ -175,11 +173,11 @@ class AuditRepairTest {
             store.adjustEntry(POST, store.self(), 5, 0);
             store.adjustEntry(Subject.post("p2"), store.self(), 7, 0);
         });
-        AuditReport report = audit(us, true, "p2", "p3");
+        AuditReport report = audit(us, "p2", "p3");
         assertThat(report.drift())
                 .isNotEmpty()
-                .allMatch(finding -> finding.post().equals(Optional.of(Subject.post("p2"))) && finding.repaired());
-        assertThat(count(us, "p2")).isEqualTo(USERS);
+                .allMatch(finding -> finding.post().equals(Optional.of(Subject.post("p2"))));
+        await().until(() -> count(us, "p2") == USERS);
         assertThat(count(us, "p1")).isEqualTo(USERS + 2);
     }
 
@@ -196,10 +194,10 @@ class AuditRepairTest {
             }
         });
         await().until(() -> responses.size() > 20);
-        AuditReport report = audit(us, true, "p1");
+        only(audit(us, "p1"), FindingKind.OWN_ENTRY);
+        await().until(() -> MeasuredCluster.scrape(us).sum("likewise_count_repairs_total") > 0);
         repaired.set(true);
         tapping.get();
-        assertThat(only(report, FindingKind.OWN_ENTRY).repaired()).isTrue();
 
         cluster.awaitConverged();
         for (String region : List.of("us", "eu", "ap")) {
@@ -212,12 +210,11 @@ class AuditRepairTest {
         Node us = tamper(
                 "us",
                 store -> store.elementRow(OF_US, store.register(OF_US).stamp().time(), false));
-        AuditReport found = audit(us, false);
+        AuditReport found = audit(us);
         assertThat(kinds(found)).containsExactly(FindingKind.ELEMENT_ROW_MISSING);
         assertThat(only(found, FindingKind.ELEMENT_ROW_MISSING).user()).isEqualTo("u0");
-        assertThat(only(found, FindingKind.ELEMENT_ROW_MISSING).repaired()).isFalse();
 
-        assertThat(audit(us, true).drift()).singleElement().matches(AuditFinding::repaired);
+        assertThat(found.drift()).singleElement().matches(AuditFinding::repaired);
         assertAllAgreeAndAreClean(USERS - 3);
     }
 
@@ -228,11 +225,11 @@ class AuditRepairTest {
             store.elementRow(never, HybridTimestamp.ofMicros(7), true);
             store.elementRow(OF_US, HybridTimestamp.ofMicros(8), true);
         });
-        AuditReport found = audit(us, false);
+        AuditReport found = audit(us);
         assertThat(kinds(found)).containsExactly(FindingKind.ELEMENT_ROW_STRAY, FindingKind.ELEMENT_ROW_STRAY);
         assertThat(found.drift()).extracting(AuditFinding::user).containsExactlyInAnyOrder("never", "u0");
 
-        assertThat(audit(us, true).drift()).hasSize(2).allMatch(AuditFinding::repaired);
+        assertThat(found.drift()).hasSize(2).allMatch(AuditFinding::repaired);
         assertAllAgreeAndAreClean(USERS - 3);
         cluster.stop("us");
         try (Tampering tampering = Tampering.with(dir.resolve("us"))) {
@@ -245,7 +242,7 @@ class AuditRepairTest {
      */
     @ParameterizedTest
     @CsvSource({"erased, everything", "flipped, everything", "erased, p1", "flipped, p1"})
-    void lostOrAlteredRegisterIsReportedAndItsEntryLeftUnchanged(String how, String what) throws Exception {
+    void lostOrAlteredRegisterIsRestoredAndItsCountLeftUnchanged(String how, String what) {
         Node us = tamper("us", store -> {
             if (how.equals("erased")) {
                 store.deleteRegister(OF_US);
@@ -253,50 +250,48 @@ class AuditRepairTest {
                 store.flipRegister(OF_US);
             }
         });
-        AuditReport report = what.equals("p1") ? audit(us, true, "p1") : audit(us, true);
-        assertThat(kinds(report))
-                .containsExactlyInAnyOrder(FindingKind.OWN_ENTRY, FindingKind.COUNT, FindingKind.ELEMENT_ROW_STRAY);
+        AuditReport report = what.equals("p1") ? audit(us, "p1") : audit(us);
+        assertThat(kinds(report)).contains(FindingKind.OWN_ENTRY, FindingKind.COUNT);
         AuditFinding entry = only(report, FindingKind.OWN_ENTRY);
         assertThat(entry.found()).isEqualTo(entry.expected() + 1);
         assertThat(entry.repaired()).isFalse();
-        assertThat(entry.detail()).contains("a register of this post is lost or altered");
-        assertThat(only(report, FindingKind.ELEMENT_ROW_STRAY).repaired()).isTrue();
+        assertThat(entry.detail()).contains("anti-entropy repairs this");
         assertThat(count(us, "p1")).isEqualTo(USERS - 3);
 
-        // The user's next tap restores the register, which leaves only the counter entry to repair.
-        TestCluster.await(List.of(tap(cluster.get("eu"), "p1", "u0", true)));
-        awaitSameVectors();
-        AuditReport after = audit(us, true);
-        assertThat(only(after, FindingKind.OWN_ENTRY).found())
-                .isEqualTo(only(after, FindingKind.OWN_ENTRY).expected() + 1);
-        assertThat(after.drift()).allMatch(AuditFinding::repaired);
+        awaitRestored(us);
+        assertAllAgreeAndAreClean(USERS - 3);
+    }
+
+    private static void awaitRestored(Node node) {
+        await().ignoreException(UnreadableRowException.class)
+                .until(() ->
+                        node.reads().registers(List.of(OF_US)).get(0).register().present());
+    }
+
+    @Test
+    void alteredRegisterOfAnotherRegionIsRestored() {
+        ReplicaId us = cluster.get("us").view().self();
+        Node eu = tamper("eu", store -> store.flipRegister(OF_US));
+        AuditReport report = audit(eu);
+        AuditFinding entry = only(report, FindingKind.FOREIGN_ENTRY);
+        assertThat(entry.replica()).contains(us);
+        assertThat(entry.repaired()).isFalse();
+        assertThat(entry.detail()).contains("anti-entropy repairs this");
+        assertThat(only(report, FindingKind.COUNT).repaired()).isFalse();
+        assertThat(count(eu, "p1")).isEqualTo(USERS - 3);
+        assertThat(eu.audits().summary().driftPosts()).isEqualTo(1);
+        awaitRestored(eu);
         assertAllAgreeAndAreClean(USERS - 3);
     }
 
     @Test
-    void alteredRegisterOfAnotherRegionIsReportedAsSuch() {
-        ReplicaId us = cluster.get("us").view().self();
-        Node eu = tamper("eu", store -> store.flipRegister(OF_US));
-        AuditReport report = audit(eu, true);
-        AuditFinding entry = only(report, FindingKind.FOREIGN_ENTRY);
-        assertThat(entry.replica()).contains(us);
-        assertThat(entry.repaired()).isFalse();
-        assertThat(entry.detail()).contains("a register of this post is lost or altered");
-        assertThat(only(report, FindingKind.COUNT).repaired()).isFalse();
-        assertThat(count(eu, "p1")).isEqualTo(USERS - 3);
-        assertThat(eu.audits().summary().driftPosts()).isEqualTo(1);
-        assertThat(audit(cluster.get("us"), false).drift()).isEmpty();
-    }
-
-    @Test
-    void foreignEntryIsNeverModifiedAndItsNodeIsReported() {
+    void copyThatIsTooHighIsRepairedByItsOwner() {
         ReplicaId us = cluster.get("us").view().self();
         Node eu = tamper("eu", store -> store.adjustEntry(POST, us, 2, 0));
-        AuditReport report = audit(eu, true);
+        AuditReport report = audit(eu);
         assertThat(kinds(report)).containsExactlyInAnyOrder(FindingKind.FOREIGN_ENTRY, FindingKind.COUNT);
         assertThat(report.drift()).noneMatch(AuditFinding::repaired);
-        assertThat(only(report, FindingKind.FOREIGN_ENTRY).detail()).contains("only " + us);
-        assertThat(count(eu, "p1")).isEqualTo(USERS - 1);
+        assertAllAgreeAndAreClean(USERS - 3);
     }
 
     @Test
@@ -305,13 +300,15 @@ class AuditRepairTest {
         cluster.stop("us");
         Tampering.garbleRegister(dir.resolve("us"), shard, OF_US);
         Node us = cluster.start(cluster.config("us"));
-        AuditReport report = audit(us, false);
+        AuditReport report = audit(us);
         assertThat(only(report, FindingKind.UNREADABLE).detail()).contains("a row of registers cannot be read");
         assertThat(only(report, FindingKind.UNREADABLE).shard()).isEqualTo(shard);
         assertThat(only(report, FindingKind.UNREADABLE).post()).contains(POST);
         assertThat(kinds(report)).containsExactly(FindingKind.UNREADABLE);
         assertThat(report.shards()).hasSize(4);
         assertThat(us.audits().summary().checkedAt()).isEmpty();
+        awaitRestored(us);
+        assertAllAgreeAndAreClean(USERS - 3);
     }
 
     /**
@@ -332,10 +329,10 @@ class AuditRepairTest {
         eu.faults().orElseThrow().healLink("ap");
         await().until(() -> count(eu, "p1") == USERS - 1);
 
-        AuditReport first = audit(eu, false);
+        AuditReport first = audit(eu);
         assertThat(first.drift()).isEmpty();
         assertThat(first.inFlight()).extracting(AuditFinding::kind).contains(FindingKind.COUNT);
-        AuditReport second = audit(eu, true);
+        AuditReport second = audit(eu);
         assertThat(second.drift()).isEmpty();
         assertThat(second.inFlight()).anyMatch(one -> one.detail().contains("no progress since the previous audit"));
 

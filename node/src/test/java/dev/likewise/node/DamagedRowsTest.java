@@ -36,6 +36,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +47,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real nodes with one bad row: the work around it completes, and health reports it. */
 @Slow
@@ -149,7 +152,7 @@ class DamagedRowsTest {
                         .comments())
                 .isZero();
         long withStrayRow = rowsWithId(us, ann);
-        us.audits().start(new Audits.AuditRequest(List.of(), true));
+        us.audits().start(new Audits.AuditRequest(List.of(), false));
         await().until(() ->
                 us.reads().rowsOf("ann", Relation.WROTE, Optional.empty(), 1).isEmpty());
         assertThat(rowsWithId(us, ann)).isEqualTo(withStrayRow - 1);
@@ -188,6 +191,30 @@ class DamagedRowsTest {
         // The shard has trimmed its log by the time the health check has run again.
         awaitAlert(us, "LikewiseRowsUnreadable");
         assertThat(tap(us, "other", "ann", true)).succeedsWithin(Waits.TIMEOUT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"alone, read", "alone, write", "peer, read", "peer, write"})
+    void undecodableCounterIsRepairedOnFirstUse(String members, String use) throws Exception {
+        List<Node> nodes = new ArrayList<>();
+        Node intact = cluster.bootstrap("us");
+        if (members.equals("peer")) {
+            nodes.add(cluster.bootstrap("eu"));
+        }
+        likes(intact, 0, 20);
+        cluster.awaitConverged();
+        Node us = restart(
+                "us", shard -> Tampering.garbleEntry(dir.resolve("us"), shard, BAD.subject()), config -> config);
+        nodes.add(us);
+
+        if (use.equals("write")) {
+            assertThat(tap(us, "p0", "ann", true)).succeedsWithin(Waits.TIMEOUT);
+        }
+
+        int expected = use.equals("write") ? 21 : 20;
+        await().ignoreException(UnreadableRowException.class)
+                .until(() -> nodes.stream().allMatch(node -> total(node) == expected));
+        awaitAlert(us, "LikewiseCountRepaired");
     }
 
     @Test

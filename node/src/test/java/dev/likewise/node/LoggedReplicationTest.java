@@ -98,7 +98,7 @@ class LoggedReplicationTest {
             assertThatThrownBy(() -> again.reads().registers(List.of(LIKE)))
                     .isInstanceOf(StoreException.class)
                     .hasMessageContaining("a row of registers cannot be read");
-            AuditRepairTest.audit(again, false);
+            AuditRepairTest.audit(again);
             URI read = URI.create(
                     "http://127.0.0.1:" + again.httpAddress().getPort() + "/v1/me/likes/" + POST + "?user=" + USER);
             assertThat(HttpClient.newHttpClient()

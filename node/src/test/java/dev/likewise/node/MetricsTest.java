@@ -50,6 +50,7 @@ class MetricsTest {
             Map.entry("likewise_link_registers_total", Set.of("peer", "direction")),
             Map.entry("likewise_corrections_total", Set.of()),
             Map.entry("likewise_snapshots_total", Set.of("role", "outcome")),
+            Map.entry("likewise_count_repairs_total", Set.of()),
             Map.entry("likewise_digest_mismatches_total", Set.of()),
             Map.entry("likewise_count_drift_posts", Set.of()),
             Map.entry("likewise_audit_age_seconds", Set.of()),

@@ -83,7 +83,7 @@ class SilentDataLossTest {
     }
 
     @Test
-    void lostLikesAreRestoredFromAnotherRegionAndTheAuditRepairsTheCount() throws Exception {
+    void lostLikesAreRestoredFromAnotherRegionAndCountedOnce() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = start(cluster, cluster.config("us"));
             Node eu = start(cluster, cluster.config("eu"));
@@ -105,12 +105,10 @@ class SilentDataLossTest {
             await().until(() -> isLiked(again, own) && isLiked(again, others));
             // Either node may detect the mismatch first.
             assertThat(mismatches(again) + mismatches(eu)).isPositive();
-            // The counter entry still included the lost register, so it counts the like twice until the audit repairs
-            // it.
-            AuditRepairTest.audit(again, true);
+            assertThat(count(again, "p1")).isEqualTo(USERS);
             await().until(() -> count(again, "p1") == USERS && count(eu, "p1") == USERS);
             cluster.awaitConverged();
-            assertThat(AuditRepairTest.audit(again, false).drift()).isEmpty();
+            assertThat(AuditRepairTest.audit(again).drift()).isEmpty();
             assertThat(again.reads().elementsAfter(Subject.post("p1"), "", 1_000))
                     .hasSize(USERS);
         }

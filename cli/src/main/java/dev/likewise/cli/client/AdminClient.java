@@ -249,12 +249,12 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /** Starts an audit of the given posts, or of the whole store if the list is empty. */
-    public NodeResponse<AuditReport> startAudit(List<String> posts, boolean repair) {
+    public NodeResponse<AuditReport> startAudit(List<String> posts, boolean acceptLoss) {
         Map<String, Object> wanted = new LinkedHashMap<>();
         if (!posts.isEmpty()) {
             wanted.put("posts", posts);
         }
-        wanted.put("repair", repair);
+        wanted.put("accept_loss", acceptLoss);
         return caller.send(post("audit", wanted), AuditReport.class);
     }
 
@@ -393,9 +393,9 @@ public final class AdminClient implements AutoCloseable {
      * Makes the node search its store for the ids behind at most {@link Erasures#PROOFS_MAX} erasure proofs, and waits
      * for the result.
      */
-    public NodeResponse<Erasures.ErasureAudit> auditErasures(List<String> proofs, boolean repair, Duration within) {
+    public NodeResponse<Erasures.ErasureAudit> auditErasures(List<String> proofs, boolean scrub, Duration within) {
         return caller.send(
-                post("erasures:audit", Map.of("proofs", proofs, "repair", repair)),
+                post("erasures:audit", Map.of("proofs", proofs, "scrub", scrub)),
                 within,
                 json -> json.as(Erasures.ErasureAudit.class));
     }

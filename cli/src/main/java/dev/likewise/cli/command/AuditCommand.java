@@ -35,7 +35,8 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise cluster audit}. */
 @Command(
         name = "audit",
-        description = "Checks that each node's counter entries, per-user lists and counts match its stored likes."
+        description = "Checks that each node's counter entries, per-user lists and counts match its stored likes,"
+                + " and has them repaired, as the background audit does."
                 + " Exits with status 1 if there was any drift, even if it was repaired. The audit continues"
                 + " in the node if you interrupt the command.",
         footer = {
@@ -44,7 +45,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  likewise cluster audit",
-            "  likewise cluster audit p1 p2 --repair",
+            "  likewise cluster audit p1 p2",
             "  likewise cluster audit --proofs bots.txt.proofs",
             "  likewise cluster audit --json --admin http://127.0.0.1:7080 --admin http://127.0.0.1:7081"
         })
@@ -59,8 +60,10 @@ public final class AuditCommand extends ClientCommand {
             description = "The posts to audit, with their comments (default: all).")
     List<String> posts = new ArrayList<>();
 
-    @Option(names = "--repair", description = "Repair the node's own counter entries and per-user lists.")
-    boolean repair;
+    @Option(
+            names = "--accept-loss",
+            description = "On a node without peers, remove lost likes from the counts and lists that still show them.")
+    boolean acceptLoss;
 
     @Mixin
     ProofAudit proofAudit;
@@ -74,6 +77,9 @@ public final class AuditCommand extends ClientCommand {
 
     @Override
     protected int run(Output output) {
+        if (proofAudit.isWanted() ? acceptLoss : proofAudit.scrub) {
+            throw Failure.usage("audit: specify --scrub only with proofs, and --accept-loss only without them");
+        }
         if (proofAudit.isWanted()) {
             if (!posts.isEmpty()) {
                 throw Failure.usage("audit: specify posts or proofs, not both");
@@ -81,7 +87,7 @@ public final class AuditCommand extends ClientCommand {
             List<AdminClient> given = admins.clients();
             CellNodes cells = admins.discoverCells(given.get(0));
             announce(Stream.concat(given.stream(), cells.parts().stream().map(CellNodes.Part::node)), output);
-            return proofAudit.run(given, cells, repair, timeoutOr(Duration.ofHours(2)), output);
+            return proofAudit.run(given, cells, timeoutOr(Duration.ofHours(2)), output);
         }
         List<String> names = checkPosts(posts);
         if (names.size() > Audits.POSTS_MAX) {
@@ -91,7 +97,7 @@ public final class AuditCommand extends ClientCommand {
         List<AdminClient> nodes = admins.clients();
         announce(nodes.stream(), output);
         List<NodeResponse<AuditReport>> audits = new ArrayList<>();
-        nodes.forEach(node -> audits.add(node.startAudit(names, repair)));
+        nodes.forEach(node -> audits.add(node.startAudit(names, acceptLoss)));
         try {
             await(nodes, audits, output);
         } finally {
@@ -103,7 +109,7 @@ public final class AuditCommand extends ClientCommand {
     }
 
     private void announce(Stream<AdminClient> nodes, Output output) {
-        if (repair) {
+        if (acceptLoss || proofAudit.scrub) {
             nodes.distinct().map(AdminClient::describe).forEach(output::target);
         }
     }

@@ -31,8 +31,7 @@ final class ProofAudit {
     @Option(
             names = "--proof",
             paramLabel = "PROOF",
-            description = "Instead, confirm that the id behind this proof from 'erase' is gone; repeatable. With"
-                    + " --repair, a node rewrites its files now, not at its next scrub.")
+            description = "Instead, confirm that the id behind this proof from 'erase' is gone; repeatable.")
     List<String> given = new ArrayList<>();
 
     @Option(names = "--proofs", paramLabel = "FILE", description = "The same for a file that 'erase --users' wrote.")
@@ -51,6 +50,9 @@ final class ProofAudit {
         }
     }
 
+    @Option(names = "--scrub", description = "With proofs, rewrite the files now instead of at the next scrub.")
+    boolean scrub;
+
     boolean isWanted() {
         return !given.isEmpty() || file != null;
     }
@@ -59,7 +61,7 @@ final class ProofAudit {
      * Returns exit status 0 if every id is gone from every given node. For each cell that none of them belongs to, one
      * of its nodes is audited too.
      */
-    int run(List<AdminClient> given, CellNodes cells, boolean repair, Duration within, Output output) {
+    int run(List<AdminClient> given, CellNodes cells, Duration within, Output output) {
         List<String> proofs = proofs();
         Map<AdminClient, String> cellsByNode = new LinkedHashMap<>();
         given.forEach(node -> cellsByNode.put(node, node.status().value().cell()));
@@ -81,7 +83,7 @@ final class ProofAudit {
             List<NodeResponse<ErasureAudit>> parts = EraseCommand.inBatches(
                     proofs,
                     Erasures.PROOFS_MAX,
-                    piece -> node.auditErasures(piece, repair && piece.contains(proofs.get(0)), within));
+                    piece -> node.auditErasures(piece, scrub && piece.contains(proofs.get(0)), within));
             List<ErasureFindings> erasures = parts.stream()
                     .flatMap(part -> part.value().erasures().stream())
                     .toList();
@@ -161,7 +163,7 @@ final class ProofAudit {
             case OPEN -> "not all nodes have confirmed the removal; 'erase' names them";
             case REMOVED ->
                 one.likes() > 0 ? "the id has new likes" : "likes removed; tombstones and logs have not expired yet";
-            case IN_FILES -> "remains only in data files, until " + found.last().scrubBy() + " or --repair";
+            case IN_FILES -> "remains only in data files, until " + found.last().scrubBy() + " or --scrub";
             case GONE -> "fully erased";
         };
     }

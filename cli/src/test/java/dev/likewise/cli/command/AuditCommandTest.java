@@ -13,8 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class AuditCommandTest {
-    private static final String OWN =
-            finding("own_entry", ",\"replica\":\"us/us-1/a\"", 3, 5, false, "audit with repair");
+    private static final String OWN = finding("own_entry", ",\"replica\":\"us/us-1/a\"", 3, 5, false, "audit again");
     private static final String COUNT = finding("count", "", 3, 5, false, "caused by this node's counter entry");
 
     private final FakeNode us = new FakeNode("us");
@@ -37,7 +36,7 @@ class AuditCommandTest {
         long findings = drift.isEmpty() ? 0 : drift.split("\\},\\{").length;
         long flying = inFlight.isEmpty() ? 0 : 1;
         return "{\"id\":\"k3-1\",\"state\":\"" + state + "\",\"detail\":\"" + (state.equals("failed") ? "no disk" : "")
-                + "\",\"background\":false,\"repair\":false,\"posts\":[],\"started_at\":\"2026-01-31T09:30:00.000Z\",\"finished_at\":null,"
+                + "\",\"background\":false,\"accept_loss\":false,\"posts\":[],\"started_at\":\"2026-01-31T09:30:00.000Z\",\"finished_at\":null,"
                 + "\"progress\":{\"phase\":\"registers\",\"shards_done\":1,\"shards\":4,\"rows\":1234},"
                 + "\"totals\":{\"drift_posts\":" + Math.min(findings, 1) + ",\"drift\":" + findings + ",\"repaired\":"
                 + repaired + ",\"in_flight\":" + flying + ",\"element_rows\":0,\"kinds\":{}},"
@@ -67,7 +66,7 @@ class AuditCommandTest {
         assertThat(run.err()).isEmpty();
         assertThat(us.requests()).hasSize(6);
         assertThat(us.requests().get(0).path()).isEqualTo("/v1/admin/audit");
-        assertThat(us.requests().get(0).body()).isEqualTo("{\"repair\":false}");
+        assertThat(us.requests().get(0).body()).isEqualTo("{\"accept_loss\":false}");
         assertThat(us.requests().get(0).header("Content-type")).isEqualTo("application/json");
         assertThat(us.requests().get(5).path()).isEqualTo("/v1/admin/audits/k3-1");
     }
@@ -83,7 +82,7 @@ class AuditCommandTest {
                         "POST  CHECK                       EXPECTED  FOUND  REPAIRED",
                         "p1    counter entry of us/us-1/a         3      5  no",
                         "p1    count                              3      5  no",
-                        "  own counter entry: audit with repair",
+                        "  own counter entry: audit again",
                         "  count: caused by this node's counter entry",
                         "us/us-1 has drift: 2 findings in 1 post, none repaired (7 registers in 1 shard)");
     }
@@ -100,12 +99,12 @@ class AuditCommandTest {
                                 + finding("element_row_stray", ",\"user\":\"u2\"", 0, 1, true, ""),
                         ""));
         us.respondOnceWith(Reply.json("{\"cluster\":\"test\"}"));
-        CommandRun run = CommandRun.of("cluster", "audit", "p1", "p2", "p1", "--repair", "--admin", us.url());
+        CommandRun run = CommandRun.of("cluster", "audit", "p1", "p2", "p1", "--accept-loss", "--admin", us.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
         assertThat(us.requests().get(1).body())
                 .contains("\"posts\":[\"p1\",\"p2\"]")
-                .contains("\"repair\":true");
+                .contains("\"accept_loss\":true");
         assertThat(run.lines())
                 .containsExactly(
                         "POST  CHECK                          EXPECTED  FOUND  REPAIRED",

@@ -120,7 +120,7 @@ class EraseCommandTest {
                 "erase --users FILE --dry-run",
                 "import FILE --dry-run",
                 "cluster retire no/such/replica --yes",
-                "cluster audit p --repair",
+                "cluster audit p --accept-loss",
                 "fault eu --heal",
                 "moderate 019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11 --set deleted",
                 "cells urls a http://a:7080",

@@ -168,13 +168,13 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /** Starts to check the counters of up to 1,000 posts, or of all if the list is empty. Poll {@link #audit}. */
-    public Audit startAudit(List<String> posts, boolean repair) {
-        return await(startAuditAsync(posts, repair));
+    public Audit startAudit(List<String> posts) {
+        return await(startAuditAsync(posts));
     }
 
     /** The asynchronous form of {@link #startAudit}. */
-    public CompletableFuture<Audit> startAuditAsync(List<String> posts, boolean repair) {
-        return send(url, post("audit", Map.of("posts", posts, "repair", repair)), Audit.class);
+    public CompletableFuture<Audit> startAuditAsync(List<String> posts) {
+        return send(url, post("audit", Map.of("posts", posts)), Audit.class);
     }
 
     /** Returns the state of one of the node's last 64 audits. */

@@ -102,7 +102,7 @@ class AdminClientTest {
 
         assertThatThrownBy(() -> admin(node).backUp("first")).isInstanceOf(RefusedException.class);
         assertThat(Path.of(admin.backUp("first").path())).isNotEmptyDirectory();
-        String id = admin.startAudit(List.of(), false).id();
+        String id = admin.startAudit(List.of()).id();
         await().until(() -> admin.audit(id).state() == Admin.AuditState.DONE);
         assertThat(admin.audit(id).drift()).isEmpty();
     }

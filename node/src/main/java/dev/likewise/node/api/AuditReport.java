@@ -16,7 +16,7 @@ import java.util.TreeMap;
  *
  * @param detail why the audit failed or was stopped; otherwise empty
  * @param background whether the node started this audit on its own schedule
- * @param repair whether the audit repairs what it finds
+ * @param acceptLoss see {@link Audits.AuditRequest}
  * @param posts the posts that were audited; empty for all
  * @param finishedAt empty while the audit is running
  * @param shards the shards that were read completely, in order
@@ -28,7 +28,7 @@ public record AuditReport(
         AuditState state,
         String detail,
         boolean background,
-        boolean repair,
+        boolean acceptLoss,
         List<String> posts,
         Instant startedAt,
         Optional<Instant> finishedAt,

@@ -25,9 +25,9 @@ public interface Audits {
      * Specifies what to audit.
      *
      * @param posts at most {@link #POSTS_MAX} posts, or empty for the whole store
-     * @param repair whether to repair the errors that this node is allowed to repair
+     * @param acceptLoss whether to repair counts and lists even where they show that a register is lost
      */
-    record AuditRequest(List<String> posts, boolean repair) {
+    record AuditRequest(List<String> posts, boolean acceptLoss) {
         public AuditRequest {
             posts = List.copyOf(posts);
         }

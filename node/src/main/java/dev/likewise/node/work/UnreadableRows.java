@@ -1,13 +1,17 @@
 package dev.likewise.node.work;
 
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.StoredDelta;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjIntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +28,23 @@ public final class UnreadableRows {
 
     /** Holds hashes, because keys contain ids that an erasure must be able to remove. */
     private final Map<String, Set<Integer>> byTable = new TreeMap<>();
+
+    /** The hashes of the subjects that were passed to the listener. */
+    private final Set<Integer> announced = ConcurrentHashMap.newKeySet();
+
+    private volatile ObjIntConsumer<Subject> listener;
+
+    /** Sets who is told the subject and the shard of an undecodable counter, once. It must not block. */
+    public void onUnreadableCounter(ObjIntConsumer<Subject> newListener) {
+        listener = newListener;
+    }
+
+    /** Requests the repair of a counter that {@link #add} has recorded. */
+    public void announceCounter(Subject subject, int shard) {
+        if (listener != null && announced.add(Objects.hash(subject, shard))) {
+            listener.accept(subject, shard);
+        }
+    }
 
     /**
      * Records an unreadable row.

@@ -260,7 +260,7 @@ final class AdminCases {
                 .sendingJson("{\"users\":[\"u1\"],\"posts\":[\"p1\"]}");
         ApiCase audit = ApiCase.of(
                         "an audit of an erasure proof", "POST", "/v1/admin/erasures:audit", "/v1/admin/erasures:audit")
-                .sendingJson("{\"proofs\":[\"user-" + "0".repeat(32) + "\"],\"repair\":true}");
+                .sendingJson("{\"proofs\":[\"user-" + "0".repeat(32) + "\"],\"scrub\":true}");
         return List.of(
                 request,
                 request.named("a dry run of an erasure request").sendingJson("{\"users\":[\"u1\"],\"dry_run\":true}"),
@@ -291,7 +291,7 @@ final class AdminCases {
 
     private static List<ApiCase> audits() {
         ApiCase start = ApiCase.of("an audit", "POST", "/v1/admin/audit", "/v1/admin/audit")
-                .sendingJson("{\"posts\":[\"p1\"],\"repair\":true}")
+                .sendingJson("{\"posts\":[\"p1\"],\"accept_loss\":true}")
                 .after(running -> running.audits.report = TestAudits.running(true, "p1"))
                 .gives(202);
         ApiCase get = ApiCase.of(

@@ -42,7 +42,7 @@ class AuditRoutesTest {
     @Test
     void startingAnAuditReturnsItsLocation() {
         running.audits.report = TestAudits.running(true, "p1", "p/2");
-        HttpResponse<String> response = post("{\"posts\":[\"p1\",\"p/2\"],\"repair\":true}");
+        HttpResponse<String> response = post("{\"posts\":[\"p1\",\"p/2\"],\"accept_loss\":true}");
 
         assertThat(response.statusCode()).as(response.body()).isEqualTo(202);
         assertThat(response.headers().firstValue("Location")).hasValue("/v1/admin/audits/k3-1");
@@ -50,7 +50,7 @@ class AuditRoutesTest {
         assertThat(TestJson.object(response.body()))
                 .containsEntry("id", "k3-1")
                 .containsEntry("state", "running")
-                .containsEntry("repair", true)
+                .containsEntry("accept_loss", true)
                 .containsEntry("posts", List.of("p1", "p/2"))
                 .containsEntry(
                         "progress", Map.of("phase", "registers", "shards_done", 1L, "shards", 4L, "rows", 1_234L));
@@ -196,9 +196,9 @@ class AuditRoutesTest {
                 "{\"posts\":[\"\"]}|posts",
                 "{\"posts\":[[]]}|posts",
                 "{\"posts\":[\"p1\"|body",
-                "{\"repair\":\"yes\"}|repair",
-                "{\"repair\":1}|repair",
-                "{\"repair\":null}|repair",
+                "{\"accept_loss\":\"yes\"}|accept_loss",
+                "{\"accept_loss\":1}|accept_loss",
+                "{\"accept_loss\":null}|accept_loss",
                 "{\"repairs\":true}|repairs"
             })
     void invalidRequestNamesTheField(String body, String field) {

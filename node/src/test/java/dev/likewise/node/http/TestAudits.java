@@ -22,13 +22,13 @@ final class TestAudits {
 
     private TestAudits() {}
 
-    static AuditReport running(boolean repair, String... posts) {
+    static AuditReport running(boolean acceptLoss, String... posts) {
         return new AuditReport(
                 "k3-1",
                 AuditState.RUNNING,
                 "",
                 false,
-                repair,
+                acceptLoss,
                 List.of(posts),
                 START,
                 Optional.empty(),

@@ -2,33 +2,36 @@ package dev.likewise.replication.replica;
 
 import com.google.protobuf.ByteString;
 import dev.likewise.crdt.LwwRegister;
-import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.proto.DigestFrame.Phase;
+import dev.likewise.replication.proto.DigestFrame.Purpose;
 import dev.likewise.replication.replica.DigestScan.BucketRows;
-import dev.likewise.replication.replica.DigestScan.CounterEntryCheck;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import dev.likewise.replication.replica.StepOutcome.ReplicaFault;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.wire.ChunkReader;
 import dev.likewise.replication.wire.ChunkReader.DecodedChunk;
 import dev.likewise.replication.wire.Message;
+import dev.likewise.replication.wire.Message.DigestScope;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
- * One anti-entropy session, which compares the registers of two replicas while both keep accepting writes.
+ * One anti-entropy session, which compares a range of subjects on two replicas while both keep accepting writes.
  *
  * <p>The replicas first agree on a cut through the delta logs (ADR 0044). The initiator opens a read snapshot and sends
  * its applied vector. The responder waits until it has applied as much, opens its own read snapshot, and returns that
  * vector as the cut, to which the initiator rolls its snapshot forward. Both sides then send a hash of each bucket of
  * registers. If some hashes differ, both send the registers of a few of those buckets, and each merges what it lacks.
+ * Three more buckets hold the counter entries, which {@link CountRepair} repairs.
  *
  * <p>Both sides process the same buckets in the same order, starting with the smaller replica id. They alternate, so
  * that each chunk acknowledges the previous one and requests the next, until both sides have sent their last. At most
@@ -37,17 +40,18 @@ import java.util.Set;
  * <p>Source: Demers et al., "Epidemic algorithms for replicated database maintenance", PODC 1987.
  */
 final class AntiEntropy implements AutoCloseable {
-    /** The maximum number of buckets that one session exchanges. The next session handles the rest. */
+    /** The maximum number of register buckets that one session exchanges. The next session handles the rest. */
     private static final int EXCHANGED_MAX = 4;
 
     final long id;
     final ReplicaId partner;
+    private final ReplicaId self;
     private final boolean leads;
     private final SnapshotSettings settings;
     private final Rules rules;
     private final Counting counting;
     private final ShardReader store;
-    private final boolean suspectsEntries;
+    private DigestScope scope;
     private final Findings findings = new Findings();
     private final long startedAt;
     private long scanMillis;
@@ -63,13 +67,13 @@ final class AntiEntropy implements AutoCloseable {
     /** {@code null} until the cut is known. */
     private DigestScan scan;
 
-    private Optional<CounterEntryCheck> check = Optional.empty();
+    private CountRepair repair;
 
     /** The local hashes; {@code null} while the scan runs. */
     private List<ByteString> localHashes;
 
     /** The peer's hashes; {@code null} until they arrive. */
-    private List<ByteString> peerHashes;
+    private Message.Digest peerHashes;
 
     private boolean compared;
 
@@ -83,11 +87,7 @@ final class AntiEntropy implements AutoCloseable {
 
     private boolean peerFinished;
 
-    /**
-     * Creates a session, which the caller starts with {@link #initiate} or {@link #respondTo}.
-     *
-     * @param suspectsEntries whether the peer's own counter entries must be verified too
-     */
+    /** Creates a session, which the caller starts with {@link #initiate} or {@link #respondTo}. */
     AntiEntropy(
             long id,
             ReplicaId self,
@@ -96,7 +96,7 @@ final class AntiEntropy implements AutoCloseable {
             Rules rules,
             Counting counting,
             ShardReader store,
-            boolean suspectsEntries,
+            DigestScope scope,
             long ticks) {
         this.id = id;
         this.partner = partner;
@@ -105,7 +105,8 @@ final class AntiEntropy implements AutoCloseable {
         this.rules = rules;
         this.counting = counting;
         this.store = store;
-        this.suspectsEntries = suspectsEntries;
+        this.self = self;
+        this.scope = scope;
         this.startedAt = ticks;
         this.lastProgressAt = ticks;
     }
@@ -113,7 +114,7 @@ final class AntiEntropy implements AutoCloseable {
     void initiate(StepState step) {
         initiated = true;
         shard = new ShardAtCut(store.readSnapshot(), rules);
-        step.send(partner, new Message.Digest(id, Phase.REQUEST, shard.start(), List.of()));
+        step.send(partner, new Message.Digest(id, Phase.REQUEST, shard.start(), List.of(), scope));
     }
 
     void respondTo(Message.Digest request) {
@@ -137,18 +138,26 @@ final class AntiEntropy implements AutoCloseable {
             cutAt(peerApplied);
         }
         boolean sameCut = shard != null && cut().equals(digest.applied());
-        if (sameCut && peerHashes == null && digest.buckets().size() == DigestScan.BUCKETS) {
-            peerHashes = digest.buckets();
+        if (sameCut && !compared && digest.buckets().size() == DigestScan.BUCKETS) {
+            peerHashes = digest;
             compare();
         }
     }
 
     private void cutAt(VersionVector cut) {
         shard.cutAt(cut);
-        if (suspectsEntries && rules.mayCheckEntries(cut, peerApplied)) {
-            check = Optional.of(new CounterEntryCheck(shard, partner));
-        }
-        scan = new DigestScan(shard, rules, check);
+        beginScan();
+    }
+
+    private void beginScan() {
+        localHashes = null;
+        repair = new CountRepair(self, shard.derived(), rules, counting);
+        scan = new DigestScan(shard, scope, rules, leads ? List.of(self, partner) : List.of(partner, self), repair);
+    }
+
+    /** Returns what is compared. Its end is final once the session is complete. */
+    DigestScope scope() {
+        return scope;
     }
 
     private VersionVector cut() {
@@ -172,17 +181,13 @@ final class AntiEntropy implements AutoCloseable {
         if (shard == null) {
             return rules.mayCutAt(applied, peerApplied);
         }
-        return shard.isAtCut() ? localHashes == null || mustSend || checksEntries() : shard.canRollForward();
-    }
-
-    private boolean checksEntries() {
-        return localHashes != null && check.isPresent() && !check.get().isComplete();
+        return shard.isAtCut() ? localHashes == null || mustSend : shard.canRollForward();
     }
 
     /** Performs one increment of work, if there is any. */
     void work(StepState step, int pieceRows) {
         // A read snapshot does not contain the changes of the current step.
-        if (!hasWork(step.state.applied())) {
+        if (!hasWork(step.state.applied()) || (shard == null && step.repaired)) {
             return;
         }
         lastProgressAt = step.now.ticks();
@@ -194,19 +199,18 @@ final class AntiEntropy implements AutoCloseable {
             shard.rollForward();
         } else if (localHashes == null) {
             scan(step, pieceRows);
-        } else if (mustSend) {
-            rows.step(pieceRows).ifPresent(chunk -> send(step, chunk));
         } else {
-            check.orElseThrow().step(pieceRows);
+            rows.step(pieceRows).ifPresent(chunk -> send(step, chunk));
         }
     }
 
     private void scan(StepState step, int pieceRows) {
-        step.hashed = scan.step(pieceRows);
-        if (step.hashed < pieceRows) {
+        if (scan.step(step, pieceRows)) {
+            scope = scan.scanned();
+            scope.end().ifPresent(repair::endAt);
             localHashes = scan.hashes();
             scanMillis = step.now.ticks() - startedAt;
-            step.send(partner, new Message.Digest(id, Phase.HASHES, cut(), localHashes));
+            step.send(partner, new Message.Digest(id, Phase.HASHES, cut(), localHashes, scope));
             compare();
         }
     }
@@ -215,22 +219,37 @@ final class AntiEntropy implements AutoCloseable {
         if (localHashes == null || peerHashes == null || compared) {
             return;
         }
-        compared = true;
-        for (int bucket = 0; bucket < DigestScan.BUCKETS; bucket++) {
-            if (!localHashes.get(bucket).equals(peerHashes.get(bucket))) {
-                findings.buckets++;
-                if (differing.size() < EXCHANGED_MAX) {
-                    differing.add(bucket);
-                }
+        Optional<Subject> peerEnd = peerHashes.scope().end();
+        if (!peerEnd.equals(scope.end())) {
+            // A side that lacks registers reaches the limit later, and scans again up to the other's end.
+            if (peerEnd.filter(scope::reaches).isPresent()) {
+                scope = scope.endingAt(peerEnd);
+                beginScan();
             }
+            return;
         }
+        compared = true;
+        List<Integer> buckets = IntStream.range(0, DigestScan.REGISTER_BUCKETS)
+                .filter(this::differs)
+                .boxed()
+                .toList();
+        buckets.stream().limit(EXCHANGED_MAX).forEach(differing::add);
+        findings.buckets = buckets.size();
         findings.left = findings.buckets - differing.size();
+        // Only its owner can tell which copy of an entry is right, so those of other members are not exchanged.
+        IntStream.range(DigestScan.REGISTER_BUCKETS, DigestScan.OTHER_ENTRIES)
+                .filter(this::differs)
+                .forEach(differing::add);
         beginBucket();
+    }
+
+    private boolean differs(int bucket) {
+        return !localHashes.get(bucket).equals(peerHashes.buckets().get(bucket));
     }
 
     private void beginBucket() {
         if (!differing.isEmpty()) {
-            rows = new BucketRows(shard, differing.peekFirst());
+            rows = scan.new BucketRows(differing.peekFirst());
             mustSend = leads;
             peerFinished = false;
         }
@@ -244,7 +263,7 @@ final class AntiEntropy implements AutoCloseable {
     }
 
     /**
-     * Merges registers of the bucket in progress, and ignores those of other buckets.
+     * Merges rows of the bucket in progress, and ignores those of other buckets.
      *
      * @return false if they cannot be decoded
      */
@@ -256,7 +275,7 @@ final class AntiEntropy implements AutoCloseable {
         try {
             DecodedChunk chunk = ChunkReader.read(message.content());
             chunk.checkWriters(cut());
-            merge(step, chunk.registers());
+            merge(step, chunk);
         } catch (IllegalArgumentException unreadable) {
             String detail = "bucket " + message.bucket() + ": " + unreadable.getMessage();
             step.fault(ReplicaFault.ReplicaFaultKind.SNAPSHOT_UNREADABLE, partner, partner, detail);
@@ -268,19 +287,20 @@ final class AntiEntropy implements AutoCloseable {
         return true;
     }
 
-    /**
-     * Merges missing registers by the same rule as those of a snapshot, which preserves any difference between the
-     * local counter entry and the local credits. An entry that still counted a lost register therefore counts it twice
-     * until an audit repairs it.
-     */
-    private void merge(StepState step, List<DecodedChunk.Row> registers) {
-        step.load(registers.stream().map(DecodedChunk.Row::key).toList());
-        for (DecodedChunk.Row row : registers) {
+    private void merge(StepState step, DecodedChunk chunk) {
+        step.load(chunk.registers().stream().map(DecodedChunk.Row::key).toList());
+        for (DecodedChunk.Row row : chunk.registers()) {
             LwwRegister local = step.register(row.key()).register();
-            if (rules.isMissed(row.register(), local) && counting.merge(step, row.key(), row.register(), cut())) {
-                findings.repaired.add(row.key());
+            if (rules.isMissed(row.register(), local) && repair.restore(step, row.key(), row.register(), cut())) {
+                findings.repaired.add(row.key().subject());
             }
         }
+        chunk.counterEntries()
+                .forEach((subject, entries) -> entries.forEach((id, entry) -> {
+                    if (repair.receive(step, subject, id, entry)) {
+                        findings.recounted.add(subject);
+                    }
+                }));
     }
 
     private void endBucketIfDone() {
@@ -293,7 +313,7 @@ final class AntiEntropy implements AutoCloseable {
 
     /** Whether everything has been compared and exchanged. */
     boolean isComplete() {
-        return compared && differing.isEmpty() && !checksEntries();
+        return compared && differing.isEmpty();
     }
 
     /** Whether more buckets differ than this session exchanges. */
@@ -301,14 +321,29 @@ final class AntiEntropy implements AutoCloseable {
         return findings.left > 0;
     }
 
-    /** Whether the peer's counter entries are suspect, but cannot be verified at this cut. */
-    boolean skipsEntries() {
-        return suspectsEntries && check.isEmpty();
+    boolean registersDiffer() {
+        return findings.buckets > 0;
     }
 
-    /** Whether the peer's counter entries equal its credits, as far as they have been checked. */
-    boolean areEntriesConsistent() {
-        return check.map(CounterEntryCheck::isConsistent).orElse(true);
+    /** Whether the copies of the peer's counter entries differ from the originals. */
+    boolean peerEntriesDiffer() {
+        return compared && differs(scan.bucketOf(partner));
+    }
+
+    /**
+     * Ends a complete session that leaves no buckets; see {@link CountRepair#finish}.
+     *
+     * @return whether the session has changed anything
+     */
+    boolean repairCounts(StepState step, boolean confirmedByAll) {
+        repair.finish(step, confirmedByAll, findings.recounted::add);
+        return findings.repaired.count + findings.recounted.count > 0;
+    }
+
+    /** Whether a complete session has found something that only other members can resolve. */
+    boolean needsOtherMembers() {
+        // If a recheck passed a difference on, one that cannot be repaired would circulate forever.
+        return repair.hasDrift() || (scope.purpose() != Purpose.RECHECK && differs(DigestScan.OTHER_ENTRIES));
     }
 
     /** Whether the peer has timed out. Its scan is allowed to take twice as long as the local one. */
@@ -316,15 +351,15 @@ final class AntiEntropy implements AutoCloseable {
         return !hasWork(step.applied) && step.now.ticks() - lastProgressAt >= settings.timeoutMillis() + 2 * scanMillis;
     }
 
-    /** Summarizes all differences in one fault, which the caller reports at the end of the session. */
-    Optional<ReplicaFault> fault() {
-        return findings.buckets == 0
-                ? Optional.empty()
-                : Optional.of(new ReplicaFault(
-                        ReplicaFault.ReplicaFaultKind.DIGEST_DIFFERS,
-                        partner,
-                        partner,
-                        findings.describe(isComplete())));
+    /** Reports all differences and repairs at the end of the session. */
+    void report(StepState step) {
+        if (registersDiffer()) {
+            step.fault(ReplicaFault.ReplicaFaultKind.DIGEST_DIFFERS, partner, partner, findings.describe(isComplete()));
+        }
+        if (findings.recounted.count > 0) {
+            String detail = "counter entries were wrong here or on the peer" + findings.recounted.describe("repaired");
+            step.fault(ReplicaFault.ReplicaFaultKind.COUNT_REPAIRED, partner, self, detail);
+        }
     }
 
     @Override
@@ -344,11 +379,14 @@ final class AntiEntropy implements AutoCloseable {
         /** Registers that were missing or older here and have been replaced. */
         private final Keys repaired = new Keys();
 
+        /** Counter entries that have been repaired. */
+        private final Keys recounted = new Keys();
+
         private String describe(boolean finished) {
             StringBuilder text = new StringBuilder()
                     .append(buckets)
                     .append(" of ")
-                    .append(DigestScan.BUCKETS)
+                    .append(DigestScan.REGISTER_BUCKETS)
                     .append(" buckets of registers differ although the same deltas are applied");
             text.append(
                     repaired.count == 0
@@ -371,15 +409,15 @@ final class AntiEntropy implements AutoCloseable {
         private boolean more;
         private long count;
 
-        private void add(RegisterKey key) {
+        private void add(Subject subject) {
             count++;
-            if (key.subject().relation() != Relation.LIKE) {
+            if (subject.relation() != Relation.LIKE) {
                 return;
             }
             if (posts.size() < NAMED_MAX) {
-                posts.add(key.subject().id());
+                posts.add(subject.id());
             } else {
-                more |= !posts.contains(key.subject().id());
+                more |= !posts.contains(subject.id());
             }
         }
 

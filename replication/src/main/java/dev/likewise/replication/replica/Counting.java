@@ -8,6 +8,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.DeltaLog.CounterEntryKey;
+import dev.likewise.replication.replica.StepOutcome.ReplicaFault.ReplicaFaultKind;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,8 +19,8 @@ import java.util.Map;
  * local write, a delta, a snapshot, a repair, settling or a split.
  *
  * <p>Invariant: the net value of the local counter entry is the sum of the local credits over the subject's registers.
- * The same holds for the entry of each retired replica once it has been derived. The audit checks this invariant, and
- * {@link #repair} restores it.
+ * The same holds for the entry of each retired replica once it has been derived. Anti-entropy and the audit check this
+ * invariant, and {@link #adjust} restores it.
  */
 final class Counting {
     private static final int REPAIRS_MAX = 10_000;
@@ -120,7 +121,7 @@ final class Counting {
     }
 
     /**
-     * Adjusts the local counter entry by the discrepancy that an audit found.
+     * Adjusts a local or derived counter entry by the discrepancy that an audit found.
      *
      * <p>The measurement may be old, because each step changes the entry and the credits by the same amount, so that
      * only a repair changes the discrepancy. A measurement from before the subject's last repair is ignored, since two
@@ -128,24 +129,50 @@ final class Counting {
      */
     void repair(StepState step, Input.Repair repair) {
         Subject subject = repair.subject();
-        CounterEntryKey entry = new CounterEntryKey(subject, self.forKind(repair.kind()));
-        if (repair.measuredAt() < repairs.getOrDefault(entry, evictedUpTo)) {
-            return;
+        ReplicaId id = repair.entry();
+        if (repair.missing() == 0) {
+            step.setEntry(subject, id, step.counterEntry(subject, id));
+        } else if (repair.measuredAt() >= repairs.getOrDefault(new CounterEntryKey(subject, id), evictedUpTo)
+                && adjust(step, subject, id, repair.missing(), CounterEntry.ZERO)) {
+            step.fault(
+                    ReplicaFaultKind.COUNT_REPAIRED,
+                    self,
+                    id.owner(),
+                    "an audit has changed a count by " + repair.missing());
         }
+    }
+
+    /**
+     * Changes the net value of a local or derived counter entry without changing a register.
+     *
+     * @param copy a peer's copy of a local entry, which the new value must cover in order to replace it
+     * @return whether the entry has changed
+     */
+    boolean adjust(StepState step, Subject subject, ReplicaId id, long missing, CounterEntry copy) {
+        boolean own = id.owner().equals(self);
+        CounterEntry held = own ? entryPurging.ownEntry(step, subject, id) : step.counterEntry(subject, id);
+        CounterEntry base = own ? rules.repairsFrom(held, copy) : CounterEntry.ZERO;
         CounterEntry repaired;
         try {
-            repaired = entryPurging.ownEntry(step, subject, entry.id()).plus(repair.missing());
+            repaired = base.plus(Math.subtractExact(Math.addExact(held.net(), missing), base.net()));
         } catch (ArithmeticException outOfRange) {
             // No counter entry can represent this discrepancy. The next audit reports it again.
-            return;
+            return false;
         }
-        step.setEntry(subject, entry.id(), repaired);
+        if (repaired.equals(held)) {
+            return false;
+        }
+        step.setEntry(subject, id, repaired);
+        step.repaired = true;
         if (repairs.size() >= REPAIRS_MAX) {
             repairs.clear();
             evictedUpTo = log.openSeq();
         }
-        repairs.put(entry, log.openSeq());
-        log.markEntryChanged(subject, entry.id());
-        log.sealIfFull(step);
+        repairs.put(new CounterEntryKey(subject, id), log.openSeq());
+        if (own) {
+            log.markEntryChanged(subject, id);
+            log.sealIfFull(step);
+        }
+        return true;
     }
 }

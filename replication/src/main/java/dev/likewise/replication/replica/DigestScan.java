@@ -2,7 +2,7 @@ package dev.likewise.replication.replica;
 
 import com.google.protobuf.ByteString;
 import dev.likewise.crdt.Canonical;
-import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
@@ -12,37 +12,60 @@ import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
 import dev.likewise.replication.store.ShardReadSnapshot.SubjectCounter;
 import dev.likewise.replication.wire.Chain;
 import dev.likewise.replication.wire.ChunkBuilder;
+import dev.likewise.replication.wire.Message.DigestScope;
 import java.security.MessageDigest;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * Computes the anti-entropy digest of all registers of a shard at a cut, a few rows per step. Each register belongs to a
- * bucket, whose hash is SHA-256 over its keys and registers in key order, so that any difference changes the hash and
- * two differences cannot cancel out.
+ * Computes the anti-entropy digest of a range of subjects at a cut, a few rows per step. Each register and counter
+ * entry belongs to a bucket, whose hash is SHA-256 over its rows in key order, so that any difference changes the hash
+ * and two differences cannot cancel out.
  */
 final class DigestScan {
-    /** The number of buckets. */
-    static final int BUCKETS = 64;
+    static final int REGISTER_BUCKETS = 64;
+
+    /** The bucket for the counter entries of other members, which follows one bucket for each side of the session. */
+    static final int OTHER_ENTRIES = REGISTER_BUCKETS + 2;
+
+    static final int BUCKETS = OTHER_ENTRIES + 1;
 
     private static final int BUCKET_SHIFT = Long.SIZE - 6;
 
     private final ShardAtCut shard;
+    private final ShardAtCut.Cursor cursor;
     private final Rules rules;
-    private final Optional<CounterEntryCheck> check;
+    private final List<ReplicaId> sides;
+    private final CountRepair repair;
     private final List<MessageDigest> buckets = new ArrayList<>();
-    private Optional<RegisterKey> at = Optional.empty();
+    private DigestScope scope;
+    private long compared;
+
+    /** The subject of the last compared register; {@code null} before the first. */
+    private Subject current;
+
+    private boolean registersEnded;
+
+    /** Counters that were read ahead of the registers, and may turn out to be beyond the end. */
+    private final Deque<SubjectCounter> counters = new ArrayDeque<>();
+
+    private boolean countersEnded;
 
     /**
-     * @param check receives all registers, including those that are not compared
+     * @param sides the two replicas of the session, in order
+     * @param repair receives all stored rows
      */
-    DigestScan(ShardAtCut shard, Rules rules, Optional<CounterEntryCheck> check) {
+    DigestScan(ShardAtCut shard, DigestScope scope, Rules rules, List<ReplicaId> sides, CountRepair repair) {
         this.shard = shard;
+        this.cursor = shard.new Cursor(scope.first());
+        this.scope = scope;
         this.rules = rules;
-        this.check = check;
+        this.sides = sides;
+        this.repair = repair;
         for (int i = 0; i < BUCKETS; i++) {
             buckets.add(Chain.sha256());
         }
@@ -57,24 +80,68 @@ final class DigestScan {
         return (int) (hash >>> BUCKET_SHIFT);
     }
 
-    /**
-     * Reads the next rows.
-     *
-     * @return how many it has read; fewer than requested if they were the last
-     */
-    int step(int rows) {
-        List<KeyedRegister> found = shard.registers(at, rows);
-        for (KeyedRegister row : found) {
-            if (rules.isCompared(row.stored().register())) {
-                MessageDigest bucket = buckets.get(bucketOf(row.key()));
-                bucket.update(Canonical.REGISTER_KEY.encode(row.key()));
-                bucket.update(Canonical.REGISTER.encode(row.stored().register()));
-            }
-            check.ifPresent(entryCheck ->
-                    entryCheck.register(row.key().subject(), row.stored().register()));
-            at = Optional.of(row.key());
+    /** Returns the bucket of a replica's counter entries. */
+    int bucketOf(ReplicaId owner) {
+        return sides.contains(owner) ? REGISTER_BUCKETS + sides.indexOf(owner) : OTHER_ENTRIES;
+    }
+
+    /** Reads the next page of registers or of counters, and returns whether the scan is complete. */
+    boolean step(StepState step, int rows) {
+        if (needsCounters()) {
+            counters.addAll(cursor.counters(rows, repair::add));
+            countersEnded = counters.size() < rows;
+        } else {
+            repair.trim();
+            List<KeyedRegister> found = cursor.registers(rows, repair::add);
+            found.stream()
+                    .filter(row -> rules.isCompared(row.stored().register()))
+                    .forEach(this::hash);
+            registersEnded |= found.size() < rows;
+            step.hashed += found.size();
         }
-        return found.size();
+        while (!counters.isEmpty() && isPassed(counters.peek().subject())) {
+            hash(counters.remove(), step.members);
+        }
+        return registersEnded && !needsCounters();
+    }
+
+    private boolean needsCounters() {
+        return counters.isEmpty() && !countersEnded;
+    }
+
+    private boolean isPassed(Subject subject) {
+        return registersEnded ? scope.reaches(subject) : current != null && subject.compareTo(current) <= 0;
+    }
+
+    private void hash(KeyedRegister row) {
+        Subject subject = row.key().subject();
+        if (scope.rows() > 0 && compared >= scope.rows() && !subject.equals(current)) {
+            scope = scope.endingAt(Optional.of(subject));
+        }
+        registersEnded = !scope.reaches(subject);
+        if (!registersEnded) {
+            MessageDigest bucket = buckets.get(bucketOf(row.key()));
+            bucket.update(Canonical.REGISTER_KEY.encode(row.key()));
+            bucket.update(Canonical.REGISTER.encode(row.stored().register()));
+            current = subject;
+            compared++;
+        }
+    }
+
+    /** At a cut, an entry has the last value in its owner's log everywhere, unless it is derived or may be purged. */
+    private void hash(SubjectCounter row, MemberTable members) {
+        row.counterEntries().forEach((id, entry) -> {
+            if (rules.isCompared(entry) && (sides.contains(id.owner()) || !members.isRetired(id.owner()))) {
+                MessageDigest bucket = buckets.get(bucketOf(id.owner()));
+                bucket.update(Canonical.REGISTER_KEY.encode(new RegisterKey(row.subject(), id.toString())));
+                bucket.update(Canonical.PN_COUNTER.encode(entry));
+            }
+        });
+    }
+
+    /** Returns the range of a complete scan. */
+    DigestScope scanned() {
+        return scope.endingAt(scope.end());
     }
 
     /** Returns the hash of each bucket. Must be called once, after the last row. */
@@ -84,83 +151,17 @@ final class DigestScan {
                 .toList();
     }
 
-    /**
-     * Verifies that each counter entry of one replica equals the sum of that replica's credits. This must hold here if
-     * the cut was that replica's applied vector, and the registers match. A lost branch of its log may have left a
-     * wrong entry behind, even though all registers of that branch have been replaced.
-     */
-    static final class CounterEntryCheck {
-        private final ShardAtCut shard;
-        private final ReplicaId replica;
-        private Subject at;
-        private final Map<ReplicaId, Long> credits = new HashMap<>();
-        private Optional<Subject> lastEntries = Optional.empty();
-        private boolean complete;
-        private boolean consistent = true;
-
-        CounterEntryCheck(ShardAtCut shard, ReplicaId replica) {
-            this.shard = shard;
-            this.replica = replica;
-        }
-
-        /** Adds the next register, in key order. */
-        private void register(Subject subject, LwwRegister register) {
-            if (!subject.equals(at)) {
-                endSubject();
-                at = subject;
-            }
-            register.credits().forEach((entry, amount) -> {
-                if (entry.owner().equals(replica)) {
-                    credits.merge(entry, (long) amount, Long::sum);
-                }
-            });
-        }
-
-        private void endSubject() {
-            if (at != null) {
-                shard.counterEntries(at)
-                        .ownedBy(replica)
-                        .forEach((id, entry) -> credits.merge(id, -entry.net(), Long::sum));
-                consistent &= credits.values().stream().allMatch(difference -> difference == 0);
-            }
-            credits.clear();
-        }
-
-        /** Checks the next subjects for counter entries without any register. Runs after the last register. */
-        void step(int subjects) {
-            endSubject();
-            at = null;
-            List<SubjectCounter> found = shard.counterEntries(lastEntries, subjects);
-            for (SubjectCounter row : found) {
-                boolean counted =
-                        !row.counterEntries().ownedBy(replica).withNonZeroNet().isEmpty();
-                consistent &= !counted || shard.hasRegisters(row.subject());
-                lastEntries = Optional.of(row.subject());
-            }
-            complete = found.size() < subjects;
-        }
-
-        boolean isComplete() {
-            return complete;
-        }
-
-        /** Whether all counter entries checked so far are consistent. */
-        boolean isConsistent() {
-            return consistent;
-        }
-    }
-
-    /** Reads all registers of one bucket, in chunks, a few rows per step. */
-    static final class BucketRows {
-        private final ShardAtCut shard;
+    /** Reads all rows of one bucket after the scan, in chunks, a few rows per step. */
+    final class BucketRows {
         private final int bucket;
-        private Optional<RegisterKey> at = Optional.empty();
-        private ChunkBuilder chunk = new ChunkBuilder();
-        private int inChunk;
-        private boolean ended;
+        private final ShardAtCut.Cursor source = shard.new Cursor(scope.first());
 
-        BucketRows(ShardAtCut shard, int bucket) {
-            this.shard = shard;
+        /** Each element adds one row to a chunk. */
+        private final Deque<Consumer<ChunkBuilder>> unsent = new ArrayDeque<>();
+
+        private boolean read;
+
+        BucketRows(int bucket) {
             this.bucket = bucket;
         }
 
@@ -170,31 +171,43 @@ final class DigestScan {
          * @return the next chunk if it is full or the last; after the last one, empty chunks
          */
         Optional<byte[]> step(int rows) {
-            List<KeyedRegister> found = ended ? List.of() : shard.registers(at, rows);
-            for (KeyedRegister row : found) {
-                at = Optional.of(row.key());
-                if (bucketOf(row.key()) == bucket) {
-                    chunk.register(row.key(), row.stored().register());
-                    inChunk++;
-                    if (inChunk >= rows || chunk.bytes() >= SnapshotSettings.CHUNK_BYTES) {
-                        return Optional.of(finishChunk());
-                    }
-                }
+            if (!read && unsent.size() < rows) {
+                read = (bucket < REGISTER_BUCKETS ? readRegisters(rows) : readEntries(rows)) < rows;
             }
-            ended |= found.size() < rows;
-            return ended ? Optional.of(finishChunk()) : Optional.empty();
+            if (!read && unsent.size() < rows) {
+                return Optional.empty();
+            }
+            ChunkBuilder chunk = new ChunkBuilder();
+            for (int i = 0; i < rows && !unsent.isEmpty() && chunk.bytes() < SnapshotSettings.CHUNK_BYTES; i++) {
+                unsent.remove().accept(chunk);
+            }
+            return Optional.of(chunk.build());
+        }
+
+        private int readRegisters(int rows) {
+            List<KeyedRegister> found = source.registers(rows, stored -> {});
+            found.removeIf(row -> !scope.reaches(row.key().subject()));
+            found.stream()
+                    .filter(row -> bucketOf(row.key()) == bucket)
+                    .forEach(row -> unsent.add(
+                            chunk -> chunk.register(row.key(), row.stored().register())));
+            return found.size();
+        }
+
+        private int readEntries(int rows) {
+            ReplicaId owner = sides.get(bucket - REGISTER_BUCKETS);
+            List<SubjectCounter> found = source.counters(rows, stored -> {});
+            found.removeIf(row -> !scope.reaches(row.subject()));
+            found.stream()
+                    .filter(row -> !repair.isWrong(row.subject(), owner))
+                    .forEach(row -> unsent.add(chunk -> chunk.counterEntries(
+                            row.subject(), row.counterEntries().ownedBy(owner))));
+            return found.size();
         }
 
         /** Whether the last chunk was returned. */
         boolean isEnded() {
-            return ended;
-        }
-
-        private byte[] finishChunk() {
-            byte[] content = chunk.build();
-            chunk = new ChunkBuilder();
-            inChunk = 0;
-            return content;
+            return read && unsent.isEmpty();
         }
     }
 }

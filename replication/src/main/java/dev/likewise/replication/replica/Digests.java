@@ -2,12 +2,17 @@ package dev.likewise.replication.replica;
 
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.proto.DigestFrame.Phase;
+import dev.likewise.replication.proto.DigestFrame.Purpose;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.wire.Message;
+import dev.likewise.replication.wire.Message.DigestScope;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -18,6 +23,9 @@ import java.util.function.Predicate;
  * produce the same registers, so a difference means that a disk has lost or corrupted data. Only one
  * {@link AntiEntropy} session runs at a time, and a peer that requests another is declined and soon retries. No
  * tombstone is purged during a session, because it would look like a lost register.
+ *
+ * <p>A range in which a session or an audit finds damage is <em>rechecked</em> with every member right away, because
+ * any of them may have a lost register, own a wrong counter entry, or hold a wrong copy of a local one.
  *
  * <p>A snapshot can hide a branch of a forked log; see {@link ForkDetector#beforeSkip}. The shard then compares itself
  * with each member as soon as possible, and also verifies the counter entries when the partner is the log's origin. If
@@ -35,6 +43,9 @@ final class Digests {
      */
     private static final int PARTS = 16;
 
+    /** Further damage is left to the next pass. */
+    private static final int RECHECKS_MAX = 1_000;
+
     private static final long NEVER_SET = Long.MIN_VALUE;
 
     private final ReplicaId self;
@@ -46,7 +57,8 @@ final class Digests {
     private final ForkDetector forks;
     private final int part;
     private long dueAt = NEVER_SET;
-    private long proofDueAt = NEVER_SET;
+    private long retryAt = NEVER_SET;
+    private long lastId = NEVER_SET;
     private Optional<ReplicaId> lastPartner = Optional.empty();
 
     /** The peer that was declined last. It is the next partner, so that two busy peers cannot starve each other. */
@@ -55,8 +67,14 @@ final class Digests {
     /** The members whose registers have matched since the last merged snapshot. */
     private final Set<ReplicaId> matching = new HashSet<>();
 
+    /** The ranges to recheck, each with the members that it has been compared with since its last repair. */
+    private final Map<DigestScope, Set<ReplicaId>> rechecks = new LinkedHashMap<>();
+
     /** The session in progress, or {@code null}. */
     private AntiEntropy session;
+
+    /** The scope with which that session began. */
+    private DigestScope requested;
 
     Digests(
             ReplicaId self,
@@ -105,17 +123,53 @@ final class Digests {
             step.compared = true;
             dueAt = now + settings.digestMillis() / PARTS;
         }
-        Optional<ReplicaId> partner =
-                now >= proofDueAt ? partner(step, peer -> awaitsMatch(step, peer)) : Optional.empty();
-        if (partner.isEmpty() && now >= dueAt) {
-            partner = partner(step, peer -> true);
+        if (now >= retryAt) {
+            prove(step);
         }
-        partner.ifPresent(peer -> begin(step, peer, now).initiate(step));
+        if (now >= dueAt) {
+            initiate(step, new DigestScope(Purpose.PASS, Optional.empty(), Optional.empty(), 0), peer -> true);
+        }
+        if (now >= retryAt) {
+            recheck(step);
+        }
+    }
+
+    private void prove(StepState step) {
+        initiate(step, DigestScope.PROOF, peer -> awaitsMatch(step, peer));
+    }
+
+    private void recheck(StepState step) {
+        rechecks.values().removeIf(confirmed -> areAllMembers(step, confirmed));
+        rechecks.forEach((scope, confirmed) -> initiate(step, scope, peer -> !confirmed.contains(peer)));
+    }
+
+    /** Starts a session, unless one is in progress or no wanted peer is available. */
+    private void initiate(StepState step, DigestScope scope, Predicate<ReplicaId> wanted) {
+        if (!isBusy() && !step.repaired) {
+            partner(step, wanted)
+                    .ifPresent(peer -> begin(step, peer, nextId(step), scope).initiate(step));
+        }
+    }
+
+    /** Several sessions may begin within one millisecond. */
+    private long nextId(StepState step) {
+        lastId = Math.max(lastId + 1, step.now.ticks());
+        return lastId;
+    }
+
+    /** Schedules a recheck of a subject. Half of the capacity is reserved for the findings of sessions. */
+    void suspect(Subject subject) {
+        if (rechecks.size() < RECHECKS_MAX / 2) {
+            rechecks.put(new DigestScope(Purpose.RECHECK, Optional.of(subject), Optional.empty(), 1), Set.of());
+        }
+    }
+
+    private boolean areAllMembers(StepState step, Set<ReplicaId> others) {
+        return step.members.active().stream().allMatch(member -> member.equals(self) || others.contains(member));
     }
 
     private boolean hasNothingToCompare(StepState step) {
-        return step.applied.equals(VersionVector.EMPTY)
-                || step.members.active().stream().allMatch(self::equals);
+        return step.applied.equals(VersionVector.EMPTY) || areAllMembers(step, Set.of());
     }
 
     /** Whether a possible fork or a split is waiting for this shard to match a member. */
@@ -138,10 +192,15 @@ final class Digests {
 
     /** Invalidates the session and earlier results after a snapshot has been merged. */
     void merged(StepState step) {
+        cancel(step);
+        matching.clear();
+    }
+
+    /** Aborts the session, if there is one. */
+    void cancel(StepState step) {
         if (isBusy()) {
             abort(step);
         }
-        matching.clear();
     }
 
     /**
@@ -165,13 +224,13 @@ final class Digests {
         return next.or(() -> eligible.stream().findFirst());
     }
 
-    private AntiEntropy begin(StepState step, ReplicaId partner, long id) {
+    private AntiEntropy begin(StepState step, ReplicaId partner, long id, DigestScope scope) {
         long now = step.now.ticks();
-        session = new AntiEntropy(
-                id, self, partner, settings.snapshots(), rules, counting, store, forks.isUnproven(partner), now);
+        session = new AntiEntropy(id, self, partner, settings.snapshots(), rules, counting, store, scope, now);
+        requested = scope;
         lastPartner = Optional.of(partner);
         declined = declined.filter(peer -> !peer.equals(partner));
-        proofDueAt = now + settings.snapshots().retryMillis();
+        retryAt = now + settings.snapshots().retryMillis();
         return session;
     }
 
@@ -202,7 +261,7 @@ final class Digests {
             abort(step);
         }
         if (!isBusy() && !pending) {
-            begin(step, from, request.session()).respondTo(request);
+            begin(step, from, request.session(), request.scope()).respondTo(request);
         } else if (!isCurrent(from, request.session())) {
             declined = Optional.of(from);
             step.send(from, Message.Digest.abort(request.session()));
@@ -260,8 +319,8 @@ final class Digests {
         }
         if (conclude(step)) {
             // Not at the next tick, because a member whose ticks come first could keep one side busy at every one.
-            partner(step, peer -> awaitsMatch(step, peer))
-                    .ifPresent(next -> begin(step, next, step.now.ticks()).initiate(step));
+            prove(step);
+            recheck(step);
         }
     }
 
@@ -283,28 +342,46 @@ final class Digests {
      * @return whether the two shards have matched
      */
     private boolean conclude(StepState step) {
+        DigestScope scope = session.scope();
+        boolean complete = session.isComplete() && !session.leavesBuckets();
+        boolean whole = scope.first().isEmpty() && scope.end().isEmpty();
         // The interval starts now, so that purging gets its turn even if a session takes longer than the interval.
-        if (session.isComplete() && !session.leavesBuckets()) {
+        if (complete && whole) {
             step.compared = true;
             dueAt = step.now.ticks() + settings.digestMillis();
-        } else if (session.isInitiator()) {
+        } else if (session.isInitiator() && scope.purpose() != Purpose.RECHECK) {
             dueAt = step.now.ticks() + settings.digestMillis() / PARTS;
         }
-        Optional<StepOutcome.ReplicaFault> fault = session.fault();
-        fault.ifPresent(step.faults::add);
+        if (complete) {
+            repairCounts(step, scope);
+        }
+        session.report(step);
         boolean matched = false;
-        if (fault.isPresent()) {
+        if (session.registersDiffer()) {
             matching.remove(session.partner);
             forks.registersDiffer(step, session.partner);
-        } else if (session.isComplete() && !session.areEntriesConsistent()) {
+        } else if (session.peerEntriesDiffer() && forks.isUnproven(session.partner)) {
             forks.entriesDiffer(step, session.partner);
-        } else if (session.isComplete() && !session.skipsEntries()) {
-            matching.add(session.partner);
-            proofDueAt = step.now.ticks();
+        } else if (complete) {
+            if (whole) {
+                matching.add(session.partner);
+            }
+            retryAt = step.now.ticks();
             matched = true;
         }
         close();
         return matched;
+    }
+
+    private void repairCounts(StepState step, DigestScope scope) {
+        DigestScope range = new DigestScope(Purpose.RECHECK, scope.first(), scope.end(), 0);
+        Set<ReplicaId> earlier = rechecks.remove(rechecks.containsKey(requested) ? requested : range);
+        Set<ReplicaId> confirmed = new HashSet<>(earlier == null ? Set.of() : earlier);
+        confirmed.add(session.partner);
+        boolean changed = session.repairCounts(step, areAllMembers(step, confirmed));
+        if ((changed || earlier != null || session.needsOtherMembers()) && rechecks.size() < RECHECKS_MAX) {
+            rechecks.put(range, changed ? Set.of(session.partner) : confirmed);
+        }
     }
 
     /** Releases the read snapshot. */

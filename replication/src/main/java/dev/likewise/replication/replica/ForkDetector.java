@@ -150,7 +150,7 @@ final class ForkDetector {
 
     /** Reports a peer's log as forked, because its counter entries here are wrong although the registers match. */
     void entriesDiffer(StepState step, ReplicaId peer) {
-        reportFork(step, peer, peer, "its counter entries differ from its credits");
+        reportFork(step, peer, peer, "its counter entries differ");
     }
 
     private void reportFork(StepState step, ReplicaId peer, ReplicaId origin, String reason) {

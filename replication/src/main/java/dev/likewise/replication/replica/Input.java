@@ -43,6 +43,8 @@ public sealed interface Input {
 
         void repair(Repair repair);
 
+        void recheck(Recheck recheck);
+
         void deriveRows(DeriveRows rows);
 
         void purgeEntries(PurgeCounterEntries purge);
@@ -311,22 +313,25 @@ public sealed interface Input {
     }
 
     /**
-     * An audit found that a subject's local counter entry differs from the local credits.
+     * The audit of a node without peers found that a local or derived counter entry differs from its credits.
      *
      * @param subject the subject of the entry
-     * @param missing the sum of the local credits minus the net value of the local entry; may be negative
+     * @param missing the sum of the credits minus the net value of the entry; 0 only overwrites an undecodable row
      * @param measuredAt the sequence number of the last local delta when the audit read both
-     * @param kind which of the subject's local entries differs
+     * @param entry which of the subject's entries differs
      */
-    record Repair(Subject subject, long missing, long measuredAt, int kind) implements Input {
-        /** Creates a repair of the entry for kind 0. */
-        public Repair(Subject subject, long missing, long measuredAt) {
-            this(subject, missing, measuredAt, 0);
-        }
-
+    record Repair(Subject subject, long missing, long measuredAt, ReplicaId entry) implements Input {
         @Override
         public void accept(InputVisitor visitor) {
             visitor.repair(this);
+        }
+    }
+
+    /** An audit found damage in a subject, which anti-entropy is to compare with every member now. */
+    record Recheck(Subject subject) implements Input {
+        @Override
+        public void accept(InputVisitor visitor) {
+            visitor.recheck(this);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.likewise.replication.replica;
 
+import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.HybridClock;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.ReplicaId;
@@ -89,8 +90,13 @@ final class RemoteDeltas {
         step.advance(origin, delta.position());
         if (rules.acceptsEntry(origin, self, step.members.isRetired(origin))) {
             decoded.counterEntries()
-                    .forEach((subject, owned) -> owned.forEach((id, entry) ->
-                            step.setEntry(subject, id, rules.mergeEntry(step.counterEntry(subject, id), entry))));
+                    .forEach((subject, owned) -> owned.forEach((id, entry) -> {
+                        CounterEntry held = step.counterEntry(subject, id);
+                        if (!entry.covers(held)) {
+                            step.regressed.add(subject);
+                        }
+                        step.setEntry(subject, id, rules.mergeEntry(held, entry));
+                    }));
         }
         if (origin.isSiblingOf(self)) {
             step.idempotencyRecords.addAll(decoded.idempotencyRecords());

@@ -96,13 +96,14 @@ public final class Replica implements Stepper {
             ReplicaId self,
             int shard,
             MemberTable members,
-            ShardReader store,
+            ShardReader reader,
             StartMode beginning,
             Rules rules) {
         this.self = self;
         this.shard = shard;
         this.members = members;
-        this.store = store;
+        // An undecodable counter is treated as lost, and is repaired like one.
+        this.store = reader.skipping(row -> {});
         this.rules = rules;
         state = store.state();
         joining = beginning != StartMode.INITIALIZED && state.applied().equals(VersionVector.EMPTY);
@@ -189,6 +190,10 @@ public final class Replica implements Stepper {
         step.load(tappedKeys(inputs));
         Router router = new Router(step);
         inputs.forEach(input -> input.accept(router));
+        // During a snapshot merge, counter entries are ahead of the deltas.
+        if (!isPending()) {
+            step.regressed.forEach(digests::suspect);
+        }
         if (step.ticked) {
             tick(step);
         }
@@ -449,7 +454,14 @@ public final class Replica implements Stepper {
 
         @Override
         public void repair(Input.Repair repair) {
+            // The session may have measured the same discrepancy.
+            digests.cancel(step);
             counting.repair(step, repair);
+        }
+
+        @Override
+        public void recheck(Input.Recheck recheck) {
+            digests.suspect(recheck.subject());
         }
 
         @Override

@@ -312,12 +312,24 @@ class Rules {
         return responder.covers(initiator);
     }
 
-    /**
-     * Whether a peer's counter entries must equal its credits at the cut. They do only at a vector that the peer has
-     * had, because it writes a correction only after it has applied the delta that causes it.
-     */
-    boolean mayCheckEntries(VersionVector cut, VersionVector peerApplied) {
-        return cut.equals(peerApplied);
+    /** Whether a counter entry that has drifted keeps its net value when a register is restored. */
+    boolean keepsCountOnRestore() {
+        return true;
+    }
+
+    /** Whether a count may be repaired. It falls only if no member has a register that would explain it. */
+    boolean mayRepair(long change, boolean confirmedByAll) {
+        return change >= 0 || confirmedByAll;
+    }
+
+    /** Returns the value from which a local entry is repaired. A peer would ignore one below its copy. */
+    CounterEntry repairsFrom(CounterEntry held, CounterEntry copy) {
+        return CounterEntry.merge(held, copy);
+    }
+
+    /** Whether all replicas must have a counter entry. One with a net value of 0 may have been purged on some. */
+    boolean isCompared(CounterEntry entry) {
+        return entry.net() != 0;
     }
 
     /** Whether two replicas must have the same registers, because they have applied the same deltas and chains. */

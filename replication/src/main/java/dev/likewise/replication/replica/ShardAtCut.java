@@ -2,6 +2,7 @@ package dev.likewise.replication.replica;
 
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.store.ShardReadSnapshot;
@@ -14,12 +15,15 @@ import dev.likewise.replication.wire.DeltaReader.DecodedDelta;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The contents of a shard at a <em>cut</em>, which is a position in every delta log. A busy shard may never be in that
@@ -37,7 +41,7 @@ final class ShardAtCut implements AutoCloseable {
     private final Rules rules;
     private final Deque<StoredDelta> unmerged = new ArrayDeque<>();
     private final NavigableMap<RegisterKey, KeyedRegister> registers = new TreeMap<>();
-    private final Map<Subject, PnVector> counterEntries = new HashMap<>();
+    private final NavigableMap<Subject, SubjectCounter> counters = new TreeMap<>();
     private VersionVector merged;
     private long deltaBytes;
 
@@ -100,7 +104,9 @@ final class ShardAtCut implements AutoCloseable {
                 KeyedRegister row = new KeyedRegister(write.key(), StoredRegister.of(write.register(), delta.seq()));
                 registers.merge(row.key(), row, this::winner);
             }
-            decoded.counterEntries().forEach((subject, owned) -> counterEntries.merge(subject, owned, PnVector::merge));
+            decoded.counterEntries()
+                    .forEach((subject, owned) ->
+                            counters.merge(subject, new SubjectCounter(subject, owned), ShardAtCut::merge));
             merged = merged.with(delta.origin(), delta.position());
             bytes += delta.bytes().length;
         }
@@ -115,49 +121,90 @@ final class ShardAtCut implements AutoCloseable {
         return rules.replaces(other.stored().register(), held.stored().register()) ? other : held;
     }
 
-    /** Returns the next registers in key order, which are fewer than {@code limit} only at the end. */
-    List<KeyedRegister> registers(Optional<RegisterKey> after, int limit) {
-        List<KeyedRegister> stored = snapshot.registers(after, limit);
-        NavigableMap<RegisterKey, KeyedRegister> newer =
-                after.map(key -> registers.tailMap(key, false)).orElse(registers);
-        List<KeyedRegister> page = new ArrayList<>(stored.size());
-        Map.Entry<RegisterKey, KeyedRegister> next = newer.firstEntry();
+    private static SubjectCounter merge(SubjectCounter a, SubjectCounter b) {
+        return new SubjectCounter(a.subject(), PnVector.merge(a.counterEntries(), b.counterEntries()));
+    }
+
+    /** Returns the retired replicas whose counter entries are derived in the read snapshot. */
+    Set<ReplicaId> derived() {
+        return snapshot.state().derived();
+    }
+
+    /**
+     * Reads the rows at the cut in key order. A page is shorter than its limit only at the end of the shard. The
+     * {@code stored} consumers receive the same keys as the read snapshot has them, without the later deltas.
+     */
+    final class Cursor {
+        private final Optional<Subject> first;
+        private Optional<RegisterKey> lastRegister;
+        private Optional<Subject> lastCounter = Optional.empty();
+
+        Cursor(Optional<Subject> first) {
+            this.first = first;
+            lastRegister = first.map(subject -> new RegisterKey(subject, ""));
+        }
+
+        List<KeyedRegister> registers(int limit, Consumer<KeyedRegister> stored) {
+            List<KeyedRegister> page = page(
+                    snapshot.registers(lastRegister, limit),
+                    lastRegister.map(key -> registers.tailMap(key, false)).orElse(registers),
+                    KeyedRegister::key,
+                    ShardAtCut.this::winner,
+                    limit,
+                    stored);
+            lastRegister = page.isEmpty()
+                    ? lastRegister
+                    : Optional.of(page.get(page.size() - 1).key());
+            return page;
+        }
+
+        /** The entries of retired replicas are not meaningful at the cut, because they are derived. */
+        List<SubjectCounter> counters(int limit, Consumer<SubjectCounter> stored) {
+            Optional<Subject> from = lastCounter.or(() -> first);
+            List<SubjectCounter> rows = new ArrayList<>();
+            if (lastCounter.isEmpty()) {
+                first.ifPresent(subject -> rows.add(new SubjectCounter(subject, snapshot.counterEntries(subject))));
+            }
+            rows.addAll(snapshot.counterEntries(from, limit));
+            List<SubjectCounter> page = page(
+                    rows,
+                    from.map(key -> counters.tailMap(key, lastCounter.isEmpty()))
+                            .orElse(counters),
+                    SubjectCounter::subject,
+                    ShardAtCut::merge,
+                    limit,
+                    stored);
+            lastCounter = page.isEmpty()
+                    ? lastCounter
+                    : Optional.of(page.get(page.size() - 1).subject());
+            return page;
+        }
+    }
+
+    private static <K extends Comparable<K>, R> List<R> page(
+            List<R> stored,
+            NavigableMap<K, R> newer,
+            Function<R, K> key,
+            BinaryOperator<R> merge,
+            int limit,
+            Consumer<R> used) {
+        List<R> page = new ArrayList<>(stored.size());
+        Map.Entry<K, R> next = newer.firstEntry();
         int index = 0;
         while (page.size() < limit && (index < stored.size() || next != null)) {
-            KeyedRegister held = index < stored.size() ? stored.get(index) : null;
-            if (next == null || (held != null && held.key().compareTo(next.getKey()) < 0)) {
+            R held = index < stored.size() ? stored.get(index) : null;
+            if (next == null || (held != null && key.apply(held).compareTo(next.getKey()) < 0)) {
                 page.add(held);
                 index++;
             } else {
-                boolean inBoth = held != null && held.key().equals(next.getKey());
-                page.add(inBoth ? winner(held, next.getValue()) : next.getValue());
+                boolean inBoth = held != null && key.apply(held).equals(next.getKey());
+                page.add(inBoth ? merge.apply(held, next.getValue()) : next.getValue());
                 index += inBoth ? 1 : 0;
                 next = newer.higherEntry(next.getKey());
             }
         }
+        stored.subList(0, index).forEach(used);
         return page;
-    }
-
-    boolean hasRegisters(Subject subject) {
-        RegisterKey first = registers.ceilingKey(new RegisterKey(subject, ""));
-        return (first != null && first.subject().equals(subject))
-                || !snapshot.registers(subject, "", 1).isEmpty();
-    }
-
-    /** Returns a subject's PN-counter. The entries of retired replicas are not meaningful, because they are derived. */
-    PnVector counterEntries(Subject subject) {
-        return withNewerEntries(subject, snapshot.counterEntries(subject));
-    }
-
-    /** Returns the PN-counters of the next subjects that already had one in the read snapshot. */
-    List<SubjectCounter> counterEntries(Optional<Subject> after, int limit) {
-        return snapshot.counterEntries(after, limit).stream()
-                .map(row -> new SubjectCounter(row.subject(), withNewerEntries(row.subject(), row.counterEntries())))
-                .toList();
-    }
-
-    private PnVector withNewerEntries(Subject subject, PnVector stored) {
-        return PnVector.merge(stored, counterEntries.getOrDefault(subject, PnVector.EMPTY));
     }
 
     @Override

@@ -85,7 +85,9 @@ public record StepOutcome(
             /** A snapshot chunk cannot be decoded. */
             SNAPSHOT_UNREADABLE,
             /** Anti-entropy found a peer that has applied the same deltas but has different registers. */
-            DIGEST_DIFFERS;
+            DIGEST_DIFFERS,
+            /** A counter entry was wrong, here or on the peer, and has been repaired. */
+            COUNT_REPAIRED;
 
             /** Whether this replica can no longer trust its store, and must quarantine it and re-bootstrap. */
             public boolean requiresQuarantine() {

@@ -76,6 +76,9 @@ final class StepState {
     /** Counter entries that the count lane has delivered ahead of their deltas; see {@link StepOutcome#ahead}. */
     final Map<Subject, PnVector> laneEntries = new TreeMap<>();
 
+    /** Subjects in which a delta carried a smaller counter entry than the stored one, so that one of them is wrong. */
+    final List<Subject> regressed = new ArrayList<>();
+
     /** Retired replicas whose counter entries are completely derived as of this step. */
     final Set<ReplicaId> derived = new TreeSet<>();
 
@@ -95,6 +98,9 @@ final class StepState {
 
     /** Whether the tips of forked logs have changed, so that the shard's state must be written. */
     boolean forked;
+
+    /** Whether a row was repaired. A read snapshot opened in this step would show the damage, to be repaired twice. */
+    boolean repaired;
 
     /** Whether the inputs include an {@link Input.Tick}. */
     boolean ticked;

@@ -32,7 +32,7 @@ public interface ShardReadSnapshot extends AutoCloseable {
     /**
      * Returns a page of registers, in key order.
      *
-     * @param after the last key of the previous page; empty to begin
+     * @param after the last key of the previous page; empty to begin, or with the element "" to begin at a subject
      * @param limit the maximum number of registers, at least 1
      * @return empty at the end
      */

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
  *
  * <p>A register that cannot be decoded is treated as lost: the store reports it to the operator and continues as if it
  * were missing, so that anti-entropy can restore it from a peer. Only {@link #register} and {@link #registerInMemory}
- * throw {@link UnreadableRowException} for it. Counter entries and deltas cannot be restored this way, so reading an
- * undecodable one throws.
+ * throw {@link UnreadableRowException} for it. Reading an undecodable delta throws, and so does reading an undecodable
+ * counter, except through {@link #skipping}.
  */
 public interface ShardReader {
     /** The shard's state; {@link ShardState#EMPTY} in a new store. */

@@ -32,6 +32,7 @@ import dev.likewise.replication.store.StoredDelta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -125,7 +126,11 @@ public final class Frames {
                         .addAllApplied(positions(sent.applied()))
                         .setSession(sent.session())
                         .setPhase(sent.phase())
-                        .addAllBuckets(sent.buckets());
+                        .addAllBuckets(sent.buckets())
+                        .setPurpose(sent.scope().purpose())
+                        .setRows(sent.scope().rows());
+                sent.scope().first().map(Frames::bound).ifPresent(digest::setFirst);
+                sent.scope().end().map(Frames::bound).ifPresent(digest::setEnd);
                 return Frame.newBuilder().setDigest(digest).build();
             }
 
@@ -297,7 +302,26 @@ public final class Frames {
                 frame.getSession(),
                 frame.getPhase(),
                 vector(frame.getAppliedList()),
-                List.copyOf(frame.getBucketsList()));
+                List.copyOf(frame.getBucketsList()),
+                new Message.DigestScope(
+                        Objects.requireNonNullElse(
+                                DigestFrame.Purpose.forNumber(frame.getPurposeValue()), DigestFrame.Purpose.PASS),
+                        subject(frame.getFirst()),
+                        subject(frame.getEnd()),
+                        frame.getRows()));
+    }
+
+    private static DigestFrame.Bound bound(Subject subject) {
+        return DigestFrame.Bound.newBuilder()
+                .setRelation(subject.relation().id())
+                .setSubject(subject.qualifiedId())
+                .build();
+    }
+
+    private static Optional<Subject> subject(DigestFrame.Bound bound) {
+        return bound.getRelation() == 0
+                ? Optional.empty()
+                : Optional.of(Subject.decode(bound.getRelation(), bound.getSubject()));
     }
 
     static Message.DigestRows message(DigestRowsFrame frame) {

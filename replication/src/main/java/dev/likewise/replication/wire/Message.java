@@ -7,9 +7,11 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.proto.DigestFrame.Phase;
+import dev.likewise.replication.proto.DigestFrame.Purpose;
 import dev.likewise.replication.store.StoredDelta;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** A message between two replicas of one shard. Messages may be lost, duplicated or reordered. */
@@ -131,9 +133,16 @@ public sealed interface Message {
      *
      * @param session the id that the initiator has chosen
      * @param applied the initiator's applied vector in a request, and afterwards the cut at which both sides compare
-     * @param buckets one hash for each bucket of registers in the phase {@code HASHES}, and otherwise empty
+     * @param buckets one hash for each bucket in the phase {@code HASHES}, and otherwise empty
+     * @param scope what to compare in a request, and what was hashed in the phase {@code HASHES}
      */
-    record Digest(long session, Phase phase, VersionVector applied, List<ByteString> buckets) implements Message {
+    record Digest(long session, Phase phase, VersionVector applied, List<ByteString> buckets, DigestScope scope)
+            implements Message {
+        /** Creates a message about the whole shard. */
+        public Digest(long session, Phase phase, VersionVector applied, List<ByteString> buckets) {
+            this(session, phase, applied, buckets, DigestScope.PROOF);
+        }
+
         /** Declines or abandons a session. */
         public static Digest abort(long session) {
             return new Digest(session, Phase.ABORT, VersionVector.EMPTY, List.of());
@@ -145,7 +154,29 @@ public sealed interface Message {
         }
     }
 
-    /** Registers of a bucket in which two peers differ. */
+    /**
+     * The subjects that an anti-entropy session compares.
+     *
+     * @param first empty for the start of the shard
+     * @param end the first subject after the range; empty for the end of the shard
+     * @param rows if not 0, the range ends with the subject in which it reaches this many registers
+     */
+    record DigestScope(Purpose purpose, Optional<Subject> first, Optional<Subject> end, int rows) {
+        /** The whole shard. */
+        public static final DigestScope PROOF = new DigestScope(Purpose.PROOF, Optional.empty(), Optional.empty(), 0);
+
+        /** Returns this scope with a fixed end. */
+        public DigestScope endingAt(Optional<Subject> newEnd) {
+            return new DigestScope(purpose, first, newEnd, 0);
+        }
+
+        /** Whether a subject precedes the end. */
+        public boolean reaches(Subject subject) {
+            return end.isEmpty() || subject.compareTo(end.get()) < 0;
+        }
+    }
+
+    /** Rows of a bucket in which two peers differ. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record DigestRows(long session, int bucket, boolean last, byte[] content) implements Message {
         @Override

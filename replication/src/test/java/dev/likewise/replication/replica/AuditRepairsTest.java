@@ -30,6 +30,10 @@ class AuditRepairsTest {
         return a.applied(a.id);
     }
 
+    private Input repair(Subject subject, long missing, long measuredAt) {
+        return new Input.Repair(subject, missing, measuredAt, a.id);
+    }
+
     private DecodedDelta lastDelta() {
         return DeltaReader.read(Steps.log(a, a.id).get((int) a.applied(a.id) - 1));
     }
@@ -37,7 +41,7 @@ class AuditRepairsTest {
     @Test
     void repairAdjustsTheEntryInADeltaWithoutRegisters() {
         long end = drifted();
-        StepOutcome outcome = a.step(Steps.at(2), new Input.Repair(POST, -2, end));
+        StepOutcome outcome = a.step(Steps.at(2), repair(POST, -2, end));
 
         a.audit();
         assertThat(a.counterEntry("p", a.id)).isEqualTo(new CounterEntry(4, 2));
@@ -52,7 +56,7 @@ class AuditRepairsTest {
         long end = drifted();
         TestReplica b = TestReplica.of("b");
         b.step(Steps.at(2), Steps.deltas(a.id, Steps.log(a, a.id)));
-        a.step(Steps.at(3), new Input.Repair(POST, -2, end));
+        a.step(Steps.at(3), repair(POST, -2, end));
         b.step(Steps.at(4), Steps.deltas(a.id, Steps.log(a, a.id)));
 
         assertThat(b.counterEntries("p")).isEqualTo(a.counterEntries("p"));
@@ -63,7 +67,7 @@ class AuditRepairsTest {
     void repairStaysValidAfterFurtherTaps() {
         long measured = drifted();
         a.step(Steps.at(2), Steps.like("p", "w"), Steps.unlike("p", "u"));
-        a.step(Steps.at(3), Steps.unlike("p", "v"), new Input.Repair(POST, -2, measured), Steps.like("p", "x"));
+        a.step(Steps.at(3), Steps.unlike("p", "v"), repair(POST, -2, measured), Steps.like("p", "x"));
 
         a.audit();
     }
@@ -72,18 +76,18 @@ class AuditRepairsTest {
     void duplicateAuditFindingIsRepairedOnce() {
         long measured = drifted();
         a.step(Steps.at(2), Steps.like("p", "w"));
-        a.step(Steps.at(3), new Input.Repair(POST, -2, measured), new Input.Repair(POST, -2, measured + 1));
+        a.step(Steps.at(3), repair(POST, -2, measured), repair(POST, -2, measured + 1));
         a.audit();
-        a.step(Steps.at(4), new Input.Repair(POST, -2, measured + 1));
+        a.step(Steps.at(4), repair(POST, -2, measured + 1));
         a.audit();
     }
 
     @Test
     void measurementFromBeforeRestartIsIgnoredAfterNewDeltas() {
         long measured = drifted();
-        a.step(Steps.at(2), new Input.Repair(POST, -2, measured));
+        a.step(Steps.at(2), repair(POST, -2, measured));
         a.restart();
-        StepOutcome outcome = a.step(Steps.at(3), new Input.Repair(POST, -2, measured));
+        StepOutcome outcome = a.step(Steps.at(3), repair(POST, -2, measured));
 
         assertThat(outcome.commit()).isEmpty();
         a.audit();
@@ -95,10 +99,10 @@ class AuditRepairsTest {
         a.step(
                 Steps.at(2),
                 IntStream.range(0, 10_000)
-                        .mapToObj(i -> new Input.Repair(Subject.post("q" + i), 1, measured))
+                        .mapToObj(i -> repair(Subject.post("q" + i), 1, measured))
                         .toArray(Input[]::new));
-        a.step(Steps.at(3), new Input.Repair(Subject.post("last"), 1, a.applied(a.id)));
-        a.step(Steps.at(4), new Input.Repair(Subject.post("q0"), 1, measured));
+        a.step(Steps.at(3), repair(Subject.post("last"), 1, a.applied(a.id)));
+        a.step(Steps.at(4), repair(Subject.post("q0"), 1, measured));
 
         assertThat(a.counterEntry("q0", a.id)).isEqualTo(new CounterEntry(1, 0));
         assertThat(a.counterEntry("q9999", a.id)).isEqualTo(new CounterEntry(1, 0));
@@ -110,7 +114,7 @@ class AuditRepairsTest {
         a.step(Steps.at(1), Steps.like("p", "u"));
         a.draft().counterEntry(POST, a.id, new CounterEntry(Long.MAX_VALUE, 0)).commit();
         a.restart();
-        StepOutcome outcome = a.step(Steps.at(2), new Input.Repair(POST, 5, 1));
+        StepOutcome outcome = a.step(Steps.at(2), repair(POST, 5, 1));
 
         assertThat(outcome.commit()).isEmpty();
         assertThat(a.step(Steps.at(3), Steps.like("q", "u")).commit()).isPresent();
@@ -151,7 +155,7 @@ class AuditRepairsTest {
         var before = a.storedRegisters();
         a.step(
                 Steps.at(2),
-                new Input.Repair(POST, -2, a.applied(a.id)),
+                repair(POST, -2, a.applied(a.id)),
                 new Input.DeriveRows(List.of(ElementRow.of(KEY, HybridTimestamp.ofMicros(7)))));
 
         assertThat(a.storedRegisters()).isEqualTo(before);
@@ -168,9 +172,9 @@ class AuditRepairsTest {
 
         a.step(
                 Steps.at(2),
-                new Input.Repair(POST, -3, 1, 1),
-                new Input.Repair(POST, 1, 1, 2),
-                new Input.Repair(POST, 1, 1, 2));
+                new Input.Repair(POST, -3, 1, a.id.forKind(1)),
+                new Input.Repair(POST, 1, 1, a.id.forKind(2)),
+                new Input.Repair(POST, 1, 1, a.id.forKind(2)));
 
         a.audit();
         assertThat(lastDelta().counterEntries().get(POST).size()).isEqualTo(2);
@@ -181,7 +185,7 @@ class AuditRepairsTest {
         a.step(
                 Steps.at(1),
                 IntStream.range(0, 9_000)
-                        .mapToObj(i -> new Input.Repair(Subject.post("x".repeat(120) + i), 1, 0, 31))
+                        .mapToObj(i -> new Input.Repair(Subject.post("x".repeat(120) + i), 1, 0, a.id.forKind(31)))
                         .toArray(Input[]::new));
 
         assertThat(Steps.log(a, a.id))

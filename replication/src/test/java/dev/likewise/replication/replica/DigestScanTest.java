@@ -7,6 +7,7 @@ import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
@@ -15,12 +16,13 @@ import dev.likewise.crdt.invariants.Property;
 import dev.likewise.crdt.invariants.Seeded;
 import dev.likewise.replication.store.CommitBuilder;
 import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.replication.wire.Message.DigestScope;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -32,11 +34,17 @@ class DigestScanTest {
         CommitBuilder draft = replica.draft();
         registers.forEach(draft::put);
         draft.commit();
+        return digest(replica, rows);
+    }
+
+    private static List<ByteString> digest(TestReplica replica, int rows) {
         try (ShardAtCut shard = new ShardAtCut(replica.reader().readSnapshot(), new Rules())) {
-            DigestScan scan = new DigestScan(shard, new Rules(), Optional.empty());
+            CountRepair repair = new CountRepair(replica.id, Set.of(), new Rules(), null);
+            DigestScan scan = new DigestScan(shard, DigestScope.PROOF, new Rules(), List.of(replica.id), repair);
+            StepState step = new StepState(Steps.at(1), replica.reader().state(), MemberTable.EMPTY, replica.reader());
             boolean ended = false;
             while (!ended) {
-                ended = scan.step(rows) < rows;
+                ended = scan.step(step, rows);
             }
             return scan.hashes();
         }
@@ -128,7 +136,7 @@ class DigestScanTest {
 
     @Test
     void elementsOfOneSubjectAreSpreadOverBuckets() {
-        int[] members = new int[DigestScan.BUCKETS];
+        int[] members = new int[DigestScan.REGISTER_BUCKETS];
         for (int i = 0; i < 6_400; i++) {
             members[DigestScan.bucketOf(RegisterKey.like("p", "u" + i))]++;
         }
@@ -138,25 +146,16 @@ class DigestScanTest {
     }
 
     @Test
-    void theCheckOfAPeersEntriesSeesTwoKindsThatAreSwapped() {
+    void swappedKindsOfCounterEntriesChangeTheDigest() {
         TestReplica replica = TestReplica.of("a");
         replica.step(Steps.at(1), Steps.react("p", "u", 1), Steps.react("p", "v", 2));
-        assertThat(entriesAreRight(replica)).isTrue();
+        List<ByteString> before = digest(replica, 100);
 
         replica.draft()
                 .counterEntry(Subject.post("p"), replica.id.forKind(1), new CounterEntry(2, 0))
                 .counterEntry(Subject.post("p"), replica.id.forKind(2), new CounterEntry(1, 1))
                 .commit();
 
-        assertThat(entriesAreRight(replica)).isFalse();
-    }
-
-    private static boolean entriesAreRight(TestReplica replica) {
-        try (ShardAtCut shard = new ShardAtCut(replica.reader().readSnapshot(), new Rules())) {
-            DigestScan.CounterEntryCheck check = new DigestScan.CounterEntryCheck(shard, replica.id);
-            new DigestScan(shard, new Rules(), Optional.of(check)).step(100);
-            check.step(100);
-            return check.isConsistent();
-        }
+        assertThat(digest(replica, 100)).isNotEqualTo(before);
     }
 }

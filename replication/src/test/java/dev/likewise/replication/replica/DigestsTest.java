@@ -32,6 +32,8 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Anti-entropy finds, reports and repairs differences injected into stores, and changes nothing else. */
 class DigestsTest implements TestCluster.Listener {
@@ -44,6 +46,7 @@ class DigestsTest implements TestCluster.Listener {
     private record At(ReplicaId replica, StepOutcome.ReplicaFault fault) {}
 
     private final TestCluster cluster = new TestCluster(this);
+    private final List<At> repairs = new ArrayList<>();
     private final List<At> faults = new ArrayList<>();
     private final List<TestCluster.Message> sent = new ArrayList<>();
 
@@ -54,7 +57,8 @@ class DigestsTest implements TestCluster.Listener {
 
     @Override
     public void fault(ReplicaId at, StepOutcome.ReplicaFault fault) {
-        faults.add(new At(at, fault));
+        (fault.kind() == StepOutcome.ReplicaFault.ReplicaFaultKind.COUNT_REPAIRED ? repairs : faults)
+                .add(new At(at, fault));
     }
 
     private void start(ReplicaId... ids) {
@@ -153,8 +157,10 @@ class DigestsTest implements TestCluster.Listener {
 
     private void assertQuietAfterwards() {
         faults.clear();
+        repairs.clear();
         sent.clear();
         digest();
+        assertThat(repairs).isEmpty();
         assertThat(faults).isEmpty();
         assertThat(sent(Frame.KindCase.DIGEST)).isPositive();
         assertThat(sent(Frame.KindCase.DIGEST_ROWS)).isZero();
@@ -249,8 +255,8 @@ class DigestsTest implements TestCluster.Listener {
                 .as("a correction is written as a delta")
                 .isEqualTo(end + 1);
         assertThat(cluster.get(A).counterEntry("p", A).net())
-                .as("the entry still differs from its credits, which an audit detects")
-                .isEqualTo(-1);
+                .as("the like that had lost is not subtracted twice")
+                .isZero();
     }
 
     @Test
@@ -643,6 +649,86 @@ class DigestsTest implements TestCluster.Listener {
 
         assertThat(faults).isEmpty();
         assertThat(sent(Frame.KindCase.DIGEST)).isGreaterThanOrEqualTo(2);
+    }
+
+    // ---- counts ----
+
+    @Test
+    void restoredRegisterIsNotCountedTwice() {
+        twoWithLikes();
+        lose(B, key(31));
+
+        digest();
+
+        assertCounts(16, A, B);
+    }
+
+    private void assertCounts(long expected, ReplicaId... replicas) {
+        for (ReplicaId id : replicas) {
+            assertThat(cluster.get(id).counterEntries("p1").count())
+                    .as("at %s", id)
+                    .isEqualTo(expected);
+            cluster.get(id).audit();
+        }
+    }
+
+    private void damageEntry(ReplicaId at, ReplicaId owner, CounterEntry entry) {
+        // The store lets an entry shrink only by purging it.
+        for (CounterEntry next : List.of(new CounterEntry(99, 99), CounterEntry.ZERO, entry)) {
+            cluster.get(at)
+                    .draft()
+                    .counterEntry(Subject.post("p1"), owner, next)
+                    .commit();
+        }
+    }
+
+    /** The entry of a is (10, 4). The like at the end shows that no peer is left with a copy that hides it. */
+    @ParameterizedTest
+    @CsvSource({"a,0,0", "a,99,4", "a,10,99", "a,6,0", "b,0,0", "b,99,4", "b,10,99", "c,16,10", "c,11,0"})
+    void wrongEntryOrCopyIsRepairedOnce(String at, long positive, long negative) {
+        start(A, B, C);
+        someLikes();
+        damageEntry(TestReplica.id(at), A, new CounterEntry(positive, negative));
+
+        passAndDeliver(2 * DIGEST_MILLIS);
+
+        assertCounts(16, A, B, C);
+        assertThat(faults).isEmpty();
+        assertThat(repairs).extracting(At::replica).isNotEmpty().doesNotHaveDuplicates();
+        cluster.step(A, Steps.like("p1", "next"));
+        cluster.deliverAll();
+        assertCounts(17, A, B, C);
+        assertQuietAfterwards();
+    }
+
+    @Test
+    void writeToALostEntryIsRepairedBeforeTheNextPass() {
+        twoWithLikes();
+        passAndDeliver(2_000);
+        damageEntry(A, A, CounterEntry.ZERO);
+        cluster.step(A, Steps.like("p1", "next"));
+
+        passAndDeliver(3_000);
+
+        assertCounts(17, A, B);
+    }
+
+    /** The two sides reach the limit of the range in different subjects. */
+    @Test
+    void recheckRestoresASubjectThatHasLostAllRegistersAndReadsNoOther() {
+        twoWithLikes();
+        RegisterKey only = RegisterKey.like("p1a", "u");
+        cluster.step(B, Steps.like("p1a", "u"));
+        passAndDeliver(3_000);
+        lose(B, only);
+        lose(B, key(32));
+
+        cluster.step(B, new Input.Recheck(only.subject()));
+        passAndDeliver(2_000);
+
+        assertThat(found(B)).contains("1 of 64 buckets").endsWith("of p1a");
+        assertThat(cluster.get(B).counterEntries("p1a").count()).isOne();
+        assertThat(cluster.get(B).counterEntries("p2").count()).isEqualTo(16);
     }
 
     // ---- branches hidden by a snapshot ----

@@ -91,7 +91,7 @@ final class TestReplica {
                     }
                     queueReads += method.getName().equals("tombstones") ? 1 : 0;
                     try {
-                        return method.invoke(reader, arguments);
+                        return method.getName().equals("skipping") ? proxy : method.invoke(reader, arguments);
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
                     }

@@ -253,10 +253,28 @@ public enum BrokenRule {
             return responder.equals(initiator);
         }
     }),
-    ENTRIES_CHECKED_AT_ANY_CUT(new Rules() {
+    RESTORED_LIKE_COUNTED_AGAIN(new Rules() {
         @Override
-        boolean mayCheckEntries(VersionVector cut, VersionVector peerApplied) {
+        boolean keepsCountOnRestore() {
+            return false;
+        }
+    }),
+    COUNT_NEVER_REPAIRED(new Rules() {
+        @Override
+        boolean mayRepair(long change, boolean confirmedByAll) {
+            return false;
+        }
+    }),
+    COUNT_LOWERED_UNCONFIRMED(new Rules() {
+        @Override
+        boolean mayRepair(long change, boolean confirmedByAll) {
             return true;
+        }
+    }),
+    REPAIR_IGNORES_COPIES(new Rules() {
+        @Override
+        CounterEntry repairsFrom(CounterEntry held, CounterEntry copy) {
+            return held;
         }
     }),
     /** Values of the count lane are written into the stored counter entries. */

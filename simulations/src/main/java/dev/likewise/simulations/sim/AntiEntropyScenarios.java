@@ -1,21 +1,31 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import dev.likewise.replication.replica.ReplicaSettings.RetentionSettings;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.Commit.CounterWrite;
+import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.StoredRegister;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
-/** Scenarios in which all regions write constantly, so that no two nodes ever have the same applied vector. */
+/** Scenarios for anti-entropy. Under load, no two nodes ever have the same applied vector. */
 final class AntiEntropyScenarios {
     private static final long INTERVAL_MILLIS = 1_000;
     private static final long WRITE_INTERVAL_MILLIS = 5;
     private static final int USERS = 20;
+    private static final Subject POST = Subject.post(Cluster.POST);
 
     static final List<Scenario> ALL = List.of(
             Scenario.ofDisasters(
@@ -23,6 +33,16 @@ final class AntiEntropyScenarios {
                     "a disk silently loses a like; anti-entropy restores it while both regions keep writing",
                     plan(2),
                     AntiEntropyScenarios::lostRow),
+            Scenario.ofDisasters(
+                    "rows-lost-on-two-nodes",
+                    "two disks lose the same likes while the third is away; the count stays correct throughout",
+                    plan(3),
+                    AntiEntropyScenarios::lostOnTwoNodes),
+            Scenario.ofDisasters(
+                    "counters-damaged-under-load",
+                    "own, remote and retired counter entries are lost or altered; counts become exact again",
+                    plan(4),
+                    AntiEntropyScenarios::damagedCounters),
             new Scenario(
                     "snapshot-verified-under-load",
                     "both sides of a partition catch up by snapshot; anti-entropy rules out a fork under load",
@@ -38,16 +58,89 @@ final class AntiEntropyScenarios {
         writeUntil(cluster, "the load has run for one interval", 2, () -> cluster.world.time.millis() >= warm);
 
         StoredRegister like = cluster.register(1, "lost");
-        Commit.RegisterWrite loss = new Commit.RegisterWrite(Cluster.key("lost"), like, StoredRegister.NONE);
-        Commit damage = new Commit(
-                0, List.of(loss), Map.of(), List.of(), cluster.shard(1).state());
-        cluster.world.node(1).store().commit(List.of(damage));
-
+        replace(cluster, 1, "lost", StoredRegister.NONE);
         writeUntil(
                 cluster,
                 "a lost register is restored within three anti-entropy intervals",
                 3,
                 () -> cluster.register(1, "lost").equals(like));
+        cluster.converge();
+    }
+
+    private static void replace(Cluster cluster, int node, String user, StoredRegister register) {
+        damage(
+                cluster,
+                node,
+                List.of(new RegisterWrite(Cluster.key(user), cluster.register(node, user), register)),
+                Map.of());
+    }
+
+    private static void damage(
+            Cluster cluster, int node, List<RegisterWrite> registers, Map<Subject, CounterWrite> counters) {
+        Commit damage = new Commit(
+                0, registers, counters, List.of(), cluster.shard(node).state());
+        cluster.world.node(node).store().commit(List.of(damage));
+    }
+
+    private static void lostOnTwoNodes(Cluster cluster) {
+        List<String> users = List.of("a", "b", "c", "d", "e", "f", "g");
+        users.forEach(user -> cluster.like(0, user));
+        cluster.run(INTERVAL_MILLIS);
+        cluster.isolate(2);
+        cluster.disasterInvariants().damaged.put(POST, OptionalLong.of(users.size()));
+        for (int node : List.of(0, 1)) {
+            users.forEach(user -> replace(cluster, node, user, StoredRegister.NONE));
+        }
+        cluster.run(10 * INTERVAL_MILLIS);
+        cluster.healLinks();
+        cluster.await(
+                "the likes are restored",
+                15 * INTERVAL_MILLIS,
+                () -> users.stream().allMatch(user -> cluster.likes(0, user) && cluster.likes(1, user)));
+        cluster.converge();
+    }
+
+    private static void damagedCounters(Cluster cluster) {
+        List<ReplicaId> owners =
+                cluster.world.nodes.stream().map(node -> node.id).toList();
+        cluster.world.nodes.forEach(node -> cluster.like(node.index, "of" + node.index));
+        cluster.run(INTERVAL_MILLIS);
+        cluster.lose(3);
+        cluster.retire(0, owners.get(3));
+        cluster.run(INTERVAL_MILLIS);
+        cluster.disasterInvariants().damaged.put(POST, OptionalLong.empty());
+        List<UnaryOperator<PnVector>> faults = new ArrayList<>(List.of(row -> PnVector.EMPTY));
+        for (ReplicaId owner : owners) {
+            faults.add(row -> row.with(owner, row.counterEntry(owner).plus(10_000)));
+            faults.add(row -> row.with(owner, row.counterEntry(owner).plus(-10_000)));
+        }
+        for (UnaryOperator<PnVector> fault : faults) {
+            PnVector row = cluster.shard(1).counterEntries(POST);
+            // The store lets entries shrink only by purging them, for which their net values must be 0.
+            PnVector balanced = row;
+            for (ReplicaId owner : owners) {
+                balanced = balanced.with(
+                        owner,
+                        row.counterEntry(owner).plus(-row.counterEntry(owner).net()));
+            }
+            for (PnVector next : List.of(balanced, PnVector.EMPTY, fault.apply(row))) {
+                damage(
+                        cluster,
+                        1,
+                        List.of(),
+                        Map.of(POST, new CounterWrite(cluster.shard(1).counterEntries(POST), next)));
+            }
+            // All of these users have unliked the post again at the end.
+            for (int round = 0; round < 2 * USERS; round++) {
+                cluster.tap(round % 3, "u" + round % USERS, round < USERS, 0);
+                cluster.run(INTERVAL_MILLIS / USERS);
+            }
+            cluster.await(
+                    "a damaged count becomes exact without an operator",
+                    5 * INTERVAL_MILLIS,
+                    () -> IntStream.range(0, 3).allMatch(node -> cluster.count(node) == owners.size()));
+        }
+        cluster.run(3 * INTERVAL_MILLIS);
         cluster.converge();
     }
 

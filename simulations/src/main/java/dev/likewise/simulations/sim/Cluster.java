@@ -163,7 +163,7 @@ final class Cluster {
         world.node(at).process().retire(replica);
     }
 
-    private DisasterInvariants disasterInvariants() {
+    DisasterInvariants disasterInvariants() {
         return (DisasterInvariants) world.checker;
     }
 

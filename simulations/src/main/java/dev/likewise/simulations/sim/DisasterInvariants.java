@@ -29,7 +29,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -65,6 +67,12 @@ final class DisasterInvariants implements World.Checker {
 
     /** For each replica, those from which it received its first snapshots. */
     private final Map<ReplicaId, Set<ReplicaId>> donors = new HashMap<>();
+
+    /**
+     * The subjects whose rows a scenario with one shard has damaged, each with the count that must not change, if any.
+     * Their entries must equal their credits again after convergence.
+     */
+    final Map<Subject, OptionalLong> damaged = new TreeMap<>();
 
     private long commits;
     private long lastLossMillis = -1;
@@ -118,6 +126,17 @@ final class DisasterInvariants implements World.Checker {
                             () -> "purges " + EventTrace.key(write.key()) + " " + EventTrace.register(write.before()));
                 }
             }
+            damaged.forEach((subject, count) -> {
+                touched.remove(subject);
+                long found = node.store().shard(shard).counterEntries(subject).raw();
+                if (found != count.orElse(found)) {
+                    throw new InvariantViolation(
+                            "a lost register never makes a correct count wrong",
+                            node,
+                            shard,
+                            subject + " counts " + found);
+                }
+            });
             touched.forEach(subject -> RowInvariants.audit(node, shard, subject));
             world.erasures.committed(node, outcome);
         });

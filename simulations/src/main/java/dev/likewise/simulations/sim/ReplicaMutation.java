@@ -53,8 +53,10 @@ enum ReplicaMutation implements Mutation {
     DIGEST_WITH_TOMBSTONES(BrokenRule.DIGEST_WITH_TOMBSTONES, Detector.seeds()),
     DIGEST_OF_ANY_VECTOR(BrokenRule.DIGEST_OF_ANY_VECTOR, Detector.seeds()),
     DIGEST_ONLY_WHEN_IDLE(BrokenRule.DIGEST_ONLY_WHEN_IDLE, Detector.scenario("row-lost-under-load")),
-    ENTRIES_CHECKED_AT_ANY_CUT(
-            BrokenRule.ENTRIES_CHECKED_AT_ANY_CUT, Detector.scenario("snapshot-verified-under-load")),
+    RESTORED_LIKE_COUNTED_AGAIN(BrokenRule.RESTORED_LIKE_COUNTED_AGAIN, Detector.scenario("rows-lost-on-two-nodes")),
+    COUNT_LOWERED_UNCONFIRMED(BrokenRule.COUNT_LOWERED_UNCONFIRMED, Detector.scenario("rows-lost-on-two-nodes")),
+    COUNT_NEVER_REPAIRED(BrokenRule.COUNT_NEVER_REPAIRED, Detector.scenario("counters-damaged-under-load")),
+    REPAIR_IGNORES_COPIES(BrokenRule.REPAIR_IGNORES_COPIES, Detector.scenario("counters-damaged-under-load")),
     LANE_STORED(BrokenRule.LANE_STORED, Detector.seeds()),
     LANE_NEVER_DROPPED(BrokenRule.LANE_NEVER_DROPPED, Detector.seeds()),
     KIND_NOT_CORRECTED(BrokenRule.KIND_NOT_CORRECTED, Detector.seeds()),

@@ -29,7 +29,7 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
     private static final String RANGE_FROM = "range_from";
     private static final String RANGE_TO = "range_to";
     private static final String PROOFS = "proofs";
-    private static final String REPAIR = "repair";
+    private static final String SCRUB = "scrub";
     private static final int RETRY_SECONDS = 1;
 
     @Override
@@ -99,13 +99,13 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
     /** {@code POST /v1/admin/erasures:audit}: responds once the node has scanned its whole store. */
     void audit(Request request, Responder responder) {
         JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(PROOFS, REPAIR));
+        fields.requireOnly(Set.of(PROOFS, SCRUB));
         List<String> proofs = fields.ids(PROOFS, Erasures.PROOFS_MAX);
         if (proofs.isEmpty() || !proofs.stream().allMatch(Erasure.PROOF.asMatchPredicate())) {
             throw ServiceException.field(
                     PROOFS, PROOFS + ": not erasure proofs (expected: user- or post-, then 32 hexadecimal digits)");
         }
-        respond(responder, erasures.audit(proofs, fields.flag(REPAIR, false)), ErrorCode.NOT_READABLE);
+        respond(responder, erasures.audit(proofs, fields.flag(SCRUB, false)), ErrorCode.NOT_READABLE);
     }
 
     private static void respond(Responder responder, CompletionStage<?> result, ErrorCode failureCode) {

@@ -35,7 +35,7 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
     private static final int BACKUP_RETRY_SECONDS = 30;
 
     private static final String POSTS = "posts";
-    private static final String REPAIR = "repair";
+    private static final String ACCEPT_LOSS = "accept_loss";
 
     /** {@code POST /v1/admin/retire}: responds with 202 if losing this node's disk would still undo the retirement. */
     void retire(Request request, Responder responder) {
@@ -158,9 +158,9 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
     /** {@code POST /v1/admin/audit}: starts an audit and responds with 202 immediately. */
     void startAudit(Request request, Responder responder) {
         JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(POSTS, REPAIR));
-        Audits.Started started =
-                audits.start(new Audits.AuditRequest(fields.ids(POSTS, Audits.POSTS_MAX), fields.flag(REPAIR, false)));
+        fields.requireOnly(Set.of(POSTS, ACCEPT_LOSS));
+        Audits.Started started = audits.start(
+                new Audits.AuditRequest(fields.ids(POSTS, Audits.POSTS_MAX), fields.flag(ACCEPT_LOSS, false)));
         String location = auditPath(started.id());
         if (!started.fresh()) {
             throw new ServiceException(ErrorCode.AUDIT_RUNNING, "another audit is running: see " + location)

@@ -101,14 +101,21 @@ public enum Alert {
             "{} has counts that do not match their likes (posts: {})",
             DAMAGED,
             "These counts are wrong because of a disk fault or a bug.",
-            "Save the output of an audit, then repair the counts."),
+            "Run an audit, which says what prevents their repair."),
     DIGEST_MISMATCH(
             CRITICAL,
             ZERO,
             "{} and a peer have different likes although they have applied the same deltas",
             DAMAGED,
             "One of the two has lost or corrupted likes. The nodes restore lost likes from each other.",
-            "Audit both nodes, and check the disk of the one with findings."),
+            "Check the disk of the one whose log reports missing likes."),
+    COUNT_REPAIRED(
+            WARNING,
+            ZERO,
+            "{} has repaired counts that did not match their likes",
+            UNKNOWN,
+            "A disk fault or a bug had damaged them, on this node or on a peer.",
+            "Save the logs, and check the disks."),
     VIEW_STALE(
             WARNING,
             ofMinutes(1),
@@ -300,7 +307,7 @@ public enum Alert {
             "Some acknowledged likes may exist only in the quarantined store.",
             "Keep that store. Remove the cause of the failure, or read the recovery report.");
 
-    /** The window in which an increase of the digest mismatch counter raises {@link #DIGEST_MISMATCH}. */
+    /** The window in which an increase of its counter raises {@link #DIGEST_MISMATCH} or {@link #COUNT_REPAIRED}. */
     static final Duration DIGEST_MISMATCH_WINDOW = ofMinutes(15);
 
     /** The window to which {@link Threshold#UNKNOWN_KEY_TOKENS} applies. */

@@ -24,7 +24,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -54,8 +56,8 @@ final class LocalChecks {
     private final String data;
     private final List<HealthIssue> issues = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
-    private double mismatches;
-    private Instant mismatchShownUntil = Instant.MIN;
+    private final Map<String, Double> damageTotals = new HashMap<>();
+    private final Map<String, Instant> damageShownUntil = new HashMap<>();
     /** Whether this node had no sibling to wait for, and none has caught up since. */
     private boolean isAlone;
 
@@ -185,19 +187,12 @@ final class LocalChecks {
         Step audit = machine.likewise("check all data:", "cluster audit");
         long drift = (long) samples.value("likewise_count_drift_posts").orElse(0);
         if (drift > 0) {
-            add(
-                    Alert.COUNT_DRIFT,
-                    "",
-                    List.of(audit, machine.likewise("then repair:", "cluster audit --repair")),
-                    node,
-                    drift);
+            add(Alert.COUNT_DRIFT, "", List.of(audit), node, drift);
         }
-        double before = mismatches;
-        mismatches = samples.value("likewise_digest_mismatches_total").orElse(before);
-        if (mismatches > before) {
-            mismatchShownUntil = now.plus(Alert.DIGEST_MISMATCH_WINDOW);
+        if (hasIncreasedLately("likewise_count_repairs_total", now)) {
+            add(Alert.COUNT_REPAIRED, "Search the log for COUNT_REPAIRED.", List.of(audit), node);
         }
-        if (now.isBefore(mismatchShownUntil)) {
+        if (hasIncreasedLately("likewise_digest_mismatches_total", now)) {
             add(Alert.DIGEST_MISMATCH, "Search the log for DIGEST_DIFFERS to find the peer.", List.of(audit), node);
         }
         double interval = samples.value("likewise_audit_interval_seconds").orElse(0);
@@ -205,6 +200,15 @@ final class LocalChecks {
         if (interval > 0 && age > Threshold.AUDIT_AGE_INTERVALS.value() * interval) {
             add(Alert.AUDIT_OVERDUE, "", List.of(audit), node, duration(age));
         }
+    }
+
+    private boolean hasIncreasedLately(String counter, Instant now) {
+        double before = damageTotals.getOrDefault(counter, 0.0);
+        damageTotals.put(counter, samples.value(counter).orElse(before));
+        if (damageTotals.get(counter) > before) {
+            damageShownUntil.put(counter, now.plus(Alert.DIGEST_MISMATCH_WINDOW));
+        }
+        return now.isBefore(damageShownUntil.getOrDefault(counter, Instant.MIN));
     }
 
     private void checkAntiEntropy() {

@@ -109,6 +109,10 @@ final class ReplicaMetrics {
                         "likewise_digest_mismatches_total",
                         "Buckets of registers that differed from a peer's after applying the same deltas.")
                 .is(engine.faults(ReplicaFault.ReplicaFaultKind.DIGEST_DIFFERS));
+        out.counter(
+                        "likewise_count_repairs_total",
+                        "Repairs of wrong counter entries. One repair may cover many posts.")
+                .is(engine.faults(ReplicaFault.ReplicaFaultKind.COUNT_REPAIRED));
         MetricWriter.Counter faults =
                 out.counter("likewise_peer_faults_total", "Protocol violations by peers that this node rejected.");
         for (ReplicaFault.ReplicaFaultKind kind : ReplicaFault.ReplicaFaultKind.values()) {

@@ -12,6 +12,7 @@ import dev.likewise.node.api.AuditReport.AuditFinding;
 import dev.likewise.node.api.AuditReport.AuditFinding.FindingKind;
 import dev.likewise.node.api.AuditReport.AuditedShard;
 import dev.likewise.node.runtime.audit.CreditSum.Difference;
+import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
 import dev.likewise.node.runtime.audit.Pacer.CancelledException;
 import dev.likewise.node.runtime.audit.PinnedShard.Measurement;
 import dev.likewise.replication.replica.Input;
@@ -24,6 +25,7 @@ import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.UnreadableRow;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -38,11 +40,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One audit. It compares registers with counter entries shard by shard, and re-measures discrepancies until the shard
- * has converged or a timeout expires. It then checks the element index, repairs if requested, and reports. Not
- * thread-safe.
+ * has converged or a timeout expires. It then checks the element index, repairs, and reports. Not thread-safe.
+ *
+ * <p>A counter entry is repaired only from registers that a second source confirms (ADR 0057). With peers, that is left
+ * to anti-entropy. Without them, the second source is the element index.
  */
 final class AuditRun {
     /** Three heartbeats. By then every connected peer of an idle shard has reported what it has applied. */
@@ -55,14 +61,7 @@ final class AuditRun {
 
     private static final long REPAIR_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final long POLL_MILLIS = 10;
-
     private static final int COMMENTS_PER_PAGE = 100;
-
-    /** In a busy shard other deltas precede the repair's delta, so the first check may be too early. */
-    private static final int REPAIR_CHECKS = 3;
-
-    private static final long REPAIR_CHECK_PAUSE_MILLIS = 300;
 
     private static final String IN_FLIGHT = "not decidable yet: deltas are in flight, or a member is unreachable";
 
@@ -72,20 +71,20 @@ final class AuditRun {
     private static final String DAMAGED =
             "this node cannot decode this comment: audit another node, and re-bootstrap this one if that one is clean";
 
-    private record ShardSubject(int shard, Subject subject) {}
-
     private final AuditedNode node;
     private final Scope scope;
     private final Findings findings;
     private final Pacer pacer;
-    private final boolean repair;
+
     private final Set<AuditFinding> undecidedBefore;
     private final Map<ShardSubject, Suspect> suspects = new LinkedHashMap<>();
     private final ElementRowAudit rows;
     private final Set<UnreadableRow> skippedRows = new HashSet<>();
 
-    /** The sums of these subjects are missing a row, so they must be neither compared nor repaired. */
+    /** The sums of these subjects are missing a register, so they must be neither compared nor repaired. */
     private final Set<ShardSubject> withSkippedRows = new HashSet<>();
+
+    private final Set<ShardSubject> withSkippedCounter = new HashSet<>();
 
     /** @param undecidedBefore the findings that the previous audit could not decide, without their detail */
     AuditRun(AuditedNode node, Scope scope, Findings findings, Pacer pacer, Set<AuditFinding> undecidedBefore) {
@@ -93,7 +92,7 @@ final class AuditRun {
         this.scope = scope;
         this.findings = findings;
         this.pacer = pacer;
-        this.repair = findings.request().repair();
+
         this.undecidedBefore = undecidedBefore;
         this.rows = new ElementRowAudit(node, findings, pacer);
     }
@@ -109,17 +108,32 @@ final class AuditRun {
         scope.shards().forEach(this::shard);
         findings.request().posts().stream().distinct().forEach(this::restOfPost);
         settle();
-        if (scope.elementRows()) {
-            elementRows(subject -> true);
-        } else if (repair && !withOwnDrift().isEmpty()) {
-            // Before repairing, determine whether the counter entry is wrong or a register was lost.
-            elementRows(subject -> suspects.values().stream().anyMatch(suspect -> suspect.subject.equals(subject)));
-        }
-        if (repair) {
-            findings.phase("repair");
+        boolean alone = !node.hasPeers();
+        Set<Subject> drifted =
+                withOwnDrift().stream().map(suspect -> suspect.subject).collect(Collectors.toSet());
+        // Before repairing, determine whether the counter entry is wrong or a register was lost.
+        boolean indexRead = (scope.elementRows() || (alone && !drifted.isEmpty()))
+                && elementRows(subject -> scope.elementRows() || drifted.contains(subject));
+        findings.phase("repair");
+        if (!alone) {
+            recheckWithPeers();
+        } else if (indexRead) {
             repairEntries();
         }
+        // No repair would overwrite an undecodable counter that has nothing to count.
+        withSkippedCounter.stream()
+                .filter(key -> !suspects.containsKey(key) && !withSkippedRows.contains(key))
+                .forEach(
+                        key -> node.repairs().deliver(key.shard(), new Input.Repair(key.subject(), 0, 0, node.self())));
         suspects.values().forEach(this::report);
+    }
+
+    private void recheckWithPeers() {
+        Stream<ShardSubject> decided = suspects.values().stream()
+                .filter(suspect -> suspect.measured().differences().stream().anyMatch(suspect::isDecided))
+                .map(suspect -> new ShardSubject(suspect.shard, suspect.subject));
+        Stream.concat(decided, Stream.concat(withSkippedRows.stream(), withSkippedCounter.stream()))
+                .forEach(key -> node.repairs().deliver(key.shard(), new Input.Recheck(key.subject())));
     }
 
     private void shard(int shard, List<Subject> subjects) {
@@ -135,8 +149,10 @@ final class AuditRun {
             SubjectWalk walk = new SubjectWalk(pinned.readSnapshot(), pacer);
             if (subjects.isEmpty()) {
                 walk.all(audit);
+                findings.visited(shard, subject -> true);
             } else {
                 subjects.forEach(subject -> walk.one(subject, audit));
+                findings.visited(shard, Set.copyOf(subjects)::contains);
             }
             findings.shardRead(audit.read());
         } catch (StoreException e) {
@@ -163,11 +179,11 @@ final class AuditRun {
     private void subject(Subject subject) {
         for (int shard : node.placement().shardsOf(subject)) {
             try {
-                ShardReader reader = node.store().get().shard(shard);
+                ShardReader reader = node.store().get().shard(shard).skipping(row -> skipped(shard, row));
                 pacer.read(1);
                 List<PresentElement> page = reader.presentElements(subject, "", COMMENTS_PER_PAGE);
                 if (!page.isEmpty() || !reader.counterEntries(subject).isEmpty()) {
-                    findings.visited(shard, subject);
+
                     read(shard, List.of(subject));
                 }
                 while (subject.relation().holdsComments() && !page.isEmpty()) {
@@ -191,29 +207,28 @@ final class AuditRun {
         }
     }
 
-    private void elementRows(Predicate<Subject> wanted) {
+    /** Returns whether the index was readable. */
+    private boolean elementRows(Predicate<Subject> wanted) {
         findings.phase("elements");
         try {
-            rows.scan(wanted, (subject, shard) -> {
-                Suspect suspect = suspects.get(new ShardSubject(shard, subject));
-                if (suspect != null) {
-                    suspect.registerLost();
-                }
-            });
+            rows.scan(wanted);
+            return true;
         } catch (StoreException e) {
             unreadable(AuditFinding.NO_SHARD, Optional.empty(), e.getMessage());
+            return false;
         }
     }
 
     private void skipped(int shard, UnreadableRow row) {
         if (skippedRows.add(row)) {
-            row.subject().ifPresent(subject -> withSkippedRows.add(new ShardSubject(shard, subject)));
+            Set<ShardSubject> skipped = row.member().isPresent() ? withSkippedRows : withSkippedCounter;
+            row.subject().ifPresent(subject -> skipped.add(new ShardSubject(shard, subject)));
             unreadable(shard, row.subject().map(Labels::subject), row.reason());
         }
     }
 
     private void unreadable(int shard, Optional<Subject> subject, String reason) {
-        findings.drift(new AuditFinding(
+        findings.unreadable(new AuditFinding(
                 FindingKind.UNREADABLE,
                 shard,
                 subject,
@@ -296,7 +311,7 @@ final class AuditRun {
     }
 
     /**
-     * Has the replicas repair their own counter entries, and records the results in the suspects.
+     * Has the replicas repair their counter entries, and records the results in the suspects.
      *
      * <p>A difference measured earlier is still valid, because every step changes the entry and the credits by the same
      * amount. {@link Input.Repair} carries the log position of the measurement, so that a repair cannot be applied
@@ -305,25 +320,30 @@ final class AuditRun {
     private void repairEntries() {
         Map<Integer, List<Suspect>> byShard = new TreeMap<>();
         withOwnDrift().stream()
-                .filter(suspect -> !suspect.isRegisterLost())
+                .filter(suspect -> !rows.isDisputed(suspect))
                 .forEach(suspect -> byShard.computeIfAbsent(suspect.shard, shard -> new ArrayList<>())
                         .add(suspect));
         byShard.forEach(this::repair);
     }
 
     private void repair(int shard, List<Suspect> some) {
-        long latest = 0;
+
         for (Suspect suspect : some) {
             long measuredAt = suspect.measured().state().applied().seq(node.self());
             for (Difference own : suspect.measured().own()) {
                 missing(own)
                         .ifPresent(missing -> node.repairs()
-                                .deliver(shard, new Input.Repair(suspect.subject, missing, measuredAt, own.counted())));
+                                .deliver(
+                                        shard,
+                                        new Input.Repair(
+                                                suspect.subject,
+                                                missing,
+                                                measuredAt,
+                                                own.replica().orElseThrow())));
             }
-            latest = Math.max(latest, measuredAt);
         }
-        awaitDeltaAfter(shard, latest);
-        some.forEach(suspect -> suspect.repaired(measureAfterRepair(shard, suspect.subject)));
+        long start = pacer.nanos();
+        some.forEach(suspect -> suspect.repaired(measureAfterRepair(shard, suspect.subject, start)));
     }
 
     /** Returns the amount missing from the local counter entry, or empty if it overflows a long. */
@@ -335,22 +355,21 @@ final class AuditRun {
         }
     }
 
-    /** Waits for a new local delta, because a repair writes one. */
-    private void awaitDeltaAfter(int shard, long seq) {
-        long start = pacer.nanos();
-        while (node.store().get().shard(shard).state().applied().seq(node.self()) <= seq
-                && pacer.nanos() - start < REPAIR_NANOS) {
-            pacer.pause(POLL_MILLIS);
-        }
-    }
-
-    private Measurement measureAfterRepair(int shard, Subject subject) {
+    private Measurement measureAfterRepair(int shard, Subject subject, long start) {
         Measurement seen = PinnedShard.measureNow(node, shard, subject, pacer);
-        for (int checks = 1; checks < REPAIR_CHECKS && !seen.own().isEmpty(); checks++) {
-            pacer.pause(REPAIR_CHECK_PAUSE_MILLIS);
+        while (!seen.own().isEmpty() && pacer.nanos() - start < REPAIR_NANOS) {
+            pacer.pause(SETTLE_PAUSE_MILLIS);
             seen = PinnedShard.measureNow(node, shard, subject, pacer);
         }
         return seen;
+    }
+
+    /** Says why a difference remains, and what to do. */
+    private String advice(Suspect suspect) {
+        if (node.hasPeers()) {
+            return Suspect.LEFT_TO_PEERS;
+        }
+        return rows.isDisputed(suspect) ? Suspect.REGISTER_LOST : Suspect.REPAIR_TIMED_OUT;
     }
 
     private void report(Suspect suspect) {
@@ -359,8 +378,7 @@ final class AuditRun {
             boolean repaired = suspect.isRepaired(difference);
             AuditFinding finding = finding(suspect, difference, repaired);
             if (decided) {
-                findings.drift(repaired ? finding : finding.with(suspect.advice(difference, repair)));
-
+                findings.drift(suspect.subject, repaired ? finding : finding.with(advice(suspect)));
             } else if (!repaired) {
                 findings.inFlight(finding.with(undecidedBefore.contains(finding) ? STALLED : IN_FLIGHT));
             }
@@ -392,7 +410,7 @@ final class AuditRun {
         private Subject subject;
         private PnVector counterEntries;
         private CreditSum sum;
-        private boolean registerLost;
+
         private long subjects;
         private long registers;
         private long baseLikes;
@@ -407,7 +425,6 @@ final class AuditRun {
             subject = next;
             counterEntries = held;
             sum = new CreditSum();
-            registerLost = false;
         }
 
         @Override
@@ -427,13 +444,11 @@ final class AuditRun {
             }
             Set<ElementRow> there = pinned.readSnapshot().elementRows(present);
             present.removeAll(there);
-            rows.found(FindingKind.ELEMENT_ROW_MISSING, shard, applied(), present);
+            rows.found(FindingKind.ELEMENT_ROW_MISSING, shard, pinned.readSnapshot(), present);
             // Other audits find the rows of absent registers when they scan the whole element index.
             if (scope.isPosts()) {
                 List<ElementRow> left = List.copyOf(pinned.readSnapshot().elementRows(absent));
-                // A row with the timestamp of an absent register shows that the register changed without a write.
-                registerLost |= !left.isEmpty();
-                rows.found(FindingKind.ELEMENT_ROW_STRAY, shard, applied(), left);
+                rows.found(FindingKind.ELEMENT_ROW_STRAY, shard, pinned.readSnapshot(), left);
             }
         }
 
@@ -442,18 +457,20 @@ final class AuditRun {
                 Comment.in(row.stored().register());
             } catch (IllegalArgumentException damaged) {
                 // Omit the exception message, which may quote the body.
-                findings.drift(new AuditFinding(
-                        FindingKind.DAMAGED_COMMENT,
-                        shard,
-                        Optional.of(subject),
-                        "comment " + row.key().element(),
-                        "",
-                        Optional.empty(),
-                        1,
-                        0,
-                        false,
-                        DAMAGED,
-                        applied()));
+                findings.drift(
+                        subject,
+                        new AuditFinding(
+                                FindingKind.DAMAGED_COMMENT,
+                                shard,
+                                Optional.of(subject),
+                                "comment " + row.key().element(),
+                                "",
+                                Optional.empty(),
+                                1,
+                                0,
+                                false,
+                                DAMAGED,
+                                applied()));
             }
         }
 
@@ -463,11 +480,7 @@ final class AuditRun {
             registers += sum.registers();
             Measurement measured = pinned.measure(sum, counterEntries);
             if (!measured.isConsistent() && !withSkippedRows.contains(new ShardSubject(shard, subject))) {
-                Suspect suspect = new Suspect(shard, subject, measured);
-                if (registerLost) {
-                    suspect.registerLost();
-                }
-                suspect(suspect);
+                suspect(new Suspect(shard, subject, measured));
             }
         }
 
@@ -509,6 +522,13 @@ final class AuditRun {
                     shards.computeIfAbsent(shard, first -> new ArrayList<>()).add(post);
                 }
             });
+            return new Scope(shards, false);
+        }
+
+        static Scope subjects(Collection<ShardSubject> subjects) {
+            NavigableMap<Integer, List<Subject>> shards = new TreeMap<>();
+            subjects.forEach(key -> shards.computeIfAbsent(key.shard(), first -> new ArrayList<>())
+                    .add(key.subject()));
             return new Scope(shards, false);
         }
 

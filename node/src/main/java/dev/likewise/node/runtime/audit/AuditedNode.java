@@ -28,6 +28,11 @@ public record AuditedNode(
         IntFunction<Map<ReplicaId, PeerProgress>> peers,
         Repairs repairs) {
 
+    /** Whether another active member has a copy of the registers, even if it is unreachable now. */
+    boolean hasPeers() {
+        return !members.get().active().stream().allMatch(self::equals);
+    }
+
     /** Delivers repairs to a shard. */
     public interface Repairs {
         void deliver(int shard, Input repair);

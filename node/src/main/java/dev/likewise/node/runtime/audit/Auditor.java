@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.audit;
 
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.AuditReport.AuditFinding;
 import dev.likewise.node.api.AuditReport.AuditState;
@@ -7,12 +8,14 @@ import dev.likewise.node.api.AuditReport.Totals;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.config.Settings.AuditSettings;
 import dev.likewise.node.runtime.audit.AuditRun.Scope;
+import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
 import dev.likewise.node.runtime.audit.Pacer.Cancellation;
 import dev.likewise.node.runtime.audit.Pacer.CancelledException;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
 import java.time.Clock;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,13 +31,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs this node's audits on its own thread, one at a time. A requested audit cancels the background audit, which
- * otherwise checks the store slot by slot. Thread-safe.
+ * otherwise checks the store slot by slot. It also checks a counter as soon as a read finds it undecodable, and follows
+ * up on the drift that it has left to anti-entropy. Thread-safe.
  */
 public final class Auditor implements Audits, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
 
     /** The number of reports kept; the oldest is evicted first. */
     private static final int REPORTS_MAX = 64;
+
+    private static final long FOLLOW_UP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final int RADIX = 36;
 
@@ -49,6 +55,8 @@ public final class Auditor implements Audits, AutoCloseable {
 
     // Guarded by this.
     private final Map<String, Job> jobs = new LinkedHashMap<>();
+    private final Set<ShardSubject> suspected = new HashSet<>();
+    private long followUpAt;
     private Job waiting;
     private Job running;
     private long begun;
@@ -83,6 +91,13 @@ public final class Auditor implements Audits, AutoCloseable {
                 settings.intervalMillis(), node.placement().shards() + 1, random, nanos.getAsLong());
         this.idPrefix = Long.toString(clock.millis(), RADIX) + "-";
         this.worker = supervisor.worker("audit");
+        this.followUpAt = nanos.getAsLong();
+        supervisor.unreadableRows().onUnreadableCounter(this::suspect);
+    }
+
+    private synchronized void suspect(Subject subject, int shard) {
+        suspected.add(new ShardSubject(shard, subject));
+        notifyAll();
     }
 
     /** Starts the thread that runs requested and background audits. */
@@ -148,10 +163,14 @@ public final class Auditor implements Audits, AutoCloseable {
 
     /** The next audit, waiting until it is due; {@code null} when the node stops. */
     private synchronized Job next() {
-        while (!stopping && waiting == null && !round.isDue(nanos.getAsLong())) {
+        while (!stopping && waiting == null && !hasSuspects() && !round.isDue(nanos.getAsLong())) {
             try {
                 // At least one millisecond, because 0 would wait forever.
-                wait(Math.max(1, round.millisUntilDue(nanos.getAsLong())));
+                wait(Math.max(
+                        1,
+                        Math.min(
+                                round.millisUntilDue(nanos.getAsLong()),
+                                TimeUnit.NANOSECONDS.toMillis(followUpAt - nanos.getAsLong()))));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 stopping = true;
@@ -160,11 +179,22 @@ public final class Auditor implements Audits, AutoCloseable {
         if (stopping) {
             return null;
         }
-        running = waiting != null
-                ? waiting
-                : job(new AuditRequest(List.of(), false), true, Scope.slot(round.slot(), node.placement()));
+        running = waiting;
         waiting = null;
+        if (running == null) {
+            Scope scope = suspected.isEmpty() ? Scope.slot(round.slot(), node.placement()) : Scope.subjects(suspected);
+            suspected.clear();
+            running = job(new AuditRequest(List.of(), false), true, scope);
+        }
         return running;
+    }
+
+    private synchronized boolean hasSuspects() {
+        if (nanos.getAsLong() - followUpAt >= 0) {
+            followUpAt = nanos.getAsLong() + FOLLOW_UP_NANOS;
+            suspected.addAll(node.hasPeers() ? drift.subjects() : List.of());
+        }
+        return !suspected.isEmpty();
     }
 
     private void audit(Job job) {
@@ -187,24 +217,14 @@ public final class Auditor implements Audits, AutoCloseable {
     }
 
     private void updateDrift(Job job) {
-        job.scope.shards().forEach((shard, subjects) -> {
-            if (!subjects.isEmpty()) {
-                drift.checkedPosts(shard, subjects, job.findings.unrepaired(shard));
-            } else if (job.findings.isRead(shard)) {
-                drift.checked(shard, job.findings.unrepaired(shard), job.findings.startedAt());
+        job.findings.updateKnownDrift();
+        for (int slot = 0; slot <= drift.rowsSlot() && !job.scope.isPosts(); slot++) {
+            boolean covered = slot == drift.rowsSlot()
+                    ? job.scope.elementRows()
+                    : job.scope.shards().containsKey(slot);
+            if (covered && job.findings.isRead(slot)) {
+                drift.checked(slot, job.findings.startedAt());
             }
-        });
-        int rows = drift.rowsSlot();
-        if (job.scope.isPosts()) {
-            // The replies and likes of a post's comments can be in any shard.
-            for (int shard = 0; shard < rows; shard++) {
-                drift.checkedPosts(shard, job.findings.previouslyDrifted(shard), job.findings.unrepaired(shard));
-            }
-        }
-        if (!job.scope.elementRows()) {
-            drift.checkedPosts(rows, List.of(), job.findings.unrepaired(rows));
-        } else if (job.findings.isRead(rows)) {
-            drift.checked(rows, job.findings.unrepaired(rows), job.findings.startedAt());
         }
     }
 
@@ -212,7 +232,9 @@ public final class Auditor implements Audits, AutoCloseable {
         job.findings.end(state, detail, clock.instant());
         // Under the same lock: a client that sees the end must be able to start the next audit.
         running = null;
-        if (job.findings.isBackground()) {
+        if (job.findings.isBackground() && job.scope.isPosts()) {
+            followUpAt = nanos.getAsLong() + FOLLOW_UP_NANOS;
+        } else if (job.findings.isBackground()) {
             round.ended(state == AuditState.DONE, nanos.getAsLong());
         }
         AuditReport report = job.findings.report();
@@ -236,7 +258,11 @@ public final class Auditor implements Audits, AutoCloseable {
         } else if (report.state() == AuditState.FAILED) {
             LOG.warn("Audit {} failed: {}", report.id(), report.detail());
         } else if (totals.drift() > 0) {
-            LOG.info("Audit {}: {} findings, all repaired", report.id(), totals.drift());
+            LOG.warn(
+                    "Audit {}: {} findings, all repaired; see /v1/admin/audits/{}",
+                    report.id(),
+                    totals.drift(),
+                    report.id());
         } else if (!report.background()) {
             LOG.info("Audit {}: {}", report.id(), report.state() == AuditState.DONE ? "clean" : report.detail());
         }

@@ -109,10 +109,6 @@ final class CreditSum {
             return kind == FindingKind.FOREIGN_ENTRY || kind == FindingKind.COUNT;
         }
 
-        boolean isOwn() {
-            return kind == FindingKind.OWN_ENTRY;
-        }
-
         /** Returns whether both differences concern the same counter entry, or the same count. */
         boolean isSameInvariantAs(Difference other) {
             return kind == other.kind && replica.equals(other.replica) && counted == other.counted;

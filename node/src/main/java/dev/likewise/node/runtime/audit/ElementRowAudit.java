@@ -4,6 +4,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.api.AuditReport.AuditFinding;
 import dev.likewise.node.api.AuditReport.AuditFinding.FindingKind;
+import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.NodeStore;
@@ -12,6 +13,7 @@ import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,10 +21,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 
-/** Finds, reports and repairs rows of the element index that contradict their registers. Not thread-safe. */
+/**
+ * Finds, reports and repairs rows of the element index that contradict their registers. If the counter entries
+ * contradict the registers too, the subject is <em>disputed</em>: the registers are what is damaged, and the rows stay
+ * as evidence. Not thread-safe.
+ */
 final class ElementRowAudit {
     private static final int PAGE_ROWS = 1_000;
 
@@ -35,13 +40,12 @@ final class ElementRowAudit {
     private final AuditedNode node;
     private final Findings findings;
     private final Pacer pacer;
-    private final boolean repair;
+    private final Map<ShardSubject, Boolean> disputed = new HashMap<>();
 
     ElementRowAudit(AuditedNode node, Findings findings, Pacer pacer) {
         this.node = node;
         this.findings = findings;
         this.pacer = pacer;
-        this.repair = findings.request().repair();
     }
 
     /**
@@ -49,9 +53,8 @@ final class ElementRowAudit {
      * a suspect row is rechecked in a read snapshot.
      *
      * @param wanted the subjects to check; rows of other subjects are skipped
-     * @param lost receives the subject and shard of each lost or altered register
      */
-    void scan(Predicate<Subject> wanted, ObjIntConsumer<Subject> lost) {
+    void scan(Predicate<Subject> wanted) {
         NodeStore store = node.store().get();
         Optional<ElementRow> after = Optional.empty();
         List<ElementRow> page = store.elementRows(after, PAGE_ROWS);
@@ -62,21 +65,20 @@ final class ElementRowAudit {
                     store,
                     page.stream()
                             .filter(row -> wanted.test(row.key().subject()))
-                            .toList(),
-                    lost);
+                            .toList());
             after = Optional.of(page.get(page.size() - 1));
             page = store.elementRows(after, PAGE_ROWS);
         }
     }
 
-    private void check(NodeStore store, List<ElementRow> page, ObjIntConsumer<Subject> lost) {
+    private void check(NodeStore store, List<ElementRow> page) {
         Map<Integer, List<ElementRow>> byShard = new TreeMap<>();
         page.forEach(row -> byShard.computeIfAbsent(node.placement().shardOf(row.key()), shard -> new ArrayList<>())
                 .add(row));
         byShard.forEach((shard, some) -> {
             Set<ElementRow> mismatched = mismatched(store.shard(shard), some);
             if (!mismatched.isEmpty()) {
-                recheck(store, shard, mismatched, lost);
+                recheck(store, shard, mismatched);
             }
         });
     }
@@ -95,69 +97,76 @@ final class ElementRowAudit {
         return mismatched;
     }
 
-    private void recheck(NodeStore store, int shard, Set<ElementRow> mismatched, ObjIntConsumer<Subject> lost) {
+    private void recheck(NodeStore store, int shard, Set<ElementRow> mismatched) {
         try (ShardReadSnapshot readSnapshot = store.shard(shard).readSnapshot()) {
             List<ElementRow> stray = wrong(readSnapshot, readSnapshot.elementRows(mismatched)).stream()
                     .sorted()
                     .toList();
-            reportLostRegisters(readSnapshot, shard, stray, lost);
-            found(FindingKind.ELEMENT_ROW_STRAY, shard, readSnapshot.state().applied(), stray);
+            found(FindingKind.ELEMENT_ROW_STRAY, shard, readSnapshot, stray);
         }
     }
 
-    /**
-     * A stray row proves that a register was lost or altered if there is no register, or an absent one with the row's
-     * timestamp. A row with a later register is merely stale.
-     */
-    private static void reportLostRegisters(
-            ShardReadSnapshot readSnapshot, int shard, List<ElementRow> stray, ObjIntConsumer<Subject> lost) {
-        List<StoredRegister> registers =
-                readSnapshot.registers(stray.stream().map(ElementRow::key).toList());
-        for (int i = 0; i < stray.size(); i++) {
-            ElementRow row = stray.get(i);
-            StoredRegister stored = registers.get(i);
-            if (stored.isNone()
-                    || (!row.isDerived() && stored.register().since().equals(row.time()))) {
-                lost.accept(row.key().subject(), shard);
-            }
-        }
-    }
-
-    /**
-     * Reports wrong rows of one shard, and repairs them if asked to.
-     *
-     * @param applied the shard's applied vector when the rows were read
-     */
-    void found(FindingKind kind, int shard, VersionVector applied, List<ElementRow> rows) {
+    /** Reports wrong rows of one shard, and repairs those that are not evidence in a dispute. */
+    void found(FindingKind kind, int shard, ShardReadSnapshot readSnapshot, List<ElementRow> rows) {
         for (int from = 0; from < rows.size(); from += REPAIR_ROWS) {
-            List<ElementRow> some = rows.subList(from, Math.min(rows.size(), from + REPAIR_ROWS));
-            Set<ElementRow> left = repair ? repair(shard, some) : new HashSet<>(some);
-            some.forEach(row -> report(kind, shard, applied, row, !left.contains(row)));
+            VersionVector applied = readSnapshot.state().applied();
+            List<ElementRow> repairable = new ArrayList<>();
+            for (ElementRow row : rows.subList(from, Math.min(rows.size(), from + REPAIR_ROWS))) {
+                boolean stale = kind == FindingKind.ELEMENT_ROW_STRAY && isSuperseded(readSnapshot, row);
+                if (!stale && dispute(new ShardSubject(shard, row.key().subject()))) {
+                    report(kind, shard, applied, row, node.hasPeers() ? Suspect.LEFT_TO_PEERS : Suspect.REGISTER_LOST);
+                } else {
+                    repairable.add(row);
+                }
+            }
+            Set<ElementRow> left = repair(shard, repairable);
+            repairable.forEach(
+                    row -> report(kind, shard, applied, row, left.contains(row) ? Suspect.REPAIR_TIMED_OUT : ""));
         }
     }
 
-    private void report(FindingKind kind, int shard, VersionVector applied, ElementRow row, boolean repaired) {
+    /** Whether a stray row has a later register, which would have replaced a lost one anyway. */
+    private static boolean isSuperseded(ShardReadSnapshot readSnapshot, ElementRow row) {
+        StoredRegister stored = readSnapshot.registers(List.of(row.key())).get(0);
+        return !stored.isNone()
+                && (row.isDerived() || stored.register().stamp().time().compareTo(row.time()) > 0);
+    }
+
+    /** Decides whether a subject whose index contradicts its registers is disputed. */
+    private boolean dispute(ShardSubject key) {
+        if (disputed.size() >= KnownDrift.SUBJECTS_MAX) {
+            disputed.values().removeIf(Boolean.FALSE::equals);
+        }
+        return !findings.request().acceptLoss()
+                && disputed.computeIfAbsent(
+                        key,
+                        first -> !PinnedShard.measureNow(node, key.shard(), key.subject(), pacer)
+                                .own()
+                                .isEmpty());
+    }
+
+    boolean isDisputed(Suspect suspect) {
+        return disputed.getOrDefault(new ShardSubject(suspect.shard, suspect.subject), false);
+    }
+
+    /** @param detail why the row was not repaired; empty if it was */
+    private void report(FindingKind kind, int shard, VersionVector applied, ElementRow row, String detail) {
         Subject subject = row.key().subject();
         boolean missing = kind == FindingKind.ELEMENT_ROW_MISSING;
-        findings.drift(new AuditFinding(
-                kind,
-                shard,
-                Optional.of(Labels.subject(subject)),
-                Labels.counted(subject, 0),
-                Labels.element(row.key()),
-                Optional.empty(),
-                missing ? 1 : 0,
-                missing ? 0 : 1,
-                repaired,
-                detail(repaired),
-                applied));
-    }
-
-    private String detail(boolean repaired) {
-        if (repaired) {
-            return "";
-        }
-        return repair ? Suspect.REPAIR_TIMED_OUT : "run an audit with repair to rebuild the row from its register";
+        findings.drift(
+                subject,
+                new AuditFinding(
+                        kind,
+                        shard,
+                        Optional.of(Labels.subject(subject)),
+                        Labels.counted(subject, 0),
+                        Labels.element(row.key()),
+                        Optional.empty(),
+                        missing ? 1 : 0,
+                        missing ? 0 : 1,
+                        detail.isEmpty(),
+                        detail,
+                        applied));
     }
 
     /** Has the replica rederive the rows and waits for the result. Returns the rows that are still wrong. */

@@ -9,16 +9,17 @@ import dev.likewise.node.api.AuditReport.AuditState;
 import dev.likewise.node.api.AuditReport.AuditedShard;
 import dev.likewise.node.api.AuditReport.Totals;
 import dev.likewise.node.api.Audits;
+import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The findings and the progress of one audit. Bounded. One thread writes; any thread may read. */
 final class Findings {
@@ -36,10 +37,10 @@ final class Findings {
     private final List<AuditFinding> inFlight = new ArrayList<>();
     private final Map<FindingKind, Long> byKind = new EnumMap<>(FindingKind.class);
     private final Set<Subject> posts = new HashSet<>();
-    private final Map<Integer, Set<Subject>> unrepairedBySlot = new HashMap<>();
-    private final Map<Integer, Set<Subject>> previouslyDrifted = new HashMap<>();
+    private final Set<ShardSubject> unrepaired = new HashSet<>();
+    private final Set<ShardSubject> revisited = new HashSet<>();
     private final Set<Integer> unreadSlots = new HashSet<>();
-    private int unrepairedPosts;
+
     private long postsBeyond;
     private long repaired;
     private long inFlightAll;
@@ -111,49 +112,38 @@ final class Findings {
                         first.baseLikes() + more.baseLikes()));
     }
 
-    /** Records that the audit visited a subject under a post. */
-    synchronized void visited(int shard, Subject subject) {
-        if (known.hasDrift(shard, subject)) {
-            previouslyDrifted.computeIfAbsent(shard, first -> new HashSet<>()).add(subject);
-        }
+    /** Records that these subjects were checked, which supersedes the findings of earlier audits. */
+    synchronized void visited(int shard, Predicate<Subject> subjects) {
+        known.subjects().stream()
+                .filter(drifted -> drifted.shard() == shard && subjects.test(drifted.subject()))
+                .forEach(revisited::add);
     }
 
-    /** Returns the subjects passed to {@link #visited} in which an earlier audit found drift. */
-    synchronized Set<Subject> previouslyDrifted(int shard) {
-        return Set.copyOf(previouslyDrifted.getOrDefault(shard, Set.of()));
-    }
-
-    /** Adds a confirmed finding, repaired or not. */
-    synchronized void drift(AuditFinding finding) {
-        byKind.merge(finding.kind(), 1L, Long::sum);
-        finding.post().ifPresent(this::countPost);
+    /** Adds a confirmed finding, repaired or not. It names the subject only by its label. */
+    synchronized void drift(Subject subject, AuditFinding finding) {
         if (finding.repaired()) {
             repaired++;
-        } else {
-            recordUnrepaired(finding);
+        } else if (unrepaired.size() < KnownDrift.SUBJECTS_MAX) {
+            unrepaired.add(new ShardSubject(finding.shard(), subject));
         }
+        list(finding);
+    }
+
+    synchronized void unreadable(AuditFinding finding) {
+        unreadSlots.add(finding.shard() == AuditFinding.NO_SHARD ? known.rowsSlot() : finding.shard());
+        list(finding);
+    }
+
+    private void list(AuditFinding finding) {
+        byKind.merge(finding.kind(), 1L, Long::sum);
+        finding.post().ifPresent(this::countPost);
         if (drift.size() < AuditReport.LISTED_MAX) {
             drift.add(finding);
         }
     }
 
-    private void recordUnrepaired(AuditFinding finding) {
-        // The scan of the element index finds stray rows, whereas the scan of a shard finds missing ones.
-        boolean inRows = finding.kind() == FindingKind.ELEMENT_ROW_STRAY || finding.shard() == AuditFinding.NO_SHARD;
-        int slot = inRows ? known.rowsSlot() : finding.shard();
-        if (finding.kind() == FindingKind.UNREADABLE) {
-            unreadSlots.add(slot);
-        } else if (unrepairedPosts < POSTS_MAX) {
-            Set<Subject> unrepaired = unrepairedBySlot.computeIfAbsent(slot, first -> new HashSet<>());
-            if (unrepaired.add(finding.post().orElseThrow())) {
-                unrepairedPosts++;
-            }
-        }
-    }
-
-    /** Returns the posts with unrepaired drift in a slot of {@link KnownDrift}. */
-    synchronized Set<Subject> unrepaired(int slot) {
-        return Set.copyOf(unrepairedBySlot.getOrDefault(slot, Set.of()));
+    synchronized void updateKnownDrift() {
+        known.update(revisited, unrepaired);
     }
 
     /** Whether a slot was readable to its end. */
@@ -196,7 +186,7 @@ final class Findings {
                 state,
                 detail,
                 background,
-                request.repair(),
+                request.acceptLoss(),
                 request.posts(),
                 startedAt,
                 finishedAt,

@@ -2,7 +2,6 @@ package dev.likewise.node.runtime.audit;
 
 import dev.likewise.crdt.Subject;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -13,21 +12,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The cumulative result of all audits: for each slot, the posts with drift and the time of the last check. Each shard
- * is a slot, and the element index, which is not sharded, is one more. Thread-safe.
+ * The cumulative result of all audits: the subjects with drift, and the time of each slot's last check. Each shard is a
+ * slot, and the element index, which is not sharded, is one more. Thread-safe.
  */
 final class KnownDrift {
-    /** The maximum number of drifted posts tracked per slot. */
-    private static final int POSTS_MAX = 100_000;
+    /** The maximum number of drifted subjects tracked. */
+    static final int SUBJECTS_MAX = 100_000;
 
-    private final List<Set<Subject>> drifted = new ArrayList<>();
+    /** The part of a subject that is in one shard. */
+    record ShardSubject(int shard, Subject subject) {}
+
+    private final Set<ShardSubject> drifted = new HashSet<>();
     private final Instant[] checkedAt;
 
     KnownDrift(int shards) {
         checkedAt = new Instant[shards + 1];
-        for (int slot = 0; slot <= shards; slot++) {
-            drifted.add(new HashSet<>());
-        }
     }
 
     /** Returns the slot of the element index. */
@@ -35,33 +34,24 @@ final class KnownDrift {
         return checkedAt.length - 1;
     }
 
-    /** Records a check of a whole slot that began at {@code at}. */
-    synchronized void checked(int slot, Collection<Subject> wrong, Instant at) {
-        drifted.get(slot).clear();
-        add(slot, wrong);
+    /** Records a check of a whole slot. */
+    synchronized void checked(int slot, Instant at) {
         checkedAt[slot] = at;
     }
 
-    /** Records a check of some posts of a slot. */
-    synchronized void checkedPosts(int slot, Collection<Subject> visited, Collection<Subject> wrong) {
-        drifted.get(slot).removeAll(visited);
-        add(slot, wrong);
+    /** Replaces what is known about the subjects that an audit has visited. */
+    synchronized void update(Set<ShardSubject> visited, Collection<ShardSubject> wrong) {
+        drifted.removeAll(visited);
+        wrong.stream().limit(SUBJECTS_MAX - drifted.size()).forEach(drifted::add);
     }
 
-    private void add(int slot, Collection<Subject> wrong) {
-        Set<Subject> known = drifted.get(slot);
-        wrong.stream().limit(Math.max(0, POSTS_MAX - known.size())).forEach(known::add);
-    }
-
-    synchronized boolean hasDrift(int slot, Subject subject) {
-        return drifted.get(slot).contains(subject);
+    synchronized List<ShardSubject> subjects() {
+        return List.copyOf(drifted);
     }
 
     /** Returns the number of posts with drift. */
     synchronized long posts() {
-        Set<Subject> all = new HashSet<>();
-        drifted.forEach(all::addAll);
-        return all.size();
+        return drifted.stream().map(ShardSubject::subject).distinct().count();
     }
 
     /** The time of the oldest check among the slots; empty if a slot was never checked. */

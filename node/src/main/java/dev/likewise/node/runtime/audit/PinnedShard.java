@@ -39,7 +39,7 @@ record PinnedShard(ReplicaId self, ShardReadSnapshot readSnapshot, ShardState st
 
     /** Measures one subject as it is now. */
     static Measurement measureNow(AuditedNode node, int shard, Subject subject, Pacer pacer) {
-        try (PinnedShard pinned = of(node, node.store().get().shard(shard))) {
+        try (PinnedShard pinned = of(node, node.store().get().shard(shard).skipping(row -> {}))) {
             Total total = new Total();
             new SubjectWalk(pinned.readSnapshot, pacer).one(subject, total);
             return pinned.measure(total.sum, total.counterEntries);
@@ -87,9 +87,11 @@ record PinnedShard(ReplicaId self, ShardReadSnapshot readSnapshot, ShardState st
             return differences.isEmpty();
         }
 
-        /** Returns the differences in this replica's own counter entries. */
+        /** Returns the differences in the entries that this replica maintains: its own and the derived ones. */
         List<Difference> own() {
-            return differences.stream().filter(Difference::isOwn).toList();
+            return differences.stream()
+                    .filter(difference -> !difference.requiresConvergence())
+                    .toList();
         }
 
         boolean hasUndecided() {

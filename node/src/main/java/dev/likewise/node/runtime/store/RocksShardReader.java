@@ -160,9 +160,14 @@ final class RocksShardReader implements ShardReader {
 
     /** An invalid id could be neither the cursor of the next page nor sent to a peer or a consumer. */
     private static RegisterKey checked(RegisterKey key) {
-        Ids.check("subject", key.subject().id());
+        checked(key.subject());
         Ids.check("element", key.element());
         return key;
+    }
+
+    private static Subject checked(Subject subject) {
+        Ids.check("subject", subject.id());
+        return subject;
     }
 
     @Override
@@ -199,7 +204,7 @@ final class RocksShardReader implements ShardReader {
     private Optional<SubjectCounter> scannedCounter(byte[] row, byte[] value) {
         Subject subject;
         try {
-            subject = Family.COUNTERS.decode(row, () -> Keys.counterSubject(row));
+            subject = Family.COUNTERS.decode(row, () -> checked(Keys.counterSubject(row)));
         } catch (UnreadableRowException e) {
             skipCounter(Optional.empty(), row, e);
             return Optional.empty();
@@ -211,6 +216,7 @@ final class RocksShardReader implements ShardReader {
     /** Reports an undecodable counter, and rethrows the error unless this view skips such rows. */
     private void skipCounter(Optional<Subject> subject, byte[] row, UnreadableRowException error) {
         damage.record(Family.COUNTERS, row, error);
+        subject.ifPresent(known -> damage.announceCounter(known, shard));
         skipped.orElseThrow(() -> error)
                 .accept(new UnreadableRow(Arrays.hashCode(row), subject, Optional.empty(), error.getMessage()));
     }
@@ -394,8 +400,8 @@ final class RocksShardReader implements ShardReader {
         @Override
         public List<KeyedRegister> registers(Optional<RegisterKey> after, int limit) {
             byte[] prefix = Keys.shard(Keys.buffer(), shard).toBytes();
-            byte[] from = after.map(key -> Keys.next(Keys.register(Keys.buffer(), shard, key)))
-                    .orElse(prefix);
+            byte[] from =
+                    after.map(key -> firstKey(key.subject(), key.element())).orElse(prefix);
             return registers(from, Keys.after(prefix), limit);
         }
 

@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.store;
 
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.node.work.UnreadableRows;
 import dev.likewise.replication.store.StoreException;
@@ -28,6 +29,10 @@ final class RowDamage {
                             + " cannot be read: rebuild this node from a peer or a backup",
                     cause);
         }
+    }
+
+    void announceCounter(Subject subject, int shard) {
+        rows.announceCounter(subject, shard);
     }
 
     /** Decodes a row, or records it and returns empty. */

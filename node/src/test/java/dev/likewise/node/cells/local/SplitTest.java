@@ -374,7 +374,7 @@ class SplitTest {
     }
 
     @Test
-    void auditRepairsTheCountAfterTheOnlyCopyOfAMovedRegisterWasUnreadable() throws Exception {
+    void countIsRepairedAfterTheOnlyCopyOfAMovedRegisterWasUnreadable() throws Exception {
         begin("eu-a");
         like("eu-a", "p", 0, 50);
         liked.remove(garbleMovingLike("eu-a"));
@@ -383,12 +383,6 @@ class SplitTest {
         split("eu-a", "b");
         awaitSplitEnded();
 
-        // The first audit removes the stray index row, and the second one corrects the counter entry.
-        Audits audits = nodes.get("eu-a").audits();
-        for (int run = 0; run < 2; run++) {
-            String id = audits.start(new Audits.AuditRequest(List.of(), true)).id();
-            await().until(() -> audits.find(id).orElseThrow().state() != AuditReport.AuditState.RUNNING);
-        }
         awaitCounts("p");
     }
 

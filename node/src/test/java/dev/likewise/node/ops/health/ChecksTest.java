@@ -105,6 +105,7 @@ class ChecksTest {
             _disk_free_min_bytes 2048; _disk_free_bytes ? | 2048 | 1536 | the disk of us/us-1 has 1.5 KiB left
             _backup_age_seconds ? | 172800 | 260000 | the newest backup of us/us-1 is 3 days old
             _count_drift_posts ? | 0 | 2 | (posts: 2)
+            _count_repairs_total ? | 0 | 1 | has repaired counts
             _digest_mismatches_total ? | 0 | 1 | have different likes
             _audit_interval_seconds 100; _audit_age_seconds ? | 200 | 300 | not completed a full audit for 5 min
             _anti_entropy_interval_seconds 300; _anti_entropy_age_seconds ? | 900 | 960 | with a peer for 16 min

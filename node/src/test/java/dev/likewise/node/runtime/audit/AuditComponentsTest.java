@@ -14,6 +14,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.AuditReport.AuditFinding.FindingKind;
 import dev.likewise.node.runtime.audit.Auditor.BackgroundRound;
 import dev.likewise.node.runtime.audit.CreditSum.Difference;
+import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
 import dev.likewise.node.runtime.audit.Pacer.Cancellation;
 import dev.likewise.node.runtime.audit.Pacer.CancelledException;
 import java.time.Instant;
@@ -130,17 +131,21 @@ class AuditComponentsTest {
     @Test
     void knownDriftCountsEachPostOnceAndReportsTheOldestCheck() {
         KnownDrift drift = new KnownDrift(2);
-        drift.checked(0, List.of(POST, Subject.post("p2")), NOON);
-        drift.checked(1, List.of(POST), NOON.plusSeconds(1));
+        Set<ShardSubject> spread = Set.of(new ShardSubject(0, POST), new ShardSubject(1, POST));
+        Set<ShardSubject> other = Set.of(new ShardSubject(0, Subject.post("p2")));
+        drift.update(Set.of(), spread);
+        drift.update(Set.of(), other);
+        drift.checked(0, NOON);
+        drift.checked(1, NOON.plusSeconds(1));
         assertThat(drift.checkedAt()).isEmpty();
-        drift.checked(drift.rowsSlot(), List.of(), NOON.plusSeconds(2));
+        drift.checked(drift.rowsSlot(), NOON.plusSeconds(2));
         assertThat(drift.posts()).isEqualTo(2);
         assertThat(drift.checkedAt()).contains(NOON);
 
-        drift.checkedPosts(0, List.of(POST), List.of());
-        drift.checkedPosts(1, List.of(POST), List.of());
+        drift.update(spread, List.of());
         assertThat(drift.posts()).isEqualTo(1);
-        drift.checked(0, List.of(), NOON.plusSeconds(3));
+        drift.checked(0, NOON.plusSeconds(3));
+        drift.update(other, List.of());
         assertThat(drift.posts()).isZero();
         assertThat(drift.checkedAt()).contains(NOON.plusSeconds(1));
     }
@@ -148,11 +153,11 @@ class AuditComponentsTest {
     @Test
     void knownDriftIsBounded() {
         KnownDrift drift = new KnownDrift(1);
-        List<Subject> many = new ArrayList<>();
+        List<ShardSubject> many = new ArrayList<>();
         for (int i = 0; i < 100_001; i++) {
-            many.add(Subject.post("p" + i));
+            many.add(new ShardSubject(0, Subject.post("p" + i)));
         }
-        drift.checked(0, many, NOON);
+        drift.update(Set.of(), many);
         assertThat(drift.posts()).isEqualTo(100_000);
     }
 }

@@ -14,6 +14,7 @@ import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
@@ -30,20 +31,24 @@ import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.store.Commit.StageWrite;
 import dev.likewise.replication.store.CommitBuilder;
 import dev.likewise.replication.store.ElementRow;
+import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.testkit.Slow;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Background and requested audits, one at a time, on in-memory replicas. */
 @Slow
 class AuditorTest {
     private static final Audits.AuditRequest ALL = new Audits.AuditRequest(List.of(), false);
-    private static final Audits.AuditRequest REPAIR = new Audits.AuditRequest(List.of(), true);
+    private static final Audits.AuditRequest ACCEPT_LOSS = new Audits.AuditRequest(List.of(), true);
     private static final RegisterKey KEY = RegisterKey.like("p1", "u0");
 
     private final FakeAuditedNode node = new FakeAuditedNode();
@@ -93,7 +98,7 @@ class AuditorTest {
         auditor(1, 0);
         Audits.Started first = auditor.start(ALL);
         assertThat(first.fresh()).isTrue();
-        assertThat(auditor.start(REPAIR)).isEqualTo(new Audits.Started(false, first.id()));
+        assertThat(auditor.start(ALL)).isEqualTo(new Audits.Started(false, first.id()));
         assertThat(auditor.summary().running()).isTrue();
         assertThat(report(first).state()).isEqualTo(AuditState.RUNNING);
 
@@ -104,7 +109,7 @@ class AuditorTest {
     }
 
     @Test
-    void backgroundAuditCoversAllSlots() {
+    void backgroundAuditCoversAllSlotsAndRepairs() {
         likes(10);
         node.draft(KEY)
                 .counterEntry(KEY.subject(), SELF, new CounterEntry(12, 0))
@@ -112,11 +117,86 @@ class AuditorTest {
         auditor(1_000_000, 20);
         await().until(() -> auditor.summary().checkedAt().isPresent());
 
-        assertThat(auditor.summary().driftPosts()).isEqualTo(1);
-        assertThat(node.delivered).hasValue(0);
+        assertThat(auditor.summary().driftPosts()).isZero();
+        assertThat(count()).isEqualTo(10);
         AuditReport last = auditor.find(auditor.summary().last().orElseThrow()).orElseThrow();
         assertThat(last.background()).isTrue();
         assertThat(last.progress().shards()).isLessThanOrEqualTo(1);
+    }
+
+    private long count() {
+        return node.store
+                .shard(node.placement().shardOf(KEY))
+                .counterEntries(KEY.subject())
+                .count();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"accept, 4", "like again, 5"})
+    void lostRegisterOfALoneNodeIsReportedUntilTheAdviceIsFollowed(String remedy, long expected) {
+        likes(5);
+        LwwRegister like =
+                node.store.shard(node.placement().shardOf(KEY)).register(KEY).register();
+        node.draft(KEY)
+                .put(KEY, StoredRegister.NONE)
+                .memberRow(ElementRow.of(KEY, like.since()), true)
+                .commit();
+        auditor(1_000_000, 20);
+        await().until(() -> auditor.summary().checkedAt().isPresent());
+
+        assertThat(done(ALL).drift())
+                .hasSize(3)
+                .allMatch(finding -> finding.detail().contains("--accept-loss"))
+                .anyMatch(finding -> finding.user().equals("u0"));
+        assertThat(auditor.summary().driftPosts()).isOne();
+        assertThat(count()).isEqualTo(5);
+
+        if (remedy.equals("accept")) {
+            done(ACCEPT_LOSS);
+        } else {
+            node.like("p1", "u0");
+        }
+
+        await().until(() -> auditor.summary().driftPosts() == 0);
+        assertThat(count()).isEqualTo(expected);
+        assertThat(done(ALL).drift()).isEmpty();
+    }
+
+    @Test
+    void loneNodeRepairsTheEntryOfARetiredReplica() {
+        node.members = node.members.with(OTHER, ClusterMember.UNKNOWN.asRetired());
+        node.draft(KEY)
+                .put(KEY, CommitBuilder.liked(OTHER, 5))
+                .delta(OTHER, 20)
+                .state(state -> state.withDerived(Set.of(OTHER)))
+                .commit();
+        node.restart();
+        auditor(1_000_000, 0);
+
+        assertThat(done(ALL).drift())
+                .allMatch(AuditFinding::repaired)
+                .extracting(AuditFinding::kind)
+                .contains(FindingKind.DERIVED_ENTRY);
+        assertThat(count()).isOne();
+    }
+
+    @Test
+    void driftThatAntiEntropyHasRepairedClearsWithoutAnotherAudit() {
+        node.members = node.members.with(OTHER, ClusterMember.UNKNOWN);
+        likes(1);
+        node.draft(KEY)
+                .counterEntry(KEY.subject(), SELF, new CounterEntry(2, 0))
+                .commit();
+        auditor(1_000_000, 0);
+        done(ALL);
+        assertThat(auditor.summary().driftPosts()).isOne();
+        assertThat(count()).as("no peer has confirmed the registers").isEqualTo(2);
+
+        node.draft(KEY)
+                .counterEntry(KEY.subject(), SELF, new CounterEntry(2, 1))
+                .commit();
+
+        await().until(() -> auditor.summary().driftPosts() == 0);
     }
 
     @Test
@@ -163,7 +243,7 @@ class AuditorTest {
         node.restart();
         auditor(1_000_000, 0);
 
-        assertThat(done(REPAIR).drift())
+        assertThat(done(ALL).drift())
                 .allMatch(AuditFinding::repaired)
                 .extracting(AuditFinding::kind, AuditFinding::of, AuditFinding::expected, AuditFinding::found)
                 .containsExactly(
@@ -191,11 +271,13 @@ class AuditorTest {
                 .counterEntry(like.subject(), SELF, new CounterEntry(1, 0))
                 .commit();
         node.restart();
-        auditor(1_000_000, 0);
+        auditor(1_000_000, 0, () -> 100 * System.nanoTime());
+        node.deaf = true;
         done(ALL);
+        node.deaf = false;
         assertThat(auditor.summary().driftPosts()).isEqualTo(4);
 
-        assertThat(done(new Audits.AuditRequest(List.of("p1"), true)).drift())
+        assertThat(done(new Audits.AuditRequest(List.of("p1"), false)).drift())
                 .allMatch(AuditFinding::repaired)
                 .filteredOn(finding -> finding.kind() == FindingKind.OWN_ENTRY)
                 .extracting(finding -> finding.post().orElseThrow().id() + " " + finding.of())
@@ -238,7 +320,7 @@ class AuditorTest {
                 .commit();
         auditor(1_000_000, 0);
 
-        AuditReport report = done(new Audits.AuditRequest(List.of(), true));
+        AuditReport report = done(ALL);
 
         assertThat(report.drift())
                 .extracting(AuditFinding::kind, AuditFinding::repaired)
@@ -257,7 +339,7 @@ class AuditorTest {
                     .commit();
         }
         auditor(1_000_000, 0);
-        AuditReport report = done(REPAIR);
+        AuditReport report = done(ALL);
         assertThat(report.drift()).hasSize(AuditReport.LISTED_MAX).allMatch(AuditFinding::repaired);
         assertThat(report.totals().drift()).isEqualTo(1_200);
         assertThat(report.totals().repaired()).isEqualTo(1_200);
@@ -274,7 +356,7 @@ class AuditorTest {
         node.deaf = true;
         // The clock runs a hundred times faster than real time, so that timeouts expire sooner.
         auditor(1_000_000, 0, () -> 100 * System.nanoTime());
-        AuditReport report = done(REPAIR);
+        AuditReport report = done(ALL);
         assertThat(report.drift()).singleElement().satisfies(finding -> {
             assertThat(finding.repaired()).isFalse();
             assertThat(finding.detail()).contains("audit again");

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Real replicas on an in-memory store. Every delivered input is processed immediately. */
 final class FakeAuditedNode {
@@ -30,7 +29,7 @@ final class FakeAuditedNode {
     private static final long START_MICROS = 1_700_000_000_000_000L;
 
     final MemoryNodeStore store = MemoryNodeStore.create(4);
-    final AtomicInteger delivered = new AtomicInteger();
+
     private final List<Replica> replicas = new ArrayList<>();
     volatile boolean deaf;
     volatile MemberTable members = MemberTable.EMPTY.with(SELF, ClusterMember.UNKNOWN);
@@ -83,7 +82,7 @@ final class FakeAuditedNode {
     }
 
     private void deliver(int shard, Input repair) {
-        delivered.incrementAndGet();
+
         if (!deaf) {
             step(shard, repair);
         }

@@ -3364,8 +3364,8 @@ paths:
       summary: Start an audit
       description: |
         Checks the store against the counting invariants and has what it finds repaired. An
-        audit needs no other node and delays no write: it reads a snapshot of each shard, at up to
-        `audit-rows-per-second`. The audit of a post covers its comments, reactions and relations. Only one audit
+        audit needs no other node and delays no write: it reads a snapshot of each shard, using at most
+        a quarter of a core. The audit of a post covers its comments, reactions and relations. Only one audit
         runs at a time, and starting one stops the background audit.
 
         Some differences count as drift only after convergence, when every active member has reported applying the same
@@ -6596,7 +6596,7 @@ components:
           description: Posts in which the last check found an error that was not repaired.
           type: integer
         checked_at:
-          description: Everything was checked up to this time; null if a part was not checked since the node started.
+          description: Everything was checked up to this time; null if a part has never been checked.
           type: [string, "null"]
           format: date-time
         running:

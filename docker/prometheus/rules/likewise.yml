@@ -272,16 +272,16 @@ groups:
           description: "A node with a full disk rejects writes but keeps all its data. Free some space or enlarge the disk. Do not touch the files in db."
           runbook_url: docs/how-to/operate/runbooks/disks.md#likewisedisknearfull
       - alert: LikewiseAuditOverdue
-        expr: likewise_audit_age_seconds > 2 * likewise_audit_interval_seconds and likewise_audit_interval_seconds > 0
+        expr: likewise_audit_age_seconds > 2 * (likewise_audit_interval_seconds + likewise_audit_pass_seconds) and likewise_audit_interval_seconds > 0
         for: 10m
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has not completed a full audit for {{ $value | humanizeDuration }}"
-          description: "No damage is known, but damage would go unnoticed. Start an audit. If audits take too long, raise audit-rows-per-second."
+          description: "No damage is known, but damage would go unnoticed. Start an audit. If the disk is too slow for the schedule, raise audit-interval."
           runbook_url: docs/how-to/operate/runbooks/integrity.md#likewiseauditoverdue
       - alert: LikewiseAntiEntropyOverdue
-        expr: likewise_anti_entropy_age_seconds > 3 * likewise_anti_entropy_interval_seconds and likewise_anti_entropy_age_seconds > 600
+        expr: likewise_anti_entropy_age_seconds > 3 * (likewise_anti_entropy_interval_seconds + likewise_anti_entropy_pass_seconds) and likewise_anti_entropy_age_seconds > 600
         for: 10m
         labels:
           severity: warning

@@ -61,13 +61,23 @@ tests:
               runbook_url: docs/how-to/operate/runbooks/integrity.md#likewisecountrepaired
       - eval_time: 25m
         alertname: LikewiseCountRepaired
-  - name: an audit that is overdue by a whole interval fires, but a disabled one does not
+  - name: an audit that is overdue by a whole interval fires, but not a disabled one or that of a large store
     interval: 1m
     input_series:
       - series: 'likewise_audit_age_seconds{instance="us-1"}'
         values: '7000+60x30'
       - series: 'likewise_audit_interval_seconds{instance="us-1"}'
-        values: '3600x30'
+        values: '3000x30'
+      - series: 'likewise_audit_pass_seconds{instance="us-1"}'
+        values: '600x30'
+      - series: 'likewise_audit_age_seconds{instance="large-1"}'
+        values: '7000+60x30'
+      - series: 'likewise_audit_interval_seconds{instance="large-1"}'
+        values: '3000x30'
+      - series: 'likewise_audit_pass_seconds{instance="large-1"}'
+        values: '86400x30'
+      - series: 'likewise_audit_pass_seconds{instance="eu-1"}'
+        values: '0x30'
       - series: 'likewise_audit_age_seconds{instance="eu-1"}'
         values: '9000+60x30'
       - series: 'likewise_audit_interval_seconds{instance="eu-1"}'
@@ -83,15 +93,25 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 has not completed a full audit for 2h 16m 40s'
-              description: "No damage is known, but damage would go unnoticed. Start an audit. If audits take too long, raise audit-rows-per-second."
+              description: "No damage is known, but damage would go unnoticed. Start an audit. If the disk is too slow for the schedule, raise audit-interval."
               runbook_url: docs/how-to/operate/runbooks/integrity.md#likewiseauditoverdue
-  - name: anti-entropy is overdue after three intervals, but not because it takes longer than a short interval
+  - name: anti-entropy is overdue after three intervals, but not because the interval is short or the store is large
     interval: 1m
     input_series:
       - series: 'likewise_anti_entropy_age_seconds{instance="us-1"}'
         values: '10600+60x30'
       - series: 'likewise_anti_entropy_interval_seconds{instance="us-1"}'
-        values: '3600x30'
+        values: '3000x30'
+      - series: 'likewise_anti_entropy_pass_seconds{instance="us-1"}'
+        values: '600x30'
+      - series: 'likewise_anti_entropy_age_seconds{instance="large-1"}'
+        values: '10600+60x30'
+      - series: 'likewise_anti_entropy_interval_seconds{instance="large-1"}'
+        values: '3000x30'
+      - series: 'likewise_anti_entropy_pass_seconds{instance="large-1"}'
+        values: '86400x30'
+      - series: 'likewise_anti_entropy_pass_seconds{instance="eu-1"}'
+        values: '0x30'
       - series: 'likewise_anti_entropy_age_seconds{instance="eu-1"}'
         values: '90x30'
       - series: 'likewise_anti_entropy_interval_seconds{instance="eu-1"}'

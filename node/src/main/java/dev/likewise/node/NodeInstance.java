@@ -239,6 +239,7 @@ final class NodeInstance implements AutoCloseable {
                         engine::members,
                         shard -> engine.views().get(shard).peers(),
                         engine::deliver),
+                home.files(),
                 Clock.systemUTC(),
                 System::nanoTime,
                 new SplittableRandom(),

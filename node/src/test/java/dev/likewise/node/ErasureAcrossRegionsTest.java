@@ -95,6 +95,7 @@ class ErasureAcrossRegionsTest {
     private Node bootstrap(String region) {
         Node node = cluster.start(cluster.config(region)
                 .with("bootstrap", "true")
+                .with("anti-entropy-interval", "1s")
                 .with("purge-interval", "100ms")
                 .with("trim-interval", "100ms"));
         nodes.add(node);

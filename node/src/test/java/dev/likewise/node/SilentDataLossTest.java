@@ -103,8 +103,8 @@ class SilentDataLossTest {
             Node again = start(cluster, cluster.config("us"));
 
             await().until(() -> isLiked(again, own) && isLiked(again, others));
-            // Either node may detect the mismatch first.
-            assertThat(mismatches(again) + mismatches(eu)).isPositive();
+            // Either node may report the mismatch first, which it does at the end of the session.
+            await().until(() -> mismatches(again) + mismatches(eu) > 0);
             assertThat(count(again, "p1")).isEqualTo(USERS);
             await().until(() -> count(again, "p1") == USERS && count(eu, "p1") == USERS);
             cluster.awaitConverged();

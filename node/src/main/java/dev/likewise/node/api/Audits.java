@@ -45,8 +45,7 @@ public interface Audits {
      * The combined result of all audits.
      *
      * @param driftPosts the number of posts with an unrepaired error
-     * @param checkedAt everything was audited at or after this time; empty if some part has not been audited since the
-     *     node started
+     * @param checkedAt everything was audited at or after this time; empty if some part has never been audited
      * @param running whether an audit is running
      * @param last the id of the most recently started audit; in JSON, its path
      */

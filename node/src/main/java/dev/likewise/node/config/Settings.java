@@ -270,20 +270,14 @@ public record Settings(
         public static final StoreSettings DEFAULT = SettingValues.defaults(StoreSettings.class);
     }
 
-    /** The schedule and rate of background audits and scrubs. */
+    /** The schedule of background audits and scrubs. */
     public record AuditSettings(
-            @Setting(
-                    name = "audit-rows-per-second",
-                    value = "20000",
-                    range = "1 to 10000000",
-                    help = "The maximum read rate of an audit, which keeps it from slowing down requests.")
-            long rowsPerSecond,
-
             @Setting(
                     name = "audit-interval",
                     value = "1d",
                     range = "0ms to 366d",
-                    help = "The period in which the background audit checks every shard once; 0ms disables it.")
+                    help = "The period in which the background audit checks every shard once, not counting the time"
+                            + " that it reads; 0ms disables it.")
             long intervalMillis,
 
             @Setting(
@@ -416,8 +410,8 @@ public record Settings(
                     name = "anti-entropy-interval",
                     value = "1h",
                     range = "1ms to 7d",
-                    help = "How often each shard compares its registers with a peer. A comparison reads the whole"
-                            + " shard on both nodes.")
+                    help = "The pause between two passes in which a shard compares itself with its peers. Keep it"
+                            + " below tap-age-limit, so that tombstones wait for a pass.")
             long antiEntropyMillis,
 
             @Setting(

@@ -60,6 +60,9 @@ public final class ReplicaDriver {
     /** The shards with unfinished work, longest waiting first. */
     private final Set<Shard> unfinished = new LinkedHashSet<>();
 
+    /** The same for the shards whose work is {@linkplain Stepper#hasOnlyUpkeep only upkeep}. */
+    private final Set<Shard> upkeep = new LinkedHashSet<>();
+
     /**
      * Creates a driver without replicas; {@link #load} creates them.
      *
@@ -80,6 +83,7 @@ public final class ReplicaDriver {
     public void load(NodeStore store, MemberTable members, Consumer<ShardView> published) {
         close();
         unfinished.clear();
+        upkeep.clear();
         for (Shard shard : shards.values()) {
             shard.replica = replicas.make(shard.number, members, store.shard(shard.number));
             published.accept(shard.replica.view());
@@ -117,7 +121,21 @@ public final class ReplicaDriver {
      * most one increment, even if many shards have such work.
      */
     public void scheduleBackgroundWork() {
-        Iterator<Shard> longest = unfinished.iterator();
+        proceed(unfinished);
+    }
+
+    /** Like {@link #scheduleBackgroundWork}, for upkeep. The caller limits its share of the time. */
+    public void scheduleUpkeep() {
+        proceed(upkeep);
+    }
+
+    /** Whether any shard is waiting for {@link #scheduleUpkeep}. */
+    public boolean hasUpkeep() {
+        return !upkeep.isEmpty();
+    }
+
+    private void proceed(Set<Shard> waiting) {
+        Iterator<Shard> longest = waiting.iterator();
         if (longest.hasNext()) {
             add(longest.next(), new Input.Proceed());
             longest.remove();
@@ -169,7 +187,7 @@ public final class ReplicaDriver {
             outcomes.add(outcome);
             outcome.commit().ifPresent(commits::add);
             if (outcome.unfinished()) {
-                unfinished.add(shard);
+                (shard.replica.hasOnlyUpkeep() ? upkeep : unfinished).add(shard);
             }
         }
         boolean written = committer.commit(commits, outcomes);

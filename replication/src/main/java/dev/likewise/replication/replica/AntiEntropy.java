@@ -53,8 +53,7 @@ final class AntiEntropy implements AutoCloseable {
     private final ShardReader store;
     private DigestScope scope;
     private final Findings findings = new Findings();
-    private final long startedAt;
-    private long scanMillis;
+    private long keptAliveAt;
     private long lastProgressAt;
     private boolean initiated;
 
@@ -107,7 +106,7 @@ final class AntiEntropy implements AutoCloseable {
         this.store = store;
         this.self = self;
         this.scope = scope;
-        this.startedAt = ticks;
+        this.keptAliveAt = ticks;
         this.lastProgressAt = ticks;
     }
 
@@ -130,7 +129,7 @@ final class AntiEntropy implements AutoCloseable {
         return peerApplied == null;
     }
 
-    /** Handles the peer's acceptance or its hashes, which also name the cut. */
+    /** Handles the peer's acceptance, its hashes or a sign of life, all of which name the cut. */
     void receive(StepState step, Message.Digest digest) {
         lastProgressAt = step.now.ticks();
         if (awaitsAcceptance()) {
@@ -209,7 +208,7 @@ final class AntiEntropy implements AutoCloseable {
             scope = scan.scanned();
             scope.end().ifPresent(repair::endAt);
             localHashes = scan.hashes();
-            scanMillis = step.now.ticks() - startedAt;
+
             step.send(partner, new Message.Digest(id, Phase.HASHES, cut(), localHashes, scope));
             compare();
         }
@@ -346,9 +345,22 @@ final class AntiEntropy implements AutoCloseable {
         return repair.hasDrift() || (scope.purpose() != Purpose.RECHECK && differs(DigestScan.OTHER_ENTRIES));
     }
 
-    /** Whether the peer has timed out. Its scan is allowed to take twice as long as the local one. */
+    /** Whether the work may be paced. Accepting a request may not, because the peer retains deltas until then. */
+    boolean isUpkeep() {
+        return scope.purpose() != Purpose.PROOF && shard != null;
+    }
+
+    /** Keeps the peer from timing out while this side reads, which can take any length of time. */
+    void keepAlive(StepState step) {
+        if (scan != null && hasWork(step.applied) && step.now.ticks() - keptAliveAt >= settings.timeoutMillis() / 3) {
+            keptAliveAt = step.now.ticks();
+            step.send(partner, new Message.Digest(id, Phase.BUSY, cut(), List.of()));
+        }
+    }
+
+    /** Whether the peer has timed out. */
     boolean isTimedOut(StepState step) {
-        return !hasWork(step.applied) && step.now.ticks() - lastProgressAt >= settings.timeoutMillis() + 2 * scanMillis;
+        return !hasWork(step.applied) && step.now.ticks() - lastProgressAt >= settings.timeoutMillis();
     }
 
     /** Reports all differences and repairs at the end of the session. */

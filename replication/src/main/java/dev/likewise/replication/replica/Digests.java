@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  * Schedules anti-entropy: decides when to compare this shard with a peer, and with which one. The same deltas must
  * produce the same registers, so a difference means that a disk has lost or corrupted data. Only one
  * {@link AntiEntropy} session runs at a time, and a peer that requests another is declined and soon retries. No
- * tombstone is purged during a session, because it would look like a lost register.
+ * tombstone that arrives during a session is purged before its end, because it would look like a lost register.
  *
  * <p>A range in which a session or an audit finds damage is <em>rechecked</em> with every member right away, because
  * any of them may have a lost register, own a wrong counter entry, or hold a wrong copy of a local one.
@@ -37,11 +37,8 @@ import java.util.function.Predicate;
  * soon as the new nodes have joined.
  */
 final class Digests {
-    /**
-     * The first sessions of a node's shards are staggered over this many parts of the interval, and an unfinished
-     * session is repeated after one part.
-     */
-    private static final int PARTS = 16;
+    /** A write may have to wait for one increment of upkeep, and this many rows take less than a millisecond. */
+    private static final int UPKEEP_ROWS_MAX = 250;
 
     /** Further damage is left to the next pass. */
     private static final int RECHECKS_MAX = 1_000;
@@ -55,8 +52,7 @@ final class Digests {
     private final Peers peers;
     private final Counting counting;
     private final ForkDetector forks;
-    private final int part;
-    private long dueAt = NEVER_SET;
+    private final DigestPass pass;
     private long retryAt = NEVER_SET;
     private long lastId = NEVER_SET;
     private Optional<ReplicaId> lastPartner = Optional.empty();
@@ -76,9 +72,12 @@ final class Digests {
     /** The scope with which that session began. */
     private DigestScope requested;
 
+    /** The applied vector when that session began. */
+    private VersionVector start;
+
     Digests(
             ReplicaId self,
-            int shard,
+            DigestPass pass,
             ReplicaSettings settings,
             Rules rules,
             ShardReader store,
@@ -92,11 +91,20 @@ final class Digests {
         this.peers = peers;
         this.counting = counting;
         this.forks = forks;
-        this.part = 1 + shard % PARTS;
+        this.pass = pass;
     }
 
-    /** Whether a session is in progress. */
-    boolean isBusy() {
+    /** Returns the applied vector at the start of the session in progress, beyond which nothing may be purged. */
+    Optional<VersionVector> sessionStart() {
+        return isBusy() ? Optional.of(start) : Optional.empty();
+    }
+
+    /** Whether the session's work is upkeep; see {@link Stepper#hasOnlyUpkeep}. */
+    boolean isUpkeep() {
+        return isBusy() && session.isUpkeep();
+    }
+
+    private boolean isBusy() {
         return session != null;
     }
 
@@ -107,8 +115,9 @@ final class Digests {
      */
     void tick(StepState step, boolean pending) {
         long now = step.now.ticks();
-        if (dueAt == NEVER_SET) {
-            dueAt = now + settings.digestMillis() * part / PARTS;
+        pass.tick(step);
+        if (isBusy()) {
+            session.keepAlive(step);
         }
         if (isBusy() && (session.isTimedOut(step) || step.members.isRetired(session.partner))) {
             abort(step);
@@ -119,16 +128,10 @@ final class Digests {
         if (isBusy() || pending) {
             return;
         }
-        if (now >= dueAt && hasNothingToCompare(step)) {
-            step.compared = true;
-            dueAt = now + settings.digestMillis() / PARTS;
-        }
         if (now >= retryAt) {
             prove(step);
         }
-        if (now >= dueAt) {
-            initiate(step, new DigestScope(Purpose.PASS, Optional.empty(), Optional.empty(), 0), peer -> true);
-        }
+        pass.due(step).ifPresent(scope -> initiate(step, scope, peer -> true));
         if (now >= retryAt) {
             recheck(step);
         }
@@ -166,10 +169,6 @@ final class Digests {
 
     private boolean areAllMembers(StepState step, Set<ReplicaId> others) {
         return step.members.active().stream().allMatch(member -> member.equals(self) || others.contains(member));
-    }
-
-    private boolean hasNothingToCompare(StepState step) {
-        return step.applied.equals(VersionVector.EMPTY) || areAllMembers(step, Set.of());
     }
 
     /** Whether a possible fork or a split is waiting for this shard to match a member. */
@@ -228,6 +227,7 @@ final class Digests {
         long now = step.now.ticks();
         session = new AntiEntropy(id, self, partner, settings.snapshots(), rules, counting, store, scope, now);
         requested = scope;
+        start = step.state.applied();
         lastPartner = Optional.of(partner);
         declined = declined.filter(peer -> !peer.equals(partner));
         retryAt = now + settings.snapshots().retryMillis();
@@ -238,8 +238,10 @@ final class Digests {
     void receive(StepState step, ReplicaId from, Message.Digest digest, boolean pending) {
         if (digest.phase() == Phase.REQUEST) {
             requested(step, from, digest, pending);
+        } else if (digest.phase() == Phase.COMPARED) {
+            pass.announced(from, digest.applied());
         } else if (isCurrent(from, digest.session())) {
-            if (digest.phase() == Phase.ACCEPT || digest.phase() == Phase.HASHES) {
+            if (digest.phase() == Phase.BUSY || digest.phase() == Phase.ACCEPT || digest.phase() == Phase.HASHES) {
                 session.receive(step, digest);
                 endIfComplete(step);
             } else {
@@ -309,7 +311,8 @@ final class Digests {
             abort(step);
             return;
         }
-        session.work(step, settings.snapshots().chunkRows());
+        int rows = settings.snapshots().chunkRows();
+        session.work(step, isUpkeep() ? Math.min(rows, UPKEEP_ROWS_MAX) : rows);
         endIfComplete(step);
     }
 
@@ -345,15 +348,11 @@ final class Digests {
         DigestScope scope = session.scope();
         boolean complete = session.isComplete() && !session.leavesBuckets();
         boolean whole = scope.first().isEmpty() && scope.end().isEmpty();
-        // The interval starts now, so that purging gets its turn even if a session takes longer than the interval.
-        if (complete && whole) {
-            step.compared = true;
-            dueAt = step.now.ticks() + settings.digestMillis();
-        } else if (session.isInitiator() && scope.purpose() != Purpose.RECHECK) {
-            dueAt = step.now.ticks() + settings.digestMillis() / PARTS;
-        }
         if (complete) {
             repairCounts(step, scope);
+            pass.compared(step, scope, start, session.isInitiator());
+        } else if (session.isInitiator() && scope.purpose() != Purpose.RECHECK) {
+            pass.failed(step);
         }
         session.report(step);
         boolean matched = false;

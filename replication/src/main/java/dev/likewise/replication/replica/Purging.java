@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tombstone garbage collection. A tombstone is purged once all four conditions of {@code docs/internals/tombstones.md}
- * hold: it has no credits, it is stable because all members have its delta, it is older than any late tap, and the
- * shard has no pending work. If only its credits prevent this, one replica settles the tombstone, and a later sweep
- * purges it (ADR 0026).
+ * Tombstone garbage collection. A tombstone is purged once all five conditions of {@code docs/internals/tombstones.md}
+ * hold: it has no credits, it is stable because all members have its delta, it is older than any late tap,
+ * anti-entropy has compared it, and the shard has no pending work. If only its credits prevent this, one replica
+ * settles the tombstone, and a later sweep purges it (ADR 0026).
  *
  * <p>A sweep walks the purge queue origin by origin, one batch per tick. Shards take turns, so a write waits for at
  * most one batch. An origin's queue is in time order except for late taps, so a sweep stops at the first tombstone that
@@ -43,6 +43,8 @@ final class Purging {
     private final ShardReader store;
     private final Peers peers;
     private final Counting counting;
+    private final Digests digests;
+    private final DigestPass pass;
     private final CounterEntryPurging counterEntries;
 
     /** The origins that this sweep has not finished. */
@@ -75,13 +77,17 @@ final class Purging {
             ShardReader store,
             Peers peers,
             Counting counting,
-            CounterEntryPurging entries) {
+            CounterEntryPurging entries,
+            Digests digests,
+            DigestPass pass) {
         this.self = self;
         this.settings = settings;
         this.rules = rules;
         this.store = store;
         this.peers = peers;
         this.counting = counting;
+        this.digests = digests;
+        this.pass = pass;
         this.counterEntries = entries;
     }
 
@@ -150,7 +156,7 @@ final class Purging {
      */
     private Optional<List<VersionVector>> consistentCut(StepState step) {
         List<VersionVector> reports = new ArrayList<>();
-        reports.add(step.applied);
+        reports.add(digests.sessionStart().orElse(step.applied));
         for (ReplicaId member : step.members.active()) {
             Optional<PeerView> view = peers.reported(member);
             if (member.equals(self) || (view.isEmpty() && !rules.needsReport())) {
@@ -178,7 +184,7 @@ final class Purging {
             long cutSeq =
                     cut.stream().mapToLong(report -> report.seq(origin)).min().orElse(0);
             List<Tombstone> found = store.tombstones(origin, at, step.applied.seq(origin), rows);
-            examine(step, origin, found, cutSeq);
+            examine(step, origin, found, Math.min(cutSeq, pass.comparedSeq(step, origin)));
             queued += firstSweep ? found.size() : 0;
             if (found.size() < rows || (waiting && !firstSweep)) {
                 origins.removeFirst();

@@ -61,11 +61,13 @@ public final class Replica implements Stepper {
     private final SnapshotSource source;
     private final SnapshotSink sink;
     private final SnapshotDonors donors;
+    private final DigestPass pass;
     private final Digests digests;
 
     private ShardState state;
     private MemberTable members;
     private boolean allPeersContacted;
+    private boolean onlyUpkeep;
 
     /** The most recent scan, or {@code null}. */
     private RegisterScan scan;
@@ -127,10 +129,11 @@ public final class Replica implements Stepper {
         peers = new Peers(self, shard, settings, rules, store);
         donors = new SnapshotDonors(self, settings.relayGraceMillis(), peers);
         trimming = new Trimming(self, settings.retention(), rules, store, peers, rollbacks);
-        purging = new Purging(self, settings.purge(), rules, store, peers, counting, entryPurging);
         source = new SnapshotSource(settings.snapshots(), store);
         sink = new SnapshotSink(self, settings.snapshots(), clock, rules, counting, forks, store);
-        digests = new Digests(self, shard, settings, rules, store, peers, counting, forks);
+        pass = new DigestPass(self, shard, settings, rules, peers, state.pass());
+        digests = new Digests(self, pass, settings, rules, store, peers, counting, forks);
+        purging = new Purging(self, settings.purge(), rules, store, peers, counting, entryPurging, digests, pass);
     }
 
     /**
@@ -204,6 +207,7 @@ public final class Replica implements Stepper {
         log.seal(step);
         step.advance(self, log.end());
         digests.stepped(step);
+        onlyUpkeep = !step.unfinished && digests.isUpkeep();
         step.unfinished |= digests.hasWork(step);
         List<StoredDelta> own = step.deltasOf(self);
         own.forEach(added -> rollbacks.sealed(added.position()));
@@ -226,6 +230,11 @@ public final class Replica implements Stepper {
                 step.faults,
                 step.tally(),
                 step.unfinished);
+    }
+
+    @Override
+    public boolean hasOnlyUpkeep() {
+        return onlyUpkeep;
     }
 
     private static List<RegisterKey> tappedKeys(List<Input> inputs) {
@@ -266,7 +275,10 @@ public final class Replica implements Stepper {
         purging.work(step, mayPurge());
         source.serve(step);
         sink.merge(step).ifPresent(head -> merged(step, head));
-        digests.work(step, isIncomparable());
+        // The driver does not pace the increments that it grants for other work.
+        if (onlyUpkeep || !digests.isUpkeep() || isIncomparable()) {
+            digests.work(step, isIncomparable());
+        }
         if (awaitsComparison()) {
             range.countScanned(step.hashed);
         }
@@ -282,7 +294,7 @@ public final class Replica implements Stepper {
     }
 
     private boolean mayPurge() {
-        return rules.mayPurge(isPending() || digests.isBusy() || retired.isPending(), allPeersContacted);
+        return rules.mayPurge(isPending() || retired.isPending(), allPeersContacted);
     }
 
     private void merged(StepState step, SnapshotHeads.Head head) {
@@ -341,7 +353,8 @@ public final class Replica implements Stepper {
         boolean moves =
                 WriteApplier.isPlausible(wallMicros) && clock.highWater().packed() < Long.MAX_VALUE;
         state = step.nextState(moves ? clock.now(wallMicros) : clock.highWater())
-                .withForks(forks.tips(), forks.unproven());
+                .withForks(forks.tips(), forks.unproven())
+                .withPass(pass.state());
         return Optional.of(new Commit(
                 shard,
                 step.registerWrites(),
@@ -413,6 +426,7 @@ public final class Replica implements Stepper {
                 lane.confirm(step, up.peer(), up.view().applied().seq(up.peer()));
                 peers.up(step, up.peer(), up.view());
                 digests.linkChanged(step, up.peer());
+                pass.announce(step, up.peer());
                 sink.peerUp(step, up.peer());
                 requestFirstSnapshot(step);
             }

@@ -16,7 +16,7 @@ import dev.likewise.replication.wire.DeltaBuilder;
  * @param purge when tombstones are purged
  * @param snapshots how snapshots are served and fetched
  * @param lane the limits of the count lane
- * @param digestMillis the interval between anti-entropy sessions
+ * @param digestMillis the interval between anti-entropy passes
  */
 public record ReplicaSettings(
         long maxClockDriftMicros,

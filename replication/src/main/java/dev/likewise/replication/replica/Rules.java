@@ -12,6 +12,7 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
+import dev.likewise.replication.store.ShardState.Pass;
 import java.util.Map;
 
 /**
@@ -187,11 +188,16 @@ class Rules {
     /**
      * Whether tombstones may be purged now.
      *
-     * @param pending whether a snapshot, an anti-entropy session or a derivation of counter entries is in progress
+     * @param pending whether a snapshot or a derivation of counter entries is in progress
      * @param allPeersContacted whether this node has contacted all configured peers
      */
     boolean mayPurge(boolean pending, boolean allPeersContacted) {
         return !pending && allPeersContacted;
+    }
+
+    /** Whether tombstones wait for anti-entropy. They do unless they are configured to expire between two passes. */
+    boolean awaitsPass(long intervalMillis, PurgeSettings purge) {
+        return intervalMillis < purge.ageMicros() / 1_000;
     }
 
     /** Returns the last local delta that the size and age limits may trim, which another member must have. */
@@ -310,6 +316,11 @@ class Rules {
     /** Whether the responder's applied vector can be the cut. The initiator can roll forward, but not back. */
     boolean mayCutAt(VersionVector responder, VersionVector initiator) {
         return responder.covers(initiator);
+    }
+
+    /** Returns the state in which a restarted shard continues its pass. */
+    Pass resumes(Pass stored) {
+        return stored;
     }
 
     /** Whether a counter entry that has drifted keeps its net value when a register is restored. */

@@ -49,12 +49,12 @@ public record StepOutcome(
      * @param abortedServing snapshots that the peer stopped fetching
      * @param merged snapshots that were completely merged
      * @param abortedFetching snapshots that this shard stopped fetching
-     * @param compared whether anti-entropy has completed, or was due and had no data or no member to compare with
+     * @param hashed registers that anti-entropy has hashed
      */
     public record StepCounts(
-            int corrections, int served, int abortedServing, int merged, int abortedFetching, boolean compared) {
+            int corrections, int served, int abortedServing, int merged, int abortedFetching, int hashed) {
         /** All zeros. */
-        public static final StepCounts NONE = new StepCounts(0, 0, 0, 0, 0, false);
+        public static final StepCounts NONE = new StepCounts(0, 0, 0, 0, 0, 0);
     }
 
     /** The response to one write. */

@@ -91,7 +91,6 @@ final class StepState {
     int abortedServing;
     int merged;
     int abortedFetching;
-    boolean compared;
 
     /** The registers that anti-entropy has hashed. */
     int hashed;
@@ -137,9 +136,9 @@ final class StepState {
 
     StepOutcome.StepCounts tally() {
         boolean nothing = corrections == 0 && served == 0 && abortedServing == 0 && merged == 0 && abortedFetching == 0;
-        return nothing && !compared
+        return nothing && hashed == 0
                 ? StepOutcome.StepCounts.NONE
-                : new StepOutcome.StepCounts(corrections, served, abortedServing, merged, abortedFetching, compared);
+                : new StepOutcome.StepCounts(corrections, served, abortedServing, merged, abortedFetching, hashed);
     }
 
     /** Reads the registers of some keys in one call, except those that are loaded already. */

@@ -18,6 +18,11 @@ public interface Stepper extends AutoCloseable {
     /** See {@link Replica#step}. */
     StepOutcome step(Now now, List<Input> inputs);
 
+    /** Whether all work that the last step has left unfinished is upkeep, for which nobody waits. */
+    default boolean hasOnlyUpkeep() {
+        return false;
+    }
+
     /** See {@link Replica#close}. */
     @Override
     default void close() {}

@@ -3,9 +3,11 @@ package dev.likewise.replication.store;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -22,6 +24,7 @@ import java.util.TreeSet;
  * @param unproven positions in the logs of active replicas from which a snapshot advanced the applied vector; each may
  *     be on an unknown branch
  * @param held the {@linkplain CellState#held held users} as of the last completed drop of moved registers
+ * @param pass the progress of anti-entropy
  */
 public record ShardState(
         VersionVector applied,
@@ -31,7 +34,26 @@ public record ShardState(
         Set<ReplicaId> derived,
         ForkTips forks,
         ForkTips unproven,
-        UserRange held) {
+        UserRange held,
+        Pass pass) {
+    /**
+     * How far anti-entropy has compared the shard with its peers.
+     *
+     * @param next where the pass in progress continues; empty between passes
+     * @param begun the applied vector when the pass in progress began
+     * @param compared the same for the last complete pass
+     * @param endedMillis the wall time at which that pass ended, or at which the shard first had something to compare
+     */
+    public record Pass(Optional<Subject> next, VersionVector begun, VersionVector compared, long endedMillis) {
+        /** The state of a shard without data or without peers. */
+        public static final Pass NONE = ended(VersionVector.EMPTY, 0);
+
+        /** Returns the state between two passes. */
+        public static Pass ended(VersionVector compared, long millis) {
+            return new Pass(Optional.empty(), VersionVector.EMPTY, compared, millis);
+        }
+    }
+
     /** The state of a new shard. */
     public static final ShardState EMPTY = new ShardState(
             VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, HybridTimestamp.ZERO, Set.of());
@@ -43,7 +65,7 @@ public record ShardState(
             HybridTimestamp horizon,
             HybridTimestamp clock,
             Set<ReplicaId> derived) {
-        this(applied, purged, horizon, clock, derived, ForkTips.NONE, ForkTips.NONE, UserRange.ALL);
+        this(applied, purged, horizon, clock, derived, ForkTips.NONE, ForkTips.NONE, UserRange.ALL, Pass.NONE);
     }
 
     public ShardState {
@@ -52,7 +74,7 @@ public record ShardState(
 
     /** A copy with another applied vector and clock. */
     public ShardState with(VersionVector newApplied, HybridTimestamp newClock) {
-        return new ShardState(newApplied, purged, horizon, newClock, derived, forks, unproven, held);
+        return new ShardState(newApplied, purged, horizon, newClock, derived, forks, unproven, held, pass);
     }
 
     /** A copy with the purged vector and the horizon advanced. Both are monotonic. */
@@ -65,23 +87,30 @@ public record ShardState(
                 derived,
                 forks,
                 unproven,
-                held);
+                held,
+                pass);
     }
 
     /** A copy with more replicas in {@code derived}. */
     public ShardState withDerived(Set<ReplicaId> more) {
         Set<ReplicaId> all = new TreeSet<>(derived);
         all.addAll(more);
-        return new ShardState(applied, purged, horizon, clock, all, forks, unproven, held);
+        return new ShardState(applied, purged, horizon, clock, all, forks, unproven, held, pass);
     }
 
     /** A copy with tips added and the unproven positions replaced. */
     public ShardState withForks(ForkTips more, ForkTips nowUnproven) {
-        return new ShardState(applied, purged, horizon, clock, derived, ForkTips.merge(forks, more), nowUnproven, held);
+        return new ShardState(
+                applied, purged, horizon, clock, derived, ForkTips.merge(forks, more), nowUnproven, held, pass);
     }
 
     /** A copy with other held users. */
     public ShardState withHeld(UserRange range) {
-        return new ShardState(applied, purged, horizon, clock, derived, forks, unproven, range);
+        return new ShardState(applied, purged, horizon, clock, derived, forks, unproven, range, pass);
+    }
+
+    /** A copy with other progress of anti-entropy. */
+    public ShardState withPass(Pass progress) {
+        return new ShardState(applied, purged, horizon, clock, derived, forks, unproven, held, progress);
     }
 }

@@ -26,6 +26,7 @@ import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.ChunkBuilder;
 import dev.likewise.replication.wire.Frames;
 import dev.likewise.replication.wire.Message;
+import dev.likewise.replication.wire.Message.DigestScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -172,14 +173,14 @@ class DigestsTest implements TestCluster.Listener {
         digest();
 
         assertThat(sent(Frame.KindCase.DIGEST))
-                .as("two requests that cross, one acceptance and two digests")
-                .isEqualTo(5);
+                .as("two requests that cross, one acceptance, two digests and two announcements")
+                .isEqualTo(7);
         assertThat(sent(Frame.KindCase.DIGEST_ROWS)).isZero();
         assertThat(faults).isEmpty();
         passAndDeliver(5 * DIGEST_MILLIS);
         assertThat(sent(Frame.KindCase.DIGEST))
                 .as("one anti-entropy round per interval")
-                .isEqualTo(5 * 6);
+                .isEqualTo(7 * 6);
     }
 
     @Test
@@ -649,6 +650,36 @@ class DigestsTest implements TestCluster.Listener {
 
         assertThat(faults).isEmpty();
         assertThat(sent(Frame.KindCase.DIGEST)).isGreaterThanOrEqualTo(2);
+    }
+
+    @Test
+    void pacedPeerKeepsTheSessionAlive() {
+        twoWithLikes();
+        TestReplica b = cluster.get(B);
+        DigestScope scope = new DigestScope(DigestFrame.Purpose.PASS, Optional.empty(), Optional.empty(), 0);
+        b.step(
+                Steps.at(1_000),
+                new Input.Received(
+                        A, new Message.Digest(7, Phase.REQUEST, b.view().applied(), List.of(), scope)),
+                new Input.Proceed());
+        Message.Digest busy = b.step(Steps.at(1_000 + GIVE_UP_MILLIS / 2), new Input.Tick()).sends().stream()
+                .map(StepOutcome.Send::message)
+                .filter(Message.Digest.class::isInstance)
+                .map(Message.Digest.class::cast)
+                .findFirst()
+                .orElseThrow();
+        assertThat(busy.phase()).isEqualTo(Phase.BUSY);
+        cluster.freeze(B);
+        asked();
+
+        for (int i = 0; i < 5; i++) {
+            cluster.step(
+                    A, new Input.Received(B, new Message.Digest(session(), Phase.BUSY, busy.applied(), List.of())));
+            cluster.pass(GIVE_UP_MILLIS / 2);
+        }
+
+        assertThat(last(A, Phase.HASHES)).isPresent();
+        assertThat(last(A, Phase.ABORT)).isEmpty();
     }
 
     // ---- counts ----

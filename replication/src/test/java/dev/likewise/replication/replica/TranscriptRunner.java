@@ -296,6 +296,7 @@ final class TranscriptRunner implements TestCluster.Listener {
             case REQUEST -> "requests a digest from";
             case ACCEPT -> "accepts with the cut";
             case HASHES -> "digest of";
+            case COMPARED -> "has compared";
             default -> "digest aborted";
         };
         return what + describe(Frames.vector(digest.getAppliedList()));

@@ -15,6 +15,7 @@ import dev.likewise.crdt.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -221,5 +222,19 @@ abstract class CounterEntryAndLogConformance extends ElementIndexConformance {
         store.saveMembers(MemberTable.EMPTY.with(A, ClusterMember.UNKNOWN));
         store = crash(store);
         assertThat(store.members()).isEqualTo(MemberTable.EMPTY.with(A, ClusterMember.UNKNOWN));
+    }
+
+    @Test
+    void progressOfAntiEntropyIsStored() {
+        VersionVector begun = VersionVector.EMPTY.with(A, new LogPosition(300, 0));
+        VersionVector compared = VersionVector.EMPTY.with(B, new LogPosition(2, 0));
+        for (ShardState.Pass pass : List.of(
+                new ShardState.Pass(Optional.of(Subject.comments("pöst")), begun, compared, 7),
+                ShardState.Pass.ended(begun, 8),
+                ShardState.Pass.NONE)) {
+            draft(0).state(state -> state.withPass(pass)).commit();
+
+            assertThat(store.shard(0).state().pass()).isEqualTo(pass);
+        }
     }
 }

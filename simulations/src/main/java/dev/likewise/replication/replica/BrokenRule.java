@@ -15,6 +15,7 @@ import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardState.Pass;
 import java.util.Map;
 
 /**
@@ -257,6 +258,18 @@ public enum BrokenRule {
         @Override
         boolean keepsCountOnRestore() {
             return false;
+        }
+    }),
+    PURGE_BEFORE_PASS(new Rules() {
+        @Override
+        boolean awaitsPass(long intervalMillis, PurgeSettings purge) {
+            return false;
+        }
+    }),
+    PASS_STARTS_OVER(new Rules() {
+        @Override
+        Pass resumes(Pass stored) {
+            return Pass.NONE;
         }
     }),
     COUNT_NEVER_REPAIRED(new Rules() {

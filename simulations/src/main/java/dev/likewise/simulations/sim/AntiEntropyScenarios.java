@@ -1,6 +1,7 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
@@ -43,6 +44,11 @@ final class AntiEntropyScenarios {
                     "own, remote and retired counter entries are lost or altered; counts become exact again",
                     plan(4),
                     AntiEntropyScenarios::damagedCounters),
+            Scenario.ofDisasters(
+                    "long-pass-with-restarts",
+                    "a pass outlasts restarts and the age limit of tombstones; a lost unlike is still restored",
+                    plan(3, new PurgeSettings(1_100 * INTERVAL_MILLIS, 100, 500), 1),
+                    AntiEntropyScenarios::longPass),
             new Scenario(
                     "snapshot-verified-under-load",
                     "both sides of a partition catch up by snapshot; anti-entropy rules out a fork under load",
@@ -144,6 +150,35 @@ final class AntiEntropyScenarios {
         cluster.converge();
     }
 
+    private static void longPass(Cluster cluster) {
+        // These posts sort before the one with the damage, and fill 15 ranges.
+        for (int like = 0; like < 1_500; like++) {
+            cluster.simulation.workload.tap(RegisterKey.like("a" + like / 10, "u" + like % 10), true, 0, 0, true);
+            cluster.run(1);
+        }
+        cluster.like(0, "gone");
+        cluster.await("node 2 has the like", 5 * INTERVAL_MILLIS, () -> cluster.likes(2, "gone"));
+        StoredRegister like = cluster.register(2, "gone");
+        cluster.unlike(0, "gone");
+        cluster.await("node 2 has the unlike", INTERVAL_MILLIS, () -> !cluster.likes(2, "gone"));
+        replace(cluster, 2, "gone", like);
+        int restarts = 0;
+        for (; !cluster.isPurgedEverywhere("gone"); restarts++) {
+            cluster.require("a pass completes although the nodes keep restarting", restarts < 40);
+            cluster.run(3 * INTERVAL_MILLIS / 2);
+            cluster.require(
+                    "a tombstone is kept until every member has compared it",
+                    !cluster.likes(2, "gone")
+                            || (cluster.holdsTombstone(0, "gone") && cluster.holdsTombstone(1, "gone")));
+            for (SimNode node : cluster.world.nodes) {
+                cluster.crash(node.index);
+                cluster.boot(node.index);
+            }
+        }
+        cluster.require("the pass has spanned restarts", restarts > 2);
+        cluster.converge();
+    }
+
     private static void verifiedSnapshot(Cluster cluster) {
         cluster.like(0, "a");
         cluster.like(2, "b");
@@ -181,8 +216,12 @@ final class AntiEntropyScenarios {
         }
     }
 
-    /** Returns a plan that trims a delta as soon as all members have it, or else after two seconds. */
     private static Plan plan(int nodes) {
+        return plan(nodes, PurgeSettings.STANDARD, 7);
+    }
+
+    /** Returns a plan that trims a delta as soon as all members have it, or else after two seconds. */
+    private static Plan plan(int nodes, PurgeSettings purge, int chunkRows) {
         ReplicaSettings standard = ReplicaSettings.STANDARD;
         return Plan.faultFree(nodes)
                 .with(new Plan.Network(true, 40_000, 0, 0, 1 << 20))
@@ -194,8 +233,8 @@ final class AntiEntropyScenarios {
                         300,
                         standard.deltaBytes(),
                         new RetentionSettings(1 << 20, 2_000, 0, 0, 50),
-                        PurgeSettings.STANDARD,
-                        new SnapshotSettings(7, 8, 300, 1_500, 2),
+                        purge,
+                        new SnapshotSettings(chunkRows, 8, 300, 1_500, 2),
                         standard.lane(),
                         INTERVAL_MILLIS));
     }

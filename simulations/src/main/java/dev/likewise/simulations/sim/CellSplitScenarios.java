@@ -189,6 +189,8 @@ final class CellSplitScenarios extends CellSteps {
         late.boot();
 
         awaitSplit("a", "b");
+        // A comparison yields to the drop, so one that began during it would end only now.
+        cluster.run(10_000);
     }
 
     private void guestDuringSplit() {

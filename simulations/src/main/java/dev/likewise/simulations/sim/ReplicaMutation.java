@@ -55,6 +55,8 @@ enum ReplicaMutation implements Mutation {
     DIGEST_ONLY_WHEN_IDLE(BrokenRule.DIGEST_ONLY_WHEN_IDLE, Detector.scenario("row-lost-under-load")),
     RESTORED_LIKE_COUNTED_AGAIN(BrokenRule.RESTORED_LIKE_COUNTED_AGAIN, Detector.scenario("rows-lost-on-two-nodes")),
     COUNT_LOWERED_UNCONFIRMED(BrokenRule.COUNT_LOWERED_UNCONFIRMED, Detector.scenario("rows-lost-on-two-nodes")),
+    PURGE_BEFORE_PASS(BrokenRule.PURGE_BEFORE_PASS, Detector.scenario("long-pass-with-restarts")),
+    PASS_STARTS_OVER(BrokenRule.PASS_STARTS_OVER, Detector.scenario("long-pass-with-restarts")),
     COUNT_NEVER_REPAIRED(BrokenRule.COUNT_NEVER_REPAIRED, Detector.scenario("counters-damaged-under-load")),
     REPAIR_IGNORES_COPIES(BrokenRule.REPAIR_IGNORES_COPIES, Detector.scenario("counters-damaged-under-load")),
     LANE_STORED(BrokenRule.LANE_STORED, Detector.seeds()),

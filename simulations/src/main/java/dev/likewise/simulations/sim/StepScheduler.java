@@ -87,6 +87,11 @@ final class StepScheduler implements Effects {
         }
 
         @Override
+        public boolean hasOnlyUpkeep() {
+            return replica.hasOnlyUpkeep();
+        }
+
+        @Override
         public ShardView view() {
             return replica.view();
         }
@@ -146,7 +151,7 @@ final class StepScheduler implements Effects {
         }
 
         private boolean isIdle() {
-            return waiting() == 0 && driver.isIdle() && !driver.hasBackgroundWork();
+            return waiting() == 0 && driver.isIdle() && !driver.hasBackgroundWork() && !driver.hasUpkeep();
         }
 
         /** Schedules the next step, unless one is already scheduled. */
@@ -161,6 +166,7 @@ final class StepScheduler implements Effects {
         private void run() {
             scheduled = false;
             driver.scheduleBackgroundWork();
+            driver.scheduleUpkeep();
             take();
             if (!process.storeHealthy()) {
                 driver.abandon().forEach(tap -> process.fail(tap, Attempt.State.REJECTED));

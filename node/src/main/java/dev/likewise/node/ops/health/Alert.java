@@ -207,7 +207,7 @@ public enum Alert {
             "{} has not completed a full audit for {}",
             UNKNOWN,
             "No damage is known, but damage would go unnoticed.",
-            "Start an audit. If audits take too long, raise audit-rows-per-second."),
+            "Start an audit. If the disk is too slow for the schedule, raise audit-interval."),
     ANTI_ENTROPY_OVERDUE(
             WARNING,
             ofMinutes(10),
@@ -336,9 +336,9 @@ public enum Alert {
         SHEDS_PER_SECOND(1, SHEDDING),
         LOG_USED_SHARE(0.9, LOG_NEAR_LIMIT),
         LOG_LAG_SECONDS(300, LOG_NEAR_LIMIT),
-        /** The age of the last audit, as a multiple of {@code audit-interval}. */
+        /** The age of the last audit, as a multiple of {@code audit-interval} plus the time for a pass. */
         AUDIT_AGE_INTERVALS(2, AUDIT_OVERDUE),
-        /** The age of a shard's last comparison, as a multiple of {@code anti-entropy-interval}. */
+        /** The same for a shard's last comparison and {@code anti-entropy-interval}. */
         ANTI_ENTROPY_AGE_INTERVALS(3, ANTI_ENTROPY_OVERDUE),
         /** Applies in addition, because a comparison can take longer than a short interval. */
         ANTI_ENTROPY_AGE_SECONDS(600, ANTI_ENTROPY_OVERDUE),

@@ -197,7 +197,8 @@ final class LocalChecks {
         }
         double interval = samples.value("likewise_audit_interval_seconds").orElse(0);
         double age = samples.value("likewise_audit_age_seconds").orElse(0);
-        if (interval > 0 && age > Threshold.AUDIT_AGE_INTERVALS.value() * interval) {
+        double pass = samples.value("likewise_audit_pass_seconds").orElse(Double.NaN);
+        if (interval > 0 && age > Threshold.AUDIT_AGE_INTERVALS.value() * (interval + pass)) {
             add(Alert.AUDIT_OVERDUE, "", List.of(audit), node, duration(age));
         }
     }
@@ -215,7 +216,8 @@ final class LocalChecks {
         double interval =
                 samples.value("likewise_anti_entropy_interval_seconds").orElse(0);
         double age = samples.value("likewise_anti_entropy_age_seconds").orElse(0);
-        if (age > Threshold.ANTI_ENTROPY_AGE_INTERVALS.value() * interval
+        double pass = samples.value("likewise_anti_entropy_pass_seconds").orElse(Double.NaN);
+        if (age > Threshold.ANTI_ENTROPY_AGE_INTERVALS.value() * (interval + pass)
                 && age > Threshold.ANTI_ENTROPY_AGE_SECONDS.value()) {
             Step peers = machine.likewise("check its links:", "cluster peers");
             add(Alert.ANTI_ENTROPY_OVERDUE, "", List.of(peers), node, duration(age));

@@ -25,6 +25,10 @@ final class MaintenanceMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(MaintenanceMetrics.class);
     private static final double MILLIS = Duration.ofSeconds(1).toMillis();
 
+    // The planning figures of docs/how-to/operate/sizing.md, in stored registers and counters.
+    private static final double COMPARED_PER_SECOND = 10_000;
+    private static final double AUDITED_PER_SECOND = 1_000;
+
     private final MetricSources sources;
     private final Instant startedAt;
 
@@ -36,7 +40,7 @@ final class MaintenanceMetrics {
     void write(MetricWriter out) {
         Instant now = sources.clock().instant();
         audits(out, now);
-        antiEntropy(out);
+        antiEntropy(out, now);
         out.gauge(
                         "likewise_split_idle_seconds",
                         "Time since any member made progress in this cell's split; 0 if no split is running.")
@@ -123,6 +127,8 @@ final class MaintenanceMetrics {
 
     private void audits(MetricWriter out, Instant now) {
         Audits.Summary summary = sources.audits().summary();
+        out.counter("likewise_audit_rows_total", "Rows that audits have read.")
+                .is(sources.audits().rowsRead());
         out.gauge("likewise_count_drift_posts", "Posts with unrepaired drift at their last audit.")
                 .is(summary.driftPosts());
         out.gauge(
@@ -133,11 +139,13 @@ final class MaintenanceMetrics {
                 .is(sources.auditIntervalMillis() / MILLIS);
     }
 
-    private void antiEntropy(MetricWriter out) {
+    private void antiEntropy(MetricWriter out, Instant now) {
+        out.counter("likewise_anti_entropy_rows_total", "Registers that anti-entropy has hashed.")
+                .is(sources.engine().counters().hashedRegisters());
         out.gauge(
                         "likewise_anti_entropy_age_seconds",
-                        "Longest time for which a shard has not been compared with a peer, at most since startup.")
-                .is(sources.engine().counters().antiEntropyAge().toMillis() / MILLIS);
+                        "Longest time for which a shard has not completed a comparison with its peers.")
+                .is(Math.max(0, seconds(sources.engine().counters().comparedAt().orElse(now), now)));
         out.gauge(
                         "likewise_anti_entropy_interval_seconds",
                         "Interval between comparisons of a shard, as set by anti-entropy-interval.")
@@ -198,6 +206,12 @@ final class MaintenanceMetrics {
                         "likewise_rocksdb_written_rows_total",
                         "Rows written or deleted, including those that await their write-back.")
                 .is(load.writtenRows());
+        long stored = load.families().get("registers").rows()
+                + load.families().get("counters").rows();
+        out.gauge("likewise_anti_entropy_pass_seconds", "Time allowed for comparing a store of this size.")
+                .is(stored / COMPARED_PER_SECOND);
+        out.gauge("likewise_audit_pass_seconds", "Time allowed for the background audit of a store of this size.")
+                .is(stored / AUDITED_PER_SECOND);
         MetricWriter.Gauge tables =
                 out.gauge("likewise_rocksdb_table_bytes", "Size of the table files in use, by column family.");
         MetricWriter.Gauge rows = out.gauge("likewise_rocksdb_rows", "Approximate number of rows, by column family.");

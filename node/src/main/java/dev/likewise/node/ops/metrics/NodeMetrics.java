@@ -1,11 +1,11 @@
 package dev.likewise.node.ops.metrics;
 
-import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.NodeStats;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Splits;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.ops.health.MetricSamples.MetricSample;
+import dev.likewise.node.runtime.audit.Auditor;
 import dev.likewise.node.runtime.disk.FileVerifier;
 import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.engine.EngineCounters.StepObserver;
@@ -135,7 +135,7 @@ public final class NodeMetrics extends ProcessMetrics {
             SiblingLinks siblings,
             HttpCounters counters,
             Consumer<MetricWriter> features,
-            Audits audits,
+            Auditor audits,
             Splits splits,
             long auditIntervalMillis,
             long antiEntropyIntervalMillis,

@@ -1,6 +1,8 @@
 package dev.likewise.node.runtime.audit;
 
 import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Relation;
@@ -11,6 +13,7 @@ import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.api.AuditReport.AuditFinding;
 import dev.likewise.node.api.AuditReport.AuditFinding.FindingKind;
 import dev.likewise.node.api.AuditReport.AuditedShard;
+import dev.likewise.node.runtime.audit.BackgroundRound.Position;
 import dev.likewise.node.runtime.audit.CreditSum.Difference;
 import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
 import dev.likewise.node.runtime.audit.Pacer.CancelledException;
@@ -39,7 +42,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -85,6 +87,7 @@ final class AuditRun {
     private final Set<ShardSubject> withSkippedRows = new HashSet<>();
 
     private final Set<ShardSubject> withSkippedCounter = new HashSet<>();
+    private Optional<Position> stoppedAt = Optional.empty();
 
     /** @param undecidedBefore the findings that the previous audit could not decide, without their detail */
     AuditRun(AuditedNode node, Scope scope, Findings findings, Pacer pacer, Set<AuditFinding> undecidedBefore) {
@@ -100,11 +103,12 @@ final class AuditRun {
     /**
      * Runs the audit and fills its findings.
      *
+     * @return where the audit has reached the limit of its scope; empty if it has read everything
      * @throws CancelledException if the audit was cancelled
      * @throws StoreException if the whole store fails
      * @throws IllegalStateException if the store was closed meanwhile
      */
-    void run() {
+    Optional<Position> run() {
         scope.shards().forEach(this::shard);
         findings.request().posts().stream().distinct().forEach(this::restOfPost);
         settle();
@@ -112,8 +116,7 @@ final class AuditRun {
         Set<Subject> drifted =
                 withOwnDrift().stream().map(suspect -> suspect.subject).collect(Collectors.toSet());
         // Before repairing, determine whether the counter entry is wrong or a register was lost.
-        boolean indexRead = (scope.elementRows() || (alone && !drifted.isEmpty()))
-                && elementRows(subject -> scope.elementRows() || drifted.contains(subject));
+        boolean indexRead = (scope.elementRows() || (alone && !drifted.isEmpty())) && elementRows(drifted);
         findings.phase("repair");
         if (!alone) {
             recheckWithPeers();
@@ -126,6 +129,7 @@ final class AuditRun {
                 .forEach(
                         key -> node.repairs().deliver(key.shard(), new Input.Repair(key.subject(), 0, 0, node.self())));
         suspects.values().forEach(this::report);
+        return stoppedAt;
     }
 
     private void recheckWithPeers() {
@@ -148,8 +152,13 @@ final class AuditRun {
             ShardAudit audit = new ShardAudit(shard, pinned);
             SubjectWalk walk = new SubjectWalk(pinned.readSnapshot(), pacer);
             if (subjects.isEmpty()) {
-                walk.all(audit);
-                findings.visited(shard, subject -> true);
+                Optional<Subject> after = scope.after().map(Position::subject);
+                Optional<Subject> last = walk.range(after, scope.rows(), audit);
+                findings.visited(
+                        shard,
+                        subject -> after.map(subject::compareTo).orElse(1) > 0
+                                && last.map(subject::compareTo).orElse(0) <= 0);
+                stoppedAt = last.map(subject -> new Position(subject, Ids.LAST, HybridTimestamp.ZERO));
             } else {
                 subjects.forEach(subject -> walk.one(subject, audit));
                 findings.visited(shard, Set.copyOf(subjects)::contains);
@@ -208,10 +217,17 @@ final class AuditRun {
     }
 
     /** Returns whether the index was readable. */
-    private boolean elementRows(Predicate<Subject> wanted) {
+    private boolean elementRows(Set<Subject> drifted) {
         findings.phase("elements");
         try {
-            rows.scan(wanted);
+            if (scope.elementRows()) {
+                Optional<ElementRow> after =
+                        scope.after().map(at -> new ElementRow(at.element(), at.time(), at.subject()));
+                stoppedAt = rows.scan(subject -> true, after, scope.rows())
+                        .map(row -> new Position(row.subject(), row.element(), row.time()));
+            } else {
+                rows.scan(drifted::contains, Optional.empty(), Long.MAX_VALUE);
+            }
             return true;
         } catch (StoreException e) {
             unreadable(AuditFinding.NO_SHARD, Optional.empty(), e.getMessage());
@@ -498,9 +514,16 @@ final class AuditRun {
      * What one audit checks.
      *
      * @param shards the subjects to check, by shard; an empty list means the whole shard
-     * @param elementRows whether to scan the whole element index
+     * @param elementRows whether to scan the element index
+     * @param after where to continue, if the scope is one shard or the index
+     * @param rows after about how many rows to stop
      */
-    record Scope(NavigableMap<Integer, List<Subject>> shards, boolean elementRows) {
+    record Scope(
+            NavigableMap<Integer, List<Subject>> shards, boolean elementRows, Optional<Position> after, long rows) {
+        Scope(NavigableMap<Integer, List<Subject>> shards, boolean elementRows) {
+            this(shards, elementRows, Optional.empty(), Long.MAX_VALUE);
+        }
+
         Scope {
             shards = Collections.unmodifiableNavigableMap(shards);
         }
@@ -530,15 +553,6 @@ final class AuditRun {
             subjects.forEach(key -> shards.computeIfAbsent(key.shard(), first -> new ArrayList<>())
                     .add(key.subject()));
             return new Scope(shards, false);
-        }
-
-        /** One slot of {@link KnownDrift}: a shard, or the element index. */
-        static Scope slot(int slot, ShardPlacement placement) {
-            NavigableMap<Integer, List<Subject>> shards = new TreeMap<>();
-            if (slot < placement.shards()) {
-                shards.put(slot, List.of());
-            }
-            return new Scope(shards, slot == placement.shards());
         }
 
         /** Whether only some posts are checked. */

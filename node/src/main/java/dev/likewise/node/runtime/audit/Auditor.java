@@ -8,24 +8,28 @@ import dev.likewise.node.api.AuditReport.Totals;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.config.Settings.AuditSettings;
 import dev.likewise.node.runtime.audit.AuditRun.Scope;
+import dev.likewise.node.runtime.audit.BackgroundRound.Position;
 import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
 import dev.likewise.node.runtime.audit.Pacer.Cancellation;
 import dev.likewise.node.runtime.audit.Pacer.CancelledException;
+import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.TimeShare;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
 import java.time.Clock;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,14 +41,17 @@ import org.slf4j.LoggerFactory;
 public final class Auditor implements Audits, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
 
-    /** The number of reports kept; the oldest is evicted first. */
+    /** The number of reports kept. Clean background audits are evicted first, and otherwise the oldest. */
     private static final int REPORTS_MAX = 64;
 
     private static final long FOLLOW_UP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** An operator waits for a requested audit. */
+    private static final TimeShare REQUESTED = new TimeShare(25);
+
     private static final int RADIX = 36;
 
-    private final AuditSettings settings;
+    private final LongAdder rows = new LongAdder();
     private final AuditedNode node;
     private final Clock clock;
     private final LongSupplier nanos;
@@ -78,17 +85,17 @@ public final class Auditor implements Audits, AutoCloseable {
     public Auditor(
             AuditSettings settings,
             AuditedNode node,
+            DataFiles files,
             Clock clock,
             LongSupplier nanos,
             RandomGenerator random,
             Supervisor supervisor) {
-        this.settings = settings;
+
         this.node = node;
         this.clock = clock;
         this.nanos = nanos;
         this.drift = new KnownDrift(node.placement().shards());
-        this.round = new BackgroundRound(
-                settings.intervalMillis(), node.placement().shards() + 1, random, nanos.getAsLong());
+        this.round = new BackgroundRound(settings.intervalMillis(), drift, files, random, nanos.getAsLong());
         this.idPrefix = Long.toString(clock.millis(), RADIX) + "-";
         this.worker = supervisor.worker("audit");
         this.followUpAt = nanos.getAsLong();
@@ -132,12 +139,15 @@ public final class Auditor implements Audits, AutoCloseable {
                 scope.shards().size(),
                 drift);
         Job job = new Job(findings, scope, new Cancellation());
-        jobs.put(findings.id(), job);
-        Iterator<Job> oldest = jobs.values().iterator();
-        while (jobs.size() > REPORTS_MAX) {
-            oldest.next();
-            oldest.remove();
+        if (jobs.size() == REPORTS_MAX) {
+            jobs.remove(jobs.values().stream()
+                    .map(Job::findings)
+                    .filter(old -> old.isBackground() && old.report().isClean())
+                    .map(Findings::id)
+                    .findFirst()
+                    .orElse(jobs.keySet().iterator().next()));
         }
+        jobs.put(findings.id(), job);
         return job;
     }
 
@@ -153,6 +163,11 @@ public final class Auditor implements Audits, AutoCloseable {
                 drift.checkedAt(),
                 running != null || waiting != null,
                 jobs.keySet().stream().reduce((older, newer) -> newer));
+    }
+
+    /** Returns how many rows all audits have read. */
+    public long rowsRead() {
+        return rows.sum();
     }
 
     private void run() {
@@ -182,7 +197,7 @@ public final class Auditor implements Audits, AutoCloseable {
         running = waiting;
         waiting = null;
         if (running == null) {
-            Scope scope = suspected.isEmpty() ? Scope.slot(round.slot(), node.placement()) : Scope.subjects(suspected);
+            Scope scope = suspected.isEmpty() ? round.scope() : Scope.subjects(suspected);
             suspected.clear();
             running = job(new AuditRequest(List.of(), false), true, scope);
         }
@@ -199,9 +214,12 @@ public final class Auditor implements Audits, AutoCloseable {
 
     private void audit(Job job) {
         try {
-            Pacer pacer = new Pacer(settings.rowsPerSecond(), nanos, job.cancellation, job.findings::rows);
-            new AuditRun(node, job.scope, job.findings, pacer, undecided).run();
-            updateDrift(job);
+            Pacer pacer = new Pacer(
+                    job.findings.isBackground() ? TimeShare.UPKEEP : REQUESTED, nanos, job.cancellation, read -> {
+                        rows.add(read);
+                        job.findings.rows(read);
+                    });
+            updateDrift(job, new AuditRun(node, job.scope, job.findings, pacer, undecided).run());
             end(job, AuditState.DONE, "");
         } catch (CancelledException e) {
             end(job, AuditState.STOPPED, e.getMessage());
@@ -216,16 +234,19 @@ public final class Auditor implements Audits, AutoCloseable {
         }
     }
 
-    private void updateDrift(Job job) {
+    private void updateDrift(Job job, Optional<Position> stoppedAt) {
         job.findings.updateKnownDrift();
-        for (int slot = 0; slot <= drift.rowsSlot() && !job.scope.isPosts(); slot++) {
-            boolean covered = slot == drift.rowsSlot()
-                    ? job.scope.elementRows()
-                    : job.scope.shards().containsKey(slot);
-            if (covered && job.findings.isRead(slot)) {
-                drift.checked(slot, job.findings.startedAt());
-            }
+        if (job.scope.isPosts()) {
+            return;
         }
+        if (job.findings.isBackground()) {
+            round.audited(job.findings.startedAt(), stoppedAt, job.findings.isRead(round.slot()), nanos.getAsLong());
+        } else {
+            IntStream.rangeClosed(0, drift.rowsSlot())
+                    .filter(job.findings::isRead)
+                    .forEach(slot -> drift.checked(slot, job.findings.startedAt()));
+        }
+        round.save();
     }
 
     private synchronized void end(Job job, AuditState state, String detail) {
@@ -234,8 +255,8 @@ public final class Auditor implements Audits, AutoCloseable {
         running = null;
         if (job.findings.isBackground() && job.scope.isPosts()) {
             followUpAt = nanos.getAsLong() + FOLLOW_UP_NANOS;
-        } else if (job.findings.isBackground()) {
-            round.ended(state == AuditState.DONE, nanos.getAsLong());
+        } else if (job.findings.isBackground() && state != AuditState.DONE) {
+            round.failed(nanos.getAsLong());
         }
         AuditReport report = job.findings.report();
         if (!job.scope.isPosts() && !job.findings.isBackground()) {
@@ -282,53 +303,5 @@ public final class Auditor implements Audits, AutoCloseable {
             notifyAll();
         }
         worker.close();
-    }
-
-    /**
-     * The schedule of the background audit. It spreads the slots evenly over a round, to keep the load on the disk low.
-     * It begins at a random slot, so that a node that restarts often still checks all slots. Not thread-safe.
-     */
-    static final class BackgroundRound {
-        private static final long RETRY_MILLIS = 60_000;
-
-        private final boolean never;
-        private final long pauseNanos;
-        private final int slots;
-        private int slot;
-        private long dueAt;
-
-        /**
-         * @param everyMillis the length of a round; 0 for no rounds
-         * @param nanos the time now
-         */
-        BackgroundRound(long everyMillis, int slots, RandomGenerator random, long nanos) {
-            this.never = everyMillis == 0;
-            this.slots = slots;
-            this.pauseNanos = Math.max(1, TimeUnit.MILLISECONDS.toNanos(everyMillis) / slots);
-            this.slot = random.nextInt(slots);
-            this.dueAt = nanos + random.nextLong(pauseNanos);
-        }
-
-        boolean isDue(long nanos) {
-            return !never && nanos - dueAt >= 0;
-        }
-
-        /** The time until the next slot is due, rounded up; a day if there are no rounds. */
-        long millisUntilDue(long nanos) {
-            return never ? TimeUnit.DAYS.toMillis(1) : TimeUnit.NANOSECONDS.toMillis(Math.max(0, dueAt - nanos)) + 1;
-        }
-
-        /** Which slot is next. */
-        int slot() {
-            return slot;
-        }
-
-        /** Schedules the next slot, or the same slot again if its audit did not finish. */
-        void ended(boolean whole, long nanos) {
-            if (whole) {
-                slot = (slot + 1) % slots;
-            }
-            dueAt = nanos + (whole ? pauseNanos : Math.min(pauseNanos, TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS)));
-        }
     }
 }

@@ -29,7 +29,6 @@ import java.util.function.Predicate;
  * as evidence. Not thread-safe.
  */
 final class ElementRowAudit {
-    private static final int PAGE_ROWS = 1_000;
 
     /** The most rows that one step repairs. */
     private static final int REPAIR_ROWS = 256;
@@ -49,16 +48,18 @@ final class ElementRowAudit {
     }
 
     /**
-     * Scans the whole element index for stray rows. A write may land between reading a row and reading its register, so
+     * Scans the element index for stray rows. A write may land between reading a row and reading its register, so
      * a suspect row is rechecked in a read snapshot.
      *
      * @param wanted the subjects to check; rows of other subjects are skipped
+     * @param after the result of the previous scan; empty to begin
+     * @return the last row, if the scan has stopped because it had read {@code rows}
      */
-    void scan(Predicate<Subject> wanted) {
+    Optional<ElementRow> scan(Predicate<Subject> wanted, Optional<ElementRow> after, long rows) {
         NodeStore store = node.store().get();
-        Optional<ElementRow> after = Optional.empty();
-        List<ElementRow> page = store.elementRows(after, PAGE_ROWS);
-        while (!page.isEmpty()) {
+
+        List<ElementRow> page = store.elementRows(after, Pacer.PAGE_ROWS);
+        for (long read = page.size(); !page.isEmpty(); read += page.size()) {
             pacer.read(page.size());
             findings.elementRows(page.size());
             check(
@@ -66,9 +67,13 @@ final class ElementRowAudit {
                     page.stream()
                             .filter(row -> wanted.test(row.key().subject()))
                             .toList());
-            after = Optional.of(page.get(page.size() - 1));
-            page = store.elementRows(after, PAGE_ROWS);
+            Optional<ElementRow> last = Optional.of(page.get(page.size() - 1));
+            if (read >= rows) {
+                return last;
+            }
+            page = store.elementRows(last, Pacer.PAGE_ROWS);
         }
+        return Optional.empty();
     }
 
     private void check(NodeStore store, List<ElementRow> page) {

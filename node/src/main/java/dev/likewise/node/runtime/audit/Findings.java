@@ -88,7 +88,7 @@ final class Findings {
     }
 
     synchronized void rows(long read) {
-        rows = read;
+        rows += read;
     }
 
     synchronized void elementRows(int more) {

@@ -54,6 +54,10 @@ final class KnownDrift {
         return drifted.stream().map(ShardSubject::subject).distinct().count();
     }
 
+    synchronized Optional<Instant> checkedAt(int slot) {
+        return Optional.ofNullable(checkedAt[slot]);
+    }
+
     /** The time of the oldest check among the slots; empty if a slot was never checked. */
     synchronized Optional<Instant> checkedAt() {
         List<Instant> times = Arrays.asList(checkedAt);

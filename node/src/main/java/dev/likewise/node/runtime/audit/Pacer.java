@@ -1,53 +1,54 @@
 package dev.likewise.node.runtime.audit;
 
+import dev.likewise.node.work.TimeShare;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/** Limits the read rate of an audit, so that it does not slow other users of the disk. One thread. */
+/** Limits an audit to a share of one core and of the disk, in short slices. One thread. */
 final class Pacer {
-    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Rows per read. Each needs a random lookup, so a page takes about a millisecond. */
+    static final int PAGE_ROWS = 100;
 
     /** Shorter pauses cost more than they save. */
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private final long rowsPerSecond;
+    private final TimeShare share;
     private final LongSupplier nanos;
     private final Cancellation cancellation;
     private final LongConsumer progress;
-    private long paidUntil;
-    private long rows;
+    private long workingSince;
 
     /**
      * @param nanos a monotonic clock
-     * @param progress receives the total of rows read, before each pause
+     * @param progress receives the number of rows of each read
      */
-    Pacer(long rowsPerSecond, LongSupplier nanos, Cancellation cancellation, LongConsumer progress) {
-        this.rowsPerSecond = rowsPerSecond;
+    Pacer(TimeShare share, LongSupplier nanos, Cancellation cancellation, LongConsumer progress) {
+        this.share = share;
         this.nanos = nanos;
         this.cancellation = cancellation;
         this.progress = progress;
-        this.paidUntil = nanos.getAsLong();
+        this.workingSince = nanos.getAsLong();
     }
 
     /**
-     * Counts rows that were read, and waits until the rate allows more.
+     * Counts rows that were read, and pauses in proportion to the time since the last pause.
      *
      * @throws CancelledException if the audit was cancelled
      */
-    void read(int more) {
-        rows += more;
+    void read(int rows) {
         progress.accept(rows);
-        long now = nanos.getAsLong();
-        // Unused time is not saved up, so no burst follows a wait.
-        paidUntil = Math.max(paidUntil, now) + more * SECOND_NANOS / rowsPerSecond;
-        cancellation.pause(paidUntil - now < PAUSE_MIN_NANOS ? 0 : paidUntil - now);
+        if (share.pauseAfter(nanos.getAsLong() - workingSince) >= PAUSE_MIN_NANOS) {
+            pause(0);
+        }
     }
 
-    /** Waits for a fixed time, unless the audit is cancelled. */
+    /** Waits for at least this long, unless the audit is cancelled. */
     void pause(long millis) {
-        cancellation.pause(TimeUnit.MILLISECONDS.toNanos(millis));
+        cancellation.pause(
+                Math.max(TimeUnit.MILLISECONDS.toNanos(millis), share.pauseAfter(nanos.getAsLong() - workingSince)));
+        workingSince = nanos.getAsLong();
     }
 
     /** The time on the clock of this audit, for deadlines. */

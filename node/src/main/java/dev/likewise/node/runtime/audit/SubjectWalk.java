@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.audit;
 
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
@@ -16,9 +17,6 @@ import java.util.Optional;
  * Includes subjects that have only entries or only registers. Not thread-safe.
  */
 final class SubjectWalk {
-    /** Rows per read. A thread that closes the store waits for one read at most. */
-    private static final int PAGE_ROWS = 1_000;
-
     /** Receives each subject. */
     interface Visitor {
         void begin(Subject subject, PnVector entries);
@@ -39,9 +37,16 @@ final class SubjectWalk {
         this.pacer = pacer;
     }
 
-    /** Visits all subjects in order. May be called only once. */
-    void all(Visitor visitor) {
-        Optional<RegisterKey> after = Optional.empty();
+    /**
+     * Visits whole subjects in order, until it has read a number of registers. May be called only once.
+     *
+     * @param last the result of the previous walk; empty to begin
+     * @return the last subject visited; empty at the end of the shard
+     */
+    Optional<Subject> range(Optional<Subject> last, long rows, Visitor visitor) {
+        Optional<RegisterKey> after = last.map(subject -> new RegisterKey(subject, Ids.LAST));
+        lastEntries = last;
+        long visited = 0;
         Subject current = null;
         List<KeyedRegister> page = page(after);
         while (!page.isEmpty()) {
@@ -50,11 +55,15 @@ final class SubjectWalk {
                 int to = endOf(page, from);
                 if (!subject.equals(current)) {
                     end(current, visitor);
+                    if (visited >= rows) {
+                        return Optional.of(current);
+                    }
                     visitEntriesBefore(subject, visitor);
                     visitor.begin(subject, takeEntries(subject));
                     current = subject;
                 }
                 visitor.registers(page.subList(from, to));
+                visited += to - from;
                 from = to;
             }
             after = Optional.of(page.get(page.size() - 1).key());
@@ -62,23 +71,24 @@ final class SubjectWalk {
         }
         end(current, visitor);
         visitEntriesBefore(null, visitor);
+        return Optional.empty();
     }
 
     /** Visits one subject. */
     void one(Subject subject, Visitor visitor) {
         visitor.begin(subject, readSnapshot.counterEntries(subject));
-        List<KeyedRegister> page = readSnapshot.registers(subject, "", PAGE_ROWS);
+        List<KeyedRegister> page = readSnapshot.registers(subject, "", Pacer.PAGE_ROWS);
         while (!page.isEmpty()) {
             pacer.read(page.size());
             visitor.registers(page);
             page = readSnapshot.registers(
-                    subject, page.get(page.size() - 1).key().element(), PAGE_ROWS);
+                    subject, page.get(page.size() - 1).key().element(), Pacer.PAGE_ROWS);
         }
         visitor.end();
     }
 
     private List<KeyedRegister> page(Optional<RegisterKey> after) {
-        List<KeyedRegister> page = readSnapshot.registers(after, PAGE_ROWS);
+        List<KeyedRegister> page = readSnapshot.registers(after, Pacer.PAGE_ROWS);
         pacer.read(page.size());
         return page;
     }
@@ -118,7 +128,7 @@ final class SubjectWalk {
 
     private SubjectCounter peekEntries() {
         if (counterEntries.isEmpty() && !entriesEnded) {
-            List<SubjectCounter> page = readSnapshot.counterEntries(lastEntries, PAGE_ROWS);
+            List<SubjectCounter> page = readSnapshot.counterEntries(lastEntries, Pacer.PAGE_ROWS);
             pacer.read(page.size());
             entriesEnded = page.isEmpty();
             counterEntries.addAll(page);

@@ -95,7 +95,7 @@ public final class Engine {
         this.clock = clock;
         availability.refuse(Availability.Cause.STARTING, "the node is starting");
         pauses = new PauseWatch(clock::nanos, pauseThresholdMillis);
-        counters = new EngineCounters(placement.shards(), clock::nanos, listener);
+        counters = new EngineCounters(placement.shards(), listener);
 
         faults = new FaultLog(clock);
         views = new ShardViews(placement.shards());

@@ -4,11 +4,12 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
-import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongSupplier;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Counters of the engine, for metrics and for draining at shutdown. Thread-safe. */
@@ -29,17 +30,16 @@ public final class EngineCounters {
     private final LongAdder snapshotsMerged = new LongAdder();
     private final LongAdder snapshotsAbortedFetching = new LongAdder();
     private final LongAdder[] shardWrites;
-    private final LongSupplier nanos;
+    private final LongAdder hashed = new LongAdder();
 
-    /** For each shard, the value of {@link #nanos} when anti-entropy last completed, or at startup. */
+    /** For each shard, the wall time at which its last anti-entropy pass ended; 0 if it has nothing to compare. */
     private final AtomicLongArray comparedAt;
 
     final StepObserver observer;
 
-    EngineCounters(int shards, LongSupplier nanos, StepObserver observer) {
-        this.nanos = nanos;
-        comparedAt =
-                new AtomicLongArray(LongStream.generate(nanos).limit(shards).toArray());
+    EngineCounters(int shards, StepObserver observer) {
+
+        comparedAt = new AtomicLongArray(shards);
         this.observer = observer;
         shardWrites = Stream.generate(LongAdder::new).limit(shards).toArray(LongAdder[]::new);
     }
@@ -59,10 +59,11 @@ public final class EngineCounters {
             snapshotsAbortedServing.add(counts.abortedServing());
             snapshotsMerged.add(counts.merged());
             snapshotsAbortedFetching.add(counts.abortedFetching());
-            if (counts.compared()) {
-                comparedAt.set(outcome.view().shard(), nanos.getAsLong());
-            }
+            hashed.add(counts.hashed());
         }
+        outcome.commit()
+                .ifPresent(commit ->
+                        comparedAt.set(commit.shard(), commit.state().pass().endedMillis()));
     }
 
     private static boolean isToggle(WriteResult result) {
@@ -135,14 +136,18 @@ public final class EngineCounters {
         return snapshotsAbortedFetching.sum();
     }
 
-    /** The longest time for which any shard has not completed anti-entropy, at most since startup. */
-    public Duration antiEntropyAge() {
-        long now = nanos.getAsLong();
-        long longest = 0;
-        for (int shard = 0; shard < comparedAt.length(); shard++) {
-            longest = Math.max(longest, now - comparedAt.get(shard));
-        }
-        return Duration.ofNanos(longest);
+    /** When the shard that has waited longest completed its last anti-entropy pass; empty if none needs one. */
+    public Optional<Instant> comparedAt() {
+        return IntStream.range(0, comparedAt.length())
+                .mapToLong(comparedAt::get)
+                .filter(millis -> millis != 0)
+                .mapToObj(Instant::ofEpochMilli)
+                .min(Comparator.naturalOrder());
+    }
+
+    /** Registers that anti-entropy has hashed. */
+    public long hashedRegisters() {
+        return hashed.sum();
     }
 
     /** Counter reads that were served from memory. */

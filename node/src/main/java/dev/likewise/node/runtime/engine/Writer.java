@@ -7,6 +7,7 @@ import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.config.Settings.EngineSettings;
 import dev.likewise.node.runtime.engine.Mailbox.ShardInput;
 import dev.likewise.node.runtime.engine.StoreRecovery.Generation;
+import dev.likewise.node.work.TimeShare;
 import dev.likewise.replication.driver.CommittedStep;
 import dev.likewise.replication.driver.ReplicaDriver;
 import dev.likewise.replication.replica.Input;
@@ -93,6 +94,7 @@ final class Writer implements Runnable {
     private long unsyncedSinceNanos;
 
     private long lastSyncNanos;
+    private long upkeepDueNanos = System.nanoTime();
 
     private volatile Generation abandonedGeneration;
     private volatile boolean stopping;
@@ -210,6 +212,9 @@ final class Writer implements Runnable {
             if (current != loadedGeneration && !current.failed()) {
                 load(current);
             }
+            if (driver.hasUpkeep() && startNanos - upkeepDueNanos >= 0) {
+                upkeep(current, now);
+            }
             if (ticks.pollDue(now.ticks())) {
                 driver.tick();
             }
@@ -243,9 +248,21 @@ final class Writer implements Runnable {
         if (!stopping && (longWorkPause > 0 || !driver.hasBackgroundWork())) {
             long untilTick = TimeUnit.MILLISECONDS.toNanos(ticks.millisUntilDue(now.ticks()));
             long idleSinceNanos = System.nanoTime();
-            sleep(longWorkPause > 0 ? Math.min(longWorkPause, untilTick) : untilTick, deltaPause);
+            long untilDue = driver.hasUpkeep() ? Math.min(untilTick, upkeepDueNanos - idleSinceNanos) : untilTick;
+            sleep(longWorkPause > 0 ? Math.min(longWorkPause, untilDue) : untilDue, deltaPause);
             longWorkThrottle.recordIdle(System.nanoTime() - idleSinceNanos);
         }
+    }
+
+    /** Runs one increment of upkeep in a step of its own, so that its share does not depend on the load. */
+    private void upkeep(Generation generation, Now now) {
+        long startNanos = System.nanoTime();
+        driver.scheduleUpkeep();
+        if (!generation.failed()) {
+            step(generation, now);
+        }
+        long endNanos = System.nanoTime();
+        upkeepDueNanos = endNanos + TimeShare.UPKEEP.pauseAfter(endNanos - startNanos);
     }
 
     /**

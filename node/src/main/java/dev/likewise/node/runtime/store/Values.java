@@ -9,16 +9,19 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.ShardState.Pass;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.store.TapOutcome;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -147,8 +150,9 @@ final class Values {
      * derived replicas (count and numbers), the tips of forked logs, and the unproven positions in the form of tips.
      *
      * <p>A vector is a count, then number, seq (varints) and chain (8 bytes) of each origin. Tips are a count of
-     * origins; each origin has its number, a count, and seq and chain of each tip. The held users come last, as the
-     * numbers of positions before and after their range (varints).
+     * origins; each origin has its number, a count, and seq and chain of each tip. The held users follow, as the
+     * numbers of positions before and after their range (varints). A shard with peers ends with its anti-entropy pass:
+     * a time (8 bytes), two vectors, and the relation and id of the next subject, if there is one.
      */
     static ByteWriter writeShardState(ByteWriter out, ShardState state, ToIntFunction<ReplicaId> numbers) {
         out.u8(STATE_VERSION);
@@ -159,8 +163,25 @@ final class Values {
         state.derived().forEach(replica -> out.varint(numbers.applyAsInt(replica)));
         writeTips(out, state.forks(), numbers);
         writeTips(out, state.unproven(), numbers);
-        return out.varint(state.held().from())
+        out.varint(state.held().from())
                 .varint(UserRange.POSITIONS - state.held().to());
+        Pass pass = state.pass();
+        if (!pass.equals(Pass.NONE)) {
+            out.u64(pass.endedMillis());
+            writeVector(out, pass.begun(), numbers);
+            writeVector(out, pass.compared(), numbers);
+            pass.next().ifPresent(next -> out.varint(next.relation().id()).text(next.qualifiedId()));
+        }
+        return out;
+    }
+
+    private static Pass readPass(ByteReader in, IntFunction<ReplicaId> replicas) {
+        long endedMillis = in.u64();
+        VersionVector begun = readVector(in, replicas);
+        VersionVector compared = readVector(in, replicas);
+        Optional<Subject> next =
+                in.hasMore() ? Optional.of(Subject.decode(in.smallVarint(), in.text())) : Optional.empty();
+        return new Pass(next, begun, compared, endedMillis);
     }
 
     private static void writeVector(ByteWriter out, VersionVector vector, ToIntFunction<ReplicaId> numbers) {
@@ -207,8 +228,9 @@ final class Values {
         ForkTips forks = readTips(in, replicas);
         ForkTips unproven = readTips(in, replicas);
         UserRange held = new UserRange(in.varint(), UserRange.POSITIONS - in.varint());
+        Pass pass = in.hasMore() ? readPass(in, replicas) : Pass.NONE;
         in.end();
-        return new ShardState(applied, purged, horizon, clock, derived, forks, unproven, held);
+        return new ShardState(applied, purged, horizon, clock, derived, forks, unproven, held, pass);
     }
 
     private static VersionVector readVector(ByteReader in, IntFunction<ReplicaId> replicas) {

@@ -107,9 +107,9 @@ class ChecksTest {
             _count_drift_posts ? | 0 | 2 | (posts: 2)
             _count_repairs_total ? | 0 | 1 | has repaired counts
             _digest_mismatches_total ? | 0 | 1 | have different likes
-            _audit_interval_seconds 100; _audit_age_seconds ? | 200 | 300 | not completed a full audit for 5 min
-            _anti_entropy_interval_seconds 300; _anti_entropy_age_seconds ? | 900 | 960 | with a peer for 16 min
-            _anti_entropy_interval_seconds 1; _anti_entropy_age_seconds ? | 600 | 660 | with a peer for 11 min
+            _audit_interval_seconds 40; _audit_pass_seconds 60; _audit_age_seconds ? | 200 | 300 | not completed a full audit for 5 min
+            _anti_entropy_interval_seconds 100; _anti_entropy_pass_seconds 200; _anti_entropy_age_seconds ? | 900 | 960 | with a peer for 16 min
+            _anti_entropy_interval_seconds 1; _anti_entropy_pass_seconds 0; _anti_entropy_age_seconds ? | 600 | 660 | with a peer for 11 min
             _split_idle_seconds ? | 600 | 660 | has made no progress for 11 min
             _clock_offset_seconds peer=eu/eu-1 ? | 0.25 | -0.3 | and eu/eu-1 differ by 0.3 s
             _clock_offset_seconds peer=eu/eu-1 0.4; _link_round_trip_seconds peer=eu/eu-1 ? | 0.8 | 0.1 | differ by 0.4 s

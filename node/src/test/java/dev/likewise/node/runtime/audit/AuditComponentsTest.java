@@ -6,17 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.AuditReport.AuditFinding.FindingKind;
-import dev.likewise.node.runtime.audit.Auditor.BackgroundRound;
+import dev.likewise.node.runtime.audit.BackgroundRound.Position;
 import dev.likewise.node.runtime.audit.CreditSum.Difference;
 import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
 import dev.likewise.node.runtime.audit.Pacer.Cancellation;
 import dev.likewise.node.runtime.audit.Pacer.CancelledException;
+import dev.likewise.node.runtime.disk.DataFiles;
+import dev.likewise.node.work.TimeShare;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +31,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Unit tests of the audit's helper classes. */
 class AuditComponentsTest {
@@ -35,6 +40,9 @@ class AuditComponentsTest {
     private static final ReplicaId C = ReplicaId.of("us", "n", "1");
     private static final Subject POST = Subject.post("p1");
     private static final Instant NOON = Instant.parse("2026-01-31T12:00:00Z");
+
+    @TempDir
+    Path dir;
 
     private static LwwRegister register(boolean present, Credits credits) {
         return new LwwRegister(new Stamp(HybridTimestamp.ofMicros(1), A), present, credits);
@@ -66,29 +74,55 @@ class AuditComponentsTest {
     }
 
     @Test
-    void pacerKeepsItsRateWithoutBursts() {
+    void pacerPausesInProportionToItsWork() {
+        AtomicLong clock = new AtomicLong();
+        Pacer pacer = new Pacer(TimeShare.UPKEEP, clock::get, new Cancellation(), rows -> {});
         long start = System.nanoTime();
-        AtomicLong rows = new AtomicLong();
-        Pacer pacer = new Pacer(10_000, System::nanoTime, new Cancellation(), rows::set);
+
         for (int i = 0; i < 100; i++) {
-            pacer.read(30);
+            clock.addAndGet(100_000);
+            pacer.read(1);
         }
-        // 3,000 rows at 10,000 a second, less the last pause that was too short to take.
-        assertThat(System.nanoTime() - start).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(295));
-        assertThat(rows).hasValue(3_000);
-        pacer.pause(200);
-        long waited = System.nanoTime();
-        pacer.read(1_000);
-        assertThat(System.nanoTime() - waited).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(95));
+
+        assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(19 * clock.get());
+    }
+
+    private BackgroundRound round(long everyMillis, KnownDrift drift) {
+        return new BackgroundRound(everyMillis, drift, new DataFiles(dir), new SplittableRandom(1), 0);
+    }
+
+    @Test
+    void backgroundRoundContinuesAtOnceAfterARestart() {
+        BackgroundRound round = round(1_000_000, new KnownDrift(1));
+        round.audited(NOON, Optional.empty(), true, 0);
+        Position position = new Position(POST, Ids.LAST, HybridTimestamp.ofMicros(7));
+        round.audited(NOON.plusSeconds(1), Optional.of(position), true, 0);
+        round.save();
+
+        KnownDrift drift = new KnownDrift(1);
+        BackgroundRound restarted = round(1_000_000, drift);
+
+        assertThat(restarted.isDue(0)).isTrue();
+        assertThat(restarted.scope()).isEqualTo(round.scope());
+        assertThat(drift.checkedAt()).isEmpty();
+        restarted.audited(NOON.plusSeconds(2), Optional.empty(), true, 0);
+        assertThat(drift.checkedAt()).contains(NOON);
+    }
+
+    @Test
+    void damagedPositionIsIgnored() {
+        new DataFiles(dir).write("audited", List.of("", "", "7"));
+
+        assertThat(round(1_000, new KnownDrift(1)).slot()).isBetween(0, 1);
     }
 
     @Test
     void cancellationInterruptsAPause() throws InterruptedException {
         Cancellation cancellation = new Cancellation();
-        Pacer pacer = new Pacer(1, System::nanoTime, cancellation, rows -> {});
+        Pacer pacer = new Pacer(TimeShare.UPKEEP, System::nanoTime, cancellation, rows -> {});
         Thread other = new Thread(() -> cancellation.cancel("enough"));
         other.start();
-        assertThatThrownBy(() -> pacer.read(1_000_000))
+        assertThatThrownBy(() -> pacer.pause(1_000_000))
                 .isInstanceOf(CancelledException.class)
                 .hasMessage("enough");
         other.join();
@@ -97,7 +131,7 @@ class AuditComponentsTest {
     @Test
     void backgroundRoundGoesThroughAllSlotsEvenly() {
         long hour = TimeUnit.HOURS.toNanos(1);
-        BackgroundRound round = new BackgroundRound(TimeUnit.HOURS.toMillis(5), 5, new SplittableRandom(1), 0);
+        BackgroundRound round = round(TimeUnit.HOURS.toMillis(5), new KnownDrift(4));
         Set<Integer> slots = new TreeSet<>();
         long now = 0;
         assertThat(round.millisUntilDue(now)).isBetween(1L, TimeUnit.HOURS.toMillis(1));
@@ -105,7 +139,7 @@ class AuditComponentsTest {
             assertThat(round.isDue(now + hour)).isTrue();
             now += hour;
             slots.add(round.slot());
-            round.ended(true, now);
+            round.audited(NOON, Optional.empty(), true, now);
             assertThat(round.isDue(now + hour - 1)).isFalse();
         }
         assertThat(slots).containsExactly(0, 1, 2, 3, 4);
@@ -113,9 +147,9 @@ class AuditComponentsTest {
 
     @Test
     void unfinishedSlotIsRetriedAfterADelay() {
-        BackgroundRound round = new BackgroundRound(TimeUnit.DAYS.toMillis(1), 5, new SplittableRandom(1), 0);
+        BackgroundRound round = round(TimeUnit.DAYS.toMillis(1), new KnownDrift(4));
         int slot = round.slot();
-        round.ended(false, 0);
+        round.failed(0);
         assertThat(round.slot()).isEqualTo(slot);
         assertThat(round.isDue(TimeUnit.SECONDS.toNanos(59))).isFalse();
         assertThat(round.isDue(TimeUnit.SECONDS.toNanos(60))).isTrue();
@@ -123,7 +157,7 @@ class AuditComponentsTest {
 
     @Test
     void zeroIntervalDisablesBackgroundRounds() {
-        BackgroundRound round = new BackgroundRound(0, 5, new SplittableRandom(1), 0);
+        BackgroundRound round = round(0, new KnownDrift(4));
         assertThat(round.isDue(Long.MAX_VALUE / 2)).isFalse();
         assertThat(round.millisUntilDue(0)).isPositive();
     }

@@ -25,6 +25,7 @@ import dev.likewise.node.api.AuditReport.AuditFinding.FindingKind;
 import dev.likewise.node.api.AuditReport.AuditState;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.config.Settings.AuditSettings;
+import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.PeerView;
@@ -34,13 +35,18 @@ import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.testkit.Slow;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,14 +60,18 @@ class AuditorTest {
     private final FakeAuditedNode node = new FakeAuditedNode();
     private Auditor auditor;
 
-    private Auditor auditor(long rowsPerSecond, long everyMillis) {
-        return auditor(rowsPerSecond, everyMillis, System::nanoTime);
+    @TempDir
+    Path dir;
+
+    private Auditor auditor(long everyMillis) {
+        return auditor(everyMillis, System::nanoTime);
     }
 
-    private Auditor auditor(long rowsPerSecond, long everyMillis, LongSupplier nanos) {
+    private Auditor auditor(long everyMillis, LongSupplier nanos) {
         auditor = new Auditor(
-                new AuditSettings(rowsPerSecond, everyMillis, 1_000),
+                new AuditSettings(everyMillis, 1_000),
                 node.parts(),
+                new DataFiles(dir),
                 Clock.systemUTC(),
                 nanos,
                 new SplittableRandom(7),
@@ -94,8 +104,8 @@ class AuditorTest {
 
     @Test
     void secondAuditRequestReturnsTheRunningOne() {
-        likes(100);
-        auditor(1, 0);
+        likes(10_000);
+        auditor(0, () -> 1_000 * System.nanoTime());
         Audits.Started first = auditor.start(ALL);
         assertThat(first.fresh()).isTrue();
         assertThat(auditor.start(ALL)).isEqualTo(new Audits.Started(false, first.id()));
@@ -114,7 +124,7 @@ class AuditorTest {
         node.draft(KEY)
                 .counterEntry(KEY.subject(), SELF, new CounterEntry(12, 0))
                 .commit();
-        auditor(1_000_000, 20);
+        auditor(20);
         await().until(() -> auditor.summary().checkedAt().isPresent());
 
         assertThat(auditor.summary().driftPosts()).isZero();
@@ -122,6 +132,35 @@ class AuditorTest {
         AuditReport last = auditor.find(auditor.summary().last().orElseThrow()).orElseThrow();
         assertThat(last.background()).isTrue();
         assertThat(last.progress().shards()).isLessThanOrEqualTo(1);
+    }
+
+    @Test
+    void backgroundAuditOfALargeShardCompletesAlthoughTheNodeKeepsRestarting() {
+        List<String> posts = IntStream.range(0, 100)
+                .mapToObj(i -> "p" + i)
+                .filter(post -> node.placement().shardOf(RegisterKey.like(post, "u")) == 0)
+                .limit(3)
+                .toList();
+        int users = BackgroundRound.RANGE_ROWS / 2;
+        posts.forEach(post -> IntStream.range(0, users).forEach(user -> node.like(post, "u" + user)));
+        List<AuditReport> reports = new ArrayList<>();
+
+        do {
+            // A clock that hardly moves makes each start audit one slot, without pauses.
+            AtomicLong clock = new AtomicLong();
+            auditor(1, clock::get);
+            clock.set(200_000);
+            await().until(() ->
+                    auditor.summary().last().isPresent() && !auditor.summary().running());
+            auditor.close();
+            reports.add(lastBackground());
+        } while (auditor.summary().checkedAt().isEmpty());
+
+        assertThat(reports)
+                .allMatch(report -> report.drift().isEmpty())
+                .as("the last ranges of the shard and of the index")
+                .anyMatch(report -> report.shards().stream().anyMatch(shard -> shard.registers() == users))
+                .anyMatch(report -> report.totals().elementRows() == users);
     }
 
     private long count() {
@@ -141,7 +180,7 @@ class AuditorTest {
                 .put(KEY, StoredRegister.NONE)
                 .memberRow(ElementRow.of(KEY, like.since()), true)
                 .commit();
-        auditor(1_000_000, 20);
+        auditor(20);
         await().until(() -> auditor.summary().checkedAt().isPresent());
 
         assertThat(done(ALL).drift())
@@ -171,7 +210,7 @@ class AuditorTest {
                 .state(state -> state.withDerived(Set.of(OTHER)))
                 .commit();
         node.restart();
-        auditor(1_000_000, 0);
+        auditor(0);
 
         assertThat(done(ALL).drift())
                 .allMatch(AuditFinding::repaired)
@@ -187,7 +226,7 @@ class AuditorTest {
         node.draft(KEY)
                 .counterEntry(KEY.subject(), SELF, new CounterEntry(2, 0))
                 .commit();
-        auditor(1_000_000, 0);
+        auditor(0);
         done(ALL);
         assertThat(auditor.summary().driftPosts()).isOne();
         assertThat(count()).as("no peer has confirmed the registers").isEqualTo(2);
@@ -201,8 +240,8 @@ class AuditorTest {
 
     @Test
     void requestedAuditPreemptsTheBackgroundAudit() {
-        likes(100);
-        auditor(1, 1);
+        likes(10_000);
+        auditor(1, () -> 1_000 * System.nanoTime());
         // The one shard that has something to read takes minutes at this pace.
         await().until(() -> lastBackground().progress().rows() > 0);
         String background = lastBackground().id();
@@ -225,7 +264,7 @@ class AuditorTest {
 
     @Test
     void auditOfAClosedStoreFailsWithTheReason() {
-        auditor(1_000_000, 0);
+        auditor(0);
         node.store.close();
         AuditReport report = done(ALL);
         assertThat(report.state()).isEqualTo(AuditState.FAILED);
@@ -241,7 +280,7 @@ class AuditorTest {
                 .counterEntry(KEY.subject(), SELF.forKind(3), new CounterEntry(1, 1))
                 .commit();
         node.restart();
-        auditor(1_000_000, 0);
+        auditor(0);
 
         assertThat(done(ALL).drift())
                 .allMatch(AuditFinding::repaired)
@@ -271,7 +310,7 @@ class AuditorTest {
                 .counterEntry(like.subject(), SELF, new CounterEntry(1, 0))
                 .commit();
         node.restart();
-        auditor(1_000_000, 0, () -> 100 * System.nanoTime());
+        auditor(0, () -> 100 * System.nanoTime());
         node.deaf = true;
         done(ALL);
         node.deaf = false;
@@ -294,7 +333,7 @@ class AuditorTest {
                 .counterEntry(block.subject(), SELF, new CounterEntry(1, 0))
                 .memberRow(ElementRow.of(block, HybridTimestamp.ofMicros(7)), true)
                 .commit();
-        auditor(1_000_000, 0);
+        auditor(0);
 
         AuditReport report = done(ALL);
 
@@ -318,7 +357,7 @@ class AuditorTest {
                 .memberRow(ElementRow.of(key, wrote), false)
                 .memberRow(ElementRow.of(key, DerivedEntry.queued("c1")), true)
                 .commit();
-        auditor(1_000_000, 0);
+        auditor(0);
 
         AuditReport report = done(ALL);
 
@@ -338,7 +377,7 @@ class AuditorTest {
                     .memberRow(ElementRow.of(RegisterKey.like("p1", "gone" + user), HybridTimestamp.ofMicros(7)), true)
                     .commit();
         }
-        auditor(1_000_000, 0);
+        auditor(0);
         AuditReport report = done(ALL);
         assertThat(report.drift()).hasSize(AuditReport.LISTED_MAX).allMatch(AuditFinding::repaired);
         assertThat(report.totals().drift()).isEqualTo(1_200);
@@ -355,7 +394,7 @@ class AuditorTest {
                 .commit();
         node.deaf = true;
         // The clock runs a hundred times faster than real time, so that timeouts expire sooner.
-        auditor(1_000_000, 0, () -> 100 * System.nanoTime());
+        auditor(0, () -> 100 * System.nanoTime());
         AuditReport report = done(ALL);
         assertThat(report.drift()).singleElement().satisfies(finding -> {
             assertThat(finding.repaired()).isFalse();
@@ -371,7 +410,7 @@ class AuditorTest {
         node.draft(KEY)
                 .counterEntry(KEY.subject(), OTHER, new CounterEntry(2, 0))
                 .commit();
-        auditor(1_000_000, 0);
+        auditor(0);
         AuditReport unknown = done(ALL);
         assertThat(unknown.drift()).isEmpty();
         assertThat(unknown.inFlight())
@@ -394,7 +433,7 @@ class AuditorTest {
         node.draft(KEY)
                 .counterEntry(KEY.subject(), OTHER, new CounterEntry(2, 0))
                 .commit();
-        auditor(1_000_000, 0);
+        auditor(0);
         assertThat(done(ALL).drift()).isEmpty();
         assertThat(done(ALL).inFlight()).isNotEmpty();
     }
@@ -405,7 +444,7 @@ class AuditorTest {
                 .counterEntry(KEY.subject(), OTHER, new CounterEntry(2, 0))
                 .stage(new StageWrite.Put(5, 0, new byte[1]))
                 .commit();
-        auditor(1_000_000, 0);
+        auditor(0);
         AuditReport report = done(ALL);
         assertThat(report.drift()).isEmpty();
         assertThat(report.inFlight()).isNotEmpty();
@@ -419,7 +458,7 @@ class AuditorTest {
                 .counterEntry(KEY.subject(), OTHER, new CounterEntry(2, 0))
                 .commit();
         // The clock stands still, so the audit waits for as long as the difference remains.
-        auditor(1_000_000, 0, () -> 0);
+        auditor(0, () -> 0);
         Audits.Started started = auditor.start(ALL);
         await().until(() -> report(started).progress().shardsDone() == 4);
         // The missing data arrives in a delta, which advances the version vector, so the audit measures again.
@@ -435,7 +474,7 @@ class AuditorTest {
 
     @Test
     void oldestReportsAreEvicted() {
-        auditor(1_000_000, 0);
+        auditor(0);
         String first = done(ALL).id();
         for (int i = 0; i < 63; i++) {
             done(new Audits.AuditRequest(List.of("p1"), false));

@@ -8,6 +8,7 @@ import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.runtime.audit.Pacer.Cancellation;
+import dev.likewise.node.work.TimeShare;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.store.CommitBuilder;
 import dev.likewise.replication.store.ShardReadSnapshot;
@@ -15,6 +16,7 @@ import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -55,7 +57,10 @@ class SubjectWalkTest {
     private NavigableMap<Subject, String> walk() {
         Seen seen = new Seen();
         try (ShardReadSnapshot readSnapshot = store.shard(0).readSnapshot()) {
-            new SubjectWalk(readSnapshot, pacer()).all(seen);
+            Optional<Subject> last = Optional.empty();
+            do {
+                last = new SubjectWalk(readSnapshot, pacer()).range(last, 2, seen);
+            } while (last.isPresent());
         }
         return seen.subjects;
     }
@@ -69,7 +74,7 @@ class SubjectWalkTest {
     }
 
     private static Pacer pacer() {
-        return new Pacer(1_000_000_000, System::nanoTime, new Cancellation(), rows -> {});
+        return new Pacer(new TimeShare(100), System::nanoTime, new Cancellation(), rows -> {});
     }
 
     @Test

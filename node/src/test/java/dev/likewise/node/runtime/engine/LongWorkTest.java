@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.node.work.TimeShare;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.PeerView;
@@ -14,6 +15,8 @@ import dev.likewise.replication.replica.Stepper;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +26,11 @@ class LongWorkTest {
     private static final ReplicaId PEER = ReplicaId.parse("us/us-1/b");
 
     private final List<Chunk> pieces = Collections.synchronizedList(new ArrayList<>());
+
+    private boolean upkeep;
+
+    /** When each chunk of upkeep began and ended. */
+    private final List<Long> nanos = new CopyOnWriteArrayList<>();
 
     /** One chunk of work. Its step is identified by its time, which all shards in that step share. */
     private record Chunk(int shard, Now turn) {}
@@ -44,10 +52,20 @@ class LongWorkTest {
         }
 
         @Override
+        public boolean hasOnlyUpkeep() {
+            return upkeep;
+        }
+
+        @Override
         public StepOutcome step(Now now, List<Input> inputs) {
             for (Input input : inputs) {
                 if (input instanceof Input.Proceed) {
                     done++;
+                    if (upkeep) {
+                        nanos.add(System.nanoTime());
+                        LockSupport.parkNanos(200_000);
+                        nanos.add(System.nanoTime());
+                    }
                     pieces.add(new Chunk(shard, now));
                 }
             }
@@ -93,5 +111,24 @@ class LongWorkTest {
                     .isNotSameAs(pieces.get(i - 1).turn());
         }
         assertThat(pieces.subList(0, 20)).extracting(Chunk::shard).contains(0, 1, 2, 3);
+    }
+
+    @Test
+    void upkeepOfAllShardsTakesAtMostItsShareOfTheWriter() throws Exception {
+        upkeep = true;
+        Stepper.Factory proper = EngineFixture.replicas();
+        Stepper.Factory working = (shard, members, store) -> new BusyStepper(proper.make(shard, members, store), shard);
+        try (EngineFixture node = new EngineFixture(EngineFixture.SMALL, new ShardPlacement(4, 1), working)) {
+            node.start();
+            for (int i = 0; i < 20; i++) {
+                EngineFixture.responded(List.of(node.like("p" + i, "u")));
+            }
+            await().until(() -> pieces.size() >= PIECES);
+        }
+
+        for (int i = 2; i < nanos.size(); i += 2) {
+            long worked = nanos.get(i - 1) - nanos.get(i - 2);
+            assertThat(nanos.get(i) - nanos.get(i - 1)).isGreaterThanOrEqualTo(TimeShare.UPKEEP.pauseAfter(worked));
+        }
     }
 }

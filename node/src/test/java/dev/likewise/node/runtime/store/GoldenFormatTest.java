@@ -65,7 +65,8 @@ class GoldenFormatTest {
             Set.of(C, B),
             ForkTips.NONE.with(C, new LogPosition(7, Long.MIN_VALUE)).with(C, new LogPosition(7, 1)),
             ForkTips.NONE.with(B, new LogPosition(300, 5)),
-            new UserRange(1, 300));
+            new UserRange(1, 300),
+            ShardState.Pass.NONE);
 
     private static final IdempotencyRecord IDEMPOTENCY_RECORD = new IdempotencyRecord(
             "ü",

@@ -61,6 +61,12 @@ final class BenchOptions {
     int nodes = 1;
 
     @Option(
+            names = "--upkeep",
+            description = "In large-store, compare two regions whose anti-entropy, audit and checksum verification run"
+                    + " constantly with two in which they are off.")
+    boolean upkeep;
+
+    @Option(
             names = "--other-regions",
             paramLabel = "N",
             description = "Regions in addition to the measured one, in deployed, apply-remote and heal (default: 2).")

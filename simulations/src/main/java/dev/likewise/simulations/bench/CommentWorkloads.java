@@ -40,7 +40,7 @@ final class CommentWorkloads {
                 addContender(nodes, page + " of " + SMALL_POST_COMMENTS, small.get(page), Traffic.none());
             }
             // After the first ranked page, the node scores all older comments. That work must not affect any turn.
-            if (!Comparison.awaitLongIdle(nodes, Duration.ofMinutes(1))) {
+            if (!Comparison.awaitLongIdle(nodes, PreloadedStore.IDLE_PERCENT, Duration.ofMinutes(1))) {
                 testbed.log(nodes.name() + " is still busy with background work, which will slow down the first turns");
             }
         }

@@ -136,7 +136,7 @@ final class Comparison {
      *
      * @return false if the server is still busy after the timeout
      */
-    static boolean awaitLongIdle(Server server, Duration timeout) {
+    static boolean awaitLongIdle(Server server, int idlePercent, Duration timeout) {
         try {
             AtomicLong before = new AtomicLong(sum(cpuNanos(server.pids())));
             Awaitility.await()
@@ -145,7 +145,8 @@ final class Comparison {
                     .pollInterval(LONG_IDLE)
                     .until(() -> {
                         long now = sum(cpuNanos(server.pids()));
-                        return now - before.getAndSet(now) <= server.pids().size() * LONG_IDLE.toNanos() / 10;
+                        return now - before.getAndSet(now)
+                                <= server.pids().size() * LONG_IDLE.toNanos() * idlePercent / 100;
                     });
             return true;
         } catch (ConditionTimeoutException busy) {

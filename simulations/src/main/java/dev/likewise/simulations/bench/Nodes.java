@@ -11,8 +11,10 @@ import dev.likewise.simulations.bench.Generator.Load;
 import dev.likewise.simulations.process.Command;
 import dev.likewise.simulations.process.NodeProcess;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -179,6 +181,31 @@ final class Nodes implements Server {
     /** Sends SIGSTOP to the last node, which leaves its connections open. */
     void freezeLast() throws IOException {
         last().process().freeze();
+    }
+
+    /** Runs a task while all nodes are stopped by SIGSTOP, so that their background work does not disturb it. */
+    <T> T whileFrozen(Testbed.Task<T> task) throws IOException {
+        try {
+            for (Node node : all) {
+                node.process().freeze();
+            }
+            return task.run();
+        } finally {
+            for (Node node : all) {
+                node.process().thaw();
+            }
+        }
+    }
+
+    /** Returns a metric without labels of the first node. */
+    double metric(String metric) throws IOException {
+        try (InputStream in = URI.create(adminUrl() + "/metrics").toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith(metric + " "))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(metric.length())))
+                    .sum();
+        }
     }
 
     /** Sends SIGKILL to the last node. */

@@ -22,11 +22,17 @@ final class PreloadedStore {
 
     private static final Duration BACKGROUND_WORK_TIMEOUT = Duration.ofMinutes(10);
 
+    // The share of a core below which a node is idle, without and with constant upkeep.
+    static final int IDLE_PERCENT = 10;
+    private static final int UPKEEP_IDLE_PERCENT = 30;
+
     private final Testbed testbed;
     private final BenchOptions options;
     private final int likes;
+    private final Nodes.Topology topology;
 
-    PreloadedStore(Testbed testbed, BenchOptions options, int likes) {
+    PreloadedStore(Testbed testbed, BenchOptions options, int likes, Nodes.Topology topology) {
+        this.topology = topology;
         this.testbed = testbed;
         this.options = options;
         this.likes = likes;
@@ -39,15 +45,22 @@ final class PreloadedStore {
 
     /** Starts a region of each checkout on a copy of its store. */
     List<Nodes> start(String suffix) throws IOException {
+        return start(suffix, topology);
+    }
+
+    /** Like {@link #start(String)}, for the same nodes with other settings. */
+    List<Nodes> start(String suffix, Nodes.Topology started) throws IOException {
         for (String checkout : options.checkouts().keySet()) {
             copyTo(testbed.data(checkout + suffix), checkout);
         }
-        return testbed.nodes(suffix, options.region());
+        return testbed.nodes(suffix, started);
     }
 
     /** Copies the store of a checkout, which is filled first if necessary, to a directory that does not exist yet. */
     void copyTo(Path data, String checkout) throws IOException {
-        Path sizes = options.stores(checkout).resolve(options.posts + "-posts-" + options.nodes + "-nodes");
+        Path sizes = options.stores(checkout)
+                .resolve(options.posts + "-posts-" + options.nodes + "-nodes"
+                        + (topology.otherRegions() > 0 ? "-and-peer" : ""));
         Path store = Files.createDirectories(sizes).resolve(Integer.toString(likes));
         if (!Files.exists(store)) {
             fill(store, checkout, options.checkouts().get(checkout));
@@ -69,7 +82,7 @@ final class PreloadedStore {
         }
         int stored = Integer.parseInt(Files.readString(progress));
         Traffic traffic = Traffic.feedLikes(options.posts).skip(stored);
-        Nodes nodes = new Nodes(testbed, name + "-filling-" + likes, checkout, options.region(), partial);
+        Nodes nodes = new Nodes(testbed, name + "-filling-" + likes, checkout, topology, partial);
         while (stored < likes) {
             testbed.log("filling " + store + ": " + stored + " likes so far");
             // A resumed fill repeats part of a step, which is harmless because a repeated like changes nothing.
@@ -92,7 +105,8 @@ final class PreloadedStore {
     void awaitBackgroundWork(Nodes nodes) {
         if (likes >= STEP_LIKES) {
             testbed.log("waiting for the background work of " + nodes.name());
-            if (!Comparison.awaitLongIdle(nodes, BACKGROUND_WORK_TIMEOUT)) {
+            if (!Comparison.awaitLongIdle(
+                    nodes, options.upkeep ? UPKEEP_IDLE_PERCENT : IDLE_PERCENT, BACKGROUND_WORK_TIMEOUT)) {
                 testbed.log(nodes.name() + " is still busy, which will distort the results");
             }
         }

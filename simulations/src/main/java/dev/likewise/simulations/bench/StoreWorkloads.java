@@ -11,6 +11,15 @@ final class StoreWorkloads {
     /** The suffix of the contender that a large store is compared with. */
     static final String SMALL = "-small";
 
+    static final String UPKEEP = "-upkeep";
+    static final String NO_UPKEEP = "-no-upkeep";
+
+    /** The figures that show how much upkeep has run during a turn. Each is named after a counter of the node. */
+    static final List<String> UPKEEP_ROWS = List.of("anti_entropy_rows", "audit_rows");
+
+    /** The time that thawed nodes get to resume their sessions. They reject the first writes, which is not measured. */
+    private static final double THAW_SECONDS = 3;
+
     private static final int SMALL_LIKES = 1_000_000;
     private static final int FEED_LIKES = 10_000_000;
     private static final int SOAK_LIKES = 50_000_000;
@@ -48,10 +57,53 @@ final class StoreWorkloads {
 
     void largeStore(int depth) throws IOException {
         int large = options.likesOr(LARGE_LIKES);
+        if (options.upkeep) {
+            upkeep(large, depth);
+            return;
+        }
         int tenth = Math.max(1, large / 10 / Protocol.BATCH_TAPS) * Protocol.BATCH_TAPS;
         // The small store comes first, so that the large one can grow from it.
         scattered(SMALL, Math.min(SMALL_LIKES, tenth), depth);
         scattered("", large, depth);
+    }
+
+    /** Both contenders get the same fixed rate, because clients that wait for responses would hide a stall. */
+    private void upkeep(int likes, int depth) throws IOException {
+        PreloadedStore store = store("", likes, withPeer("anti-entropy-interval=7d", "audit-interval=0ms"));
+        Nodes off = store.start(NO_UPKEEP).get(0);
+        store.awaitBackgroundWork(off);
+        Load ofOff = scattered(off, store).withDepth(depth);
+        double rate = comparison.ceiling(off, ofOff) / 2;
+        Nodes on = store.start(UPKEEP, withPeer("anti-entropy-interval=1ms", "audit-interval=1s"))
+                .get(0);
+        store.awaitBackgroundWork(on);
+        Load ofOn = scattered(on, store).withDepth(depth);
+        // This gives both the same warm-up.
+        comparison.ceiling(on, ofOn);
+        comparison.addTurn(on.name(), () -> off.whileFrozen(() -> upkeepTurn(on, ofOn.withRate(rate))));
+        comparison.addTurn(off.name(), () -> on.whileFrozen(() -> upkeepTurn(off, ofOff.withRate(rate))));
+    }
+
+    private Nodes.Topology withPeer(String... settings) {
+        return new Nodes.Topology(options.nodes, 1, false, options.settingsAnd(settings));
+    }
+
+    private Map<String, Double> upkeepTurn(Nodes nodes, Load load) throws IOException {
+        testbed.generator().run(load, THAW_SECONDS);
+        nodes.awaitReplication();
+        Map<String, Double> rows = new LinkedHashMap<>();
+        for (String figure : UPKEEP_ROWS) {
+            rows.put(figure, nodes.metric("likewise_" + figure + "_total"));
+        }
+        Map<String, Double> metrics = Comparison.measure(nodes.pids(), () -> {
+            Generator.Sample sample = testbed.generator().run(load, options.turnSeconds());
+            for (String figure : UPKEEP_ROWS) {
+                rows.put(figure, nodes.metric("likewise_" + figure + "_total") - rows.get(figure));
+            }
+            return sample;
+        });
+        metrics.putAll(rows);
+        return metrics;
     }
 
     private void scattered(String suffix, int likes, int depth) throws IOException {
@@ -139,7 +191,11 @@ final class StoreWorkloads {
     }
 
     private PreloadedStore store(String suffix, int likes) {
+        return store(suffix, likes, options.region());
+    }
+
+    private PreloadedStore store(String suffix, int likes, Nodes.Topology topology) {
         result.describe("store" + suffix, likes + " likes on " + options.posts + " posts at the start");
-        return new PreloadedStore(testbed, options, likes);
+        return new PreloadedStore(testbed, options, likes, topology);
     }
 }

@@ -70,7 +70,7 @@ record Target(String figure, Function<Result, List<Double>> rounds, Bound bound,
                         own(Result.MAX, Bound.AT_MOST, 300, null),
                         own(Result.ERRORS, Bound.AT_MOST, 0, null));
             case RESTART -> List.of(own(Result.FIRST_LIKE, Bound.AT_MOST, 10, null));
-            case LARGE_STORE, LARGE_STORE_PIPELINED -> List.of(cpu(LIKEWISE, LIKEWISE + StoreWorkloads.SMALL, 2, 1.3));
+            case LARGE_STORE, LARGE_STORE_PIPELINED -> largeStore();
             case SAMPLE_FEED -> samplePages(LIKEWISE);
             case SAMPLE_CELLS -> samplePages(Workloads.CELLS.get(1));
             case SAMPLE_LIKES ->
@@ -98,6 +98,20 @@ record Target(String figure, Function<Result, List<Double>> rounds, Bound bound,
     private static List<Target> samplePages(String server) {
         return Stream.of(SampleWorkloads.FROM_REQUEST, SampleWorkloads.FROM_RELATION)
                 .map(follows -> cpu(server + follows, server + SampleWorkloads.PLAIN, 5, 3))
+                .toList();
+    }
+
+    private static List<Target> largeStore() {
+        String on = LIKEWISE + StoreWorkloads.UPKEEP;
+        String off = LIKEWISE + StoreWorkloads.NO_UPKEEP;
+        return Stream.concat(
+                        Stream.of(
+                                cpu(LIKEWISE, LIKEWISE + StoreWorkloads.SMALL, 2, 1.3),
+                                ratio(Result.P99, on, off, Bound.AT_MOST, 2, 1.3),
+                                bounded(Result.ERRORS, on, Bound.AT_MOST, 0)),
+                        StoreWorkloads.UPKEEP_ROWS.stream()
+                                .flatMap(rows -> Stream.of(
+                                        bounded(rows, on, Bound.AT_LEAST, 1), bounded(rows, off, Bound.AT_MOST, 0))))
                 .toList();
     }
 

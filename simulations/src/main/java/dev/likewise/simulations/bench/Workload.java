@@ -22,7 +22,7 @@ enum Workload {
     FEED(Stage.ALONE, "pages of 20 posts for a user from a large store, compared with the no-op route"),
     SOAK(Stage.ALONE, "mixed on all posts of a large store at half the ceiling, compared with a concurrent no-op"),
     RESTART(Stage.ALONE, "the time from the start after kill -9 to the first like, with a large store"),
-    LARGE_STORE(Stage.ALONE, "scattered in a large store, compared with a small one"),
+    LARGE_STORE(Stage.ALONE, "scattered in a large store, compared with a small one or with --upkeep"),
     LARGE_STORE_PIPELINED(Stage.ALONE, "large-store with 32 commands in flight on each connection"),
     COMMENT_PAGES(Stage.COMMENTS, "pages of 20 comments under a large post, compared with a post with 100"),
     COMMENT_ADDS(Stage.COMMENTS, "new users comment on one post and on many posts, compared with likes of one post"),

@@ -183,7 +183,7 @@ final class Workloads {
             Load load = nodes.load(Protocol.HTTP, Traffic.scattered(options.posts), options.connections);
             testbed.warmUp(nodes, load);
             comparison.check(nodes, load.traffic());
-            if (!Comparison.awaitLongIdle(nodes, Duration.ofMinutes(1))) {
+            if (!Comparison.awaitLongIdle(nodes, PreloadedStore.IDLE_PERCENT, Duration.ofMinutes(1))) {
                 testbed.log(nodes.name() + " is still busy a minute after its load has ended");
             }
             // The JVM still has to compile the periodic tasks.

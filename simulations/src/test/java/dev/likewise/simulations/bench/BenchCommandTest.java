@@ -113,6 +113,18 @@ class BenchCommandTest {
     }
 
     @Test
+    void largeStoreComparesUpkeepWithNone() throws IOException {
+        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
+
+        Result result = runBriefly(Workload.LARGE_STORE, 1_000, new ArrayList<>(), "--upkeep");
+
+        assertThat(result.countsAreCorrect()).isTrue();
+        assertThat(result.outcomes())
+                .extracting(Target.Outcome::figure)
+                .contains("p99_ms, likewise-upkeep / likewise-no-upkeep", "audit_rows, likewise-upkeep");
+    }
+
+    @Test
     void failoverMeasuresAHangAndACrash() throws IOException {
         assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
 
@@ -150,9 +162,10 @@ class BenchCommandTest {
                 .isNotEmpty();
     }
 
-    private Result runBriefly(Workload workload, int likes, List<String> notes) throws IOException {
+    private Result runBriefly(Workload workload, int likes, List<String> notes, String... more) throws IOException {
         String arguments = "--dir=" + data + " --stores=" + home + " --likes=" + likes
-                + " --posts=1000 --heal-taps=10000 --turn=100ms --soak=100ms --rounds=1 --warm-up=0s --connections=2";
+                + " --posts=1000 --heal-taps=10000 --turn=100ms --soak=100ms --rounds=1 --warm-up=0s --connections=2 "
+                + String.join(" ", more);
         BenchOptions options = CommandLine.populateCommand(new BenchOptions(), arguments.split(" "));
         try (Testbed testbed = new Testbed(options, notes::add)) {
             return Workloads.run(workload, testbed, options);

@@ -153,8 +153,8 @@ final class ProcessFaults {
         }
     }
 
-    private static String link(ProcessSite site, ProcessSite peer) {
-        return site.adminUrl() + "/v1/admin/links/" + peer.process().name();
+    private static String link(ProcessSite from, ProcessSite to) {
+        return from.adminUrl() + "/v1/admin/links/" + to.process().name();
     }
 
     // ---- clocks and disks ----

@@ -64,7 +64,7 @@ final class WalReader {
         Long first = segments.floorKey(end + 1);
         for (long segment : segments.tailMap(first == null ? 0 : first, true).keySet()) {
             synced = Math.max(synced, segment - 1);
-            scan(segment, ByteBuffer.wrap(content(WriteAheadLog.path(dir, segment))));
+            scan(segment, content(WriteAheadLog.path(dir, segment)));
         }
         if (synced > end) {
             Long segment = segments.floorKey(end + 1);
@@ -96,11 +96,12 @@ final class WalReader {
         }
     }
 
-    private void scan(long segment, ByteBuffer bytes) throws IOException {
+    private void scan(long segment, byte[] content) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(content);
         int at = 0;
         while (at + HEADER_BYTES <= bytes.limit()) {
             if (bytes.getInt(at) == WriteAheadLog.MAGIC) {
-                at = readRecord(segment, bytes, at);
+                at = readRecord(segment, content, at);
             } else {
                 at += bytes.getLong(at) == 0 ? Long.BYTES : 1;
             }
@@ -108,8 +109,8 @@ final class WalReader {
     }
 
     /** Returns the offset at which the search continues. */
-    private int readRecord(long segment, ByteBuffer bytes, int at) throws IOException {
-        bytes.position(at + Integer.BYTES);
+    private int readRecord(long segment, byte[] content, int at) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(content).position(at + Integer.BYTES);
         int checksum = bytes.getInt();
         int length = bytes.getInt();
         long record = bytes.getLong();
@@ -117,14 +118,14 @@ final class WalReader {
         int next = bytes.position() + length;
         if (length <= 0
                 || length > bytes.remaining()
-                || checksum != WriteAheadLog.checksum(segment, bytes.array(), at, next)) {
+                || checksum != WriteAheadLog.checksum(segment, content, at, next)) {
             return at + 1;
         }
         synced = Math.max(synced, syncedBefore);
         if (record > lastRead) {
             lastRead = record;
             end = record == end + 1 ? record : end;
-            visitor.visit(record, Arrays.copyOfRange(bytes.array(), bytes.position(), next), record > end);
+            visitor.visit(record, Arrays.copyOfRange(content, bytes.position(), next), record > end);
         }
         return next;
     }

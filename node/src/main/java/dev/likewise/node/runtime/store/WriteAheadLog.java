@@ -333,9 +333,9 @@ final class WriteAheadLog implements AutoCloseable {
             if (wanted > size) {
                 file.seek(size);
                 try {
-                    while (wanted > size) {
+                    for (long at = size; at < wanted; at += ZEROS.length) {
                         file.write(ZEROS);
-                        size += ZEROS.length;
+                        size = at + ZEROS.length;
                     }
                 } finally {
                     file.seek(end);

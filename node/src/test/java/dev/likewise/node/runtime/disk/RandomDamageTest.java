@@ -172,7 +172,7 @@ class RandomDamageTest {
         story.append("seed " + SEED + ", round " + round);
         try (TestCluster started = new TestCluster(dir)) {
             cluster = started;
-            run(KINDS.get(round % KINDS.size()), FileDamage.values()[round % FileDamage.values().length]);
+            run(KINDS.get(round % KINDS.size()), List.of(FileDamage.values()).get(round % FileDamage.values().length));
         } catch (Exception | AssertionError e) {
             throw new AssertionError(story + ": " + e, e);
         } finally {

@@ -113,7 +113,7 @@ class KilledProcessTest {
             long held = 0;
             for (int round = 0; round < 40; round++) {
                 long synced = killAfter(
-                        dir, held + 5 * round + 1, List.of("xfs_io", "-x", "-c", "shutdown", disk.toString()));
+                        dir, held + 5L * round + 1, List.of("xfs_io", "-x", "-c", "shutdown", disk.toString()));
                 run("umount", disk.toString());
                 run("mount", "-o", "loop", image, disk.toString());
 

@@ -27,7 +27,7 @@ class SalvageTest {
     private static final IntPredicate IN_LARGE_FILE = row -> row % 2 == 0;
     private static final IntPredicate IN_SMALL_FILE = row -> row % 10 == 1;
     private static final IntPredicate DELETED = row -> row % 10 == 0;
-    private static final IntPredicate IN_LOG = row -> row == 3 || row == 5;
+    private static final IntPredicate IN_LOG = List.of(3, 5)::contains;
     private static final IntPredicate LIVE =
             IN_LARGE_FILE.or(IN_SMALL_FILE).or(IN_LOG).and(DELETED.negate());
 

@@ -19,6 +19,7 @@ import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -68,6 +69,7 @@ class DamagedStoreTest {
 
     @ParameterizedTest
     @ValueSource(strings = {".sst", WriteAheadLog.SUFFIX, "MANIFEST", "CURRENT", SyncMark.FILE})
+    @Slow
     @EnabledOnOs(OS.LINUX)
     void runningStoreReplacesDeletedFiles(String kind, @TempDir Path crashed) throws Exception {
         try (RocksNodeStore store = withAnnInATableAndBobInTheLog()) {

@@ -247,6 +247,25 @@ class RelationSchemaTest {
         }
     }
 
+    /** The cluster may have completed the erasure without this store, and by a slower clock. */
+    @Test
+    void recoveryOmitsTheRepliesUnderAPostThatTheOldStoreWasErasing() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node node = cluster.bootstrap("eu");
+            BackdatedWrite comment = sample(Relation.COMMENT);
+            BackdatedWrite reply = sample(Relation.REPLY);
+            Erasure erasure =
+                    new Erasure(ErasureKind.POST, comment.key().subject().id());
+            HybridTimestamp provenAt = HybridTimestamp.ofMicros(reply.date().micros() - 1_000_000);
+            BackdatedWrites.write(
+                    node.writes(), List.of(new BackdatedWrite(Erasure.proofKey(erasure.proof()), 1, provenAt)));
+            BackdatedWrite request = new BackdatedWrite(erasure.requestKey(), 1, reply.date());
+
+            assertThat(recovered(node, List.of(comment, reply))).contains(reply);
+            assertThat(recovered(node, List.of(comment, reply, request))).doesNotContain(reply);
+        }
+    }
+
     private static List<BackdatedWrite> recovered(Node node, List<BackdatedWrite> lost) {
         var screen = new ErasureRecoveryFilter(node.reads(), storeOf(lost)).forNextBatch();
         return lost.stream()

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Filters erased users and posts out of the writes that are recovered from a quarantined store, and repeats the
@@ -114,6 +115,17 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
         return key.subject().relation() != Relation.COMMENT
                 && key.comment().stream()
                         .flatMap(new CommentIndex(quarantined::elementRows)::postsOf)
-                        .anyMatch(post -> new Erasure(ErasureKind.POST, post).covers(reads, time));
+                        .map(post -> new Erasure(ErasureKind.POST, post))
+                        .anyMatch(erasure -> erasure.covers(reads, time) || wasInProgress(erasure));
+    }
+
+    /** A reply may be newer than the cluster's proof. Without its parent, no later erasure would find it. */
+    private boolean wasInProgress(Erasure erasure) {
+        return IntStream.range(0, quarantined.shards())
+                .anyMatch(shard -> readable(quarantined, shard)
+                        .registers(List.of(erasure.requestKey()))
+                        .get(0)
+                        .register()
+                        .present());
     }
 }

@@ -2,6 +2,7 @@ package dev.likewise.replication.feed;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.SubjectHash;
@@ -28,10 +29,15 @@ import java.util.stream.IntStream;
  * @param open for each origin, the position in the log of each shard; a missing origin is at its start
  * @param closed the origins that were retired before the consumer's export, whose logs are not read
  * @param closedDigest a digest of the ends of the closed logs, at the node that served the export
+ * @param closedAt a time by which that node had stored their retirements; zero if there are none
  * @param marks what the consumer may have read that only its origin is known to have
  */
 public record ClusterPosition(
-        SortedMap<Long, List<OriginPosition>> open, SortedSet<Long> closed, long closedDigest, HighWaterMarks marks) {
+        SortedMap<Long, List<OriginPosition>> open,
+        SortedSet<Long> closed,
+        long closedDigest,
+        HybridTimestamp closedAt,
+        HighWaterMarks marks) {
     /** The position before the first delta of the cluster. */
     public static final ClusterPosition START = new ClusterPosition(new TreeMap<>(), new TreeSet<>(), 0);
 
@@ -53,9 +59,9 @@ public record ClusterPosition(
         closed = Collections.unmodifiableSortedSet(new TreeSet<>(closed));
     }
 
-    /** Creates a position without marks. */
+    /** Creates a position without a time and marks. */
     public ClusterPosition(SortedMap<Long, List<OriginPosition>> open, SortedSet<Long> closed, long closedDigest) {
-        this(open, closed, closedDigest, HighWaterMarks.NONE);
+        this(open, closed, closedDigest, HybridTimestamp.ZERO, HighWaterMarks.NONE);
     }
 
     static long hash(ReplicaId origin) {
@@ -79,7 +85,7 @@ public record ClusterPosition(
         positions.set(shard, OriginPosition.of(delta.position()));
         SortedMap<Long, List<OriginPosition>> moved = new TreeMap<>(open);
         moved.put(origin, Collections.unmodifiableList(positions));
-        return new ClusterPosition(moved, closed, closedDigest, marks);
+        return new ClusterPosition(moved, closed, closedDigest, closedAt, marks);
     }
 
     /** Returns the earlier of the two positions in each open log, with the marks of this one. */
@@ -93,7 +99,7 @@ public record ClusterPosition(
                             (ends.get(shard).seq() < positions.get(shard).seq() ? ends : positions).get(shard))
                     .toList();
         });
-        return new ClusterPosition(earlier, closed, closedDigest, marks);
+        return new ClusterPosition(earlier, closed, closedDigest, closedAt, marks);
     }
 
     /** Whether this position includes deltas that a node whose logs end at {@code end} lacks. */
@@ -135,6 +141,9 @@ public record ClusterPosition(
                 out.writeFixed64NoTag(origin);
             }
             out.writeFixed64NoTag(closedDigest);
+            if (!closed.isEmpty()) {
+                out.writeFixed64NoTag(closedAt.packed());
+            }
             marks.writeTo(out);
             out.flush();
         } catch (IOException e) {
@@ -164,8 +173,12 @@ public record ClusterPosition(
             for (int left = in.readUInt32(); left > 0; left--) {
                 closed.add(in.readFixed64());
             }
-            ClusterPosition position =
-                    new ClusterPosition(open, closed, in.readFixed64(), HighWaterMarks.readFrom(in, shards));
+            ClusterPosition position = new ClusterPosition(
+                    open,
+                    closed,
+                    in.readFixed64(),
+                    closed.isEmpty() ? HybridTimestamp.ZERO : new HybridTimestamp(in.readFixed64()),
+                    HighWaterMarks.readFrom(in, shards));
             bytes.position(bytes.position() + in.getTotalBytesRead());
             return position;
         } catch (IOException e) {

@@ -1,6 +1,7 @@
 package dev.likewise.replication.feed;
 
 import dev.likewise.crdt.ClusterId;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.MemberTable;
@@ -194,7 +195,10 @@ public final class ClusterReader {
         }
         SortedSet<Long> closed = new TreeSet<>();
         retired.forEach(origin -> closed.add(ClusterPosition.hash(origin)));
-        return new ClusterPosition(open, closed, digestOf(retired));
+        HybridTimestamp closedAt = closed.isEmpty()
+                ? HybridTimestamp.ZERO
+                : durable.stream().map(ShardView::includedUntil).reduce(HybridTimestamp.ZERO, HybridTimestamp::max);
+        return new ClusterPosition(open, closed, digestOf(retired), closedAt, HighWaterMarks.NONE);
     }
 
     /** Digests the ends of retired logs, because late deltas and other branches of them also change registers. */
@@ -286,7 +290,7 @@ public final class ClusterReader {
     /** Like {@link #checkpoint(ClusterPosition)}, for a consumer of some shards. */
     public ClusterPosition checkpoint(ClusterPosition next, ShardSlice slice) {
         return new ClusterPosition(
-                next.open(), next.closed(), next.closedDigest(), verifier.update(next.marks(), slice));
+                next.open(), next.closed(), next.closedDigest(), next.closedAt(), verifier.update(next.marks(), slice));
     }
 
     /** Whether a consumer at this position may have read writes that this node has not received. */
@@ -333,8 +337,9 @@ public final class ClusterReader {
                 return Optional.of("the writes of " + origin);
             }
             // A retirement that no member knows was lost with a disk, or with one side of a conflict.
-            boolean mayBeRetired =
-                    members.isRetired(origin) || !stability.unreachable().isEmpty();
+            boolean mayBeRetired = members.isRetired(origin)
+                    || !stability.unreachable().isEmpty()
+                    || !hasHeardFromAllSince(position.closedAt());
             if (position.isClosed(origin) && !origin.equals(self) && !retired.contains(origin) && mayBeRetired) {
                 return Optional.of("the retirement of " + origin);
             }
@@ -344,6 +349,17 @@ public final class ClusterReader {
         return open.size() < position.open().size() && open.stream().anyMatch(members::isActive)
                 ? Optional.of("the writes of a member that it has not met")
                 : Optional.empty();
+    }
+
+    /** A member's last report may be older than what it has told a consumer. */
+    private boolean hasHeardFromAllSince(HybridTimestamp time) {
+        return members.active().stream()
+                .allMatch(member -> member.equals(self)
+                        || durable.stream()
+                                .anyMatch(view -> view.receivedUntil()
+                                                .getOrDefault(member, HybridTimestamp.ZERO)
+                                                .compareTo(time)
+                                        > 0));
     }
 
     private boolean mayBeOnAnotherBranch(ClusterPosition position, ReplicaId origin) {

@@ -28,6 +28,7 @@ class ClusterPositionTest {
             new TreeMap<>(Map.of(-1L, LOGS)),
             new TreeSet<>(Set.of(7L)),
             42,
+            HybridTimestamp.ofMicros(900),
             new HighWaterMarks(new TreeMap<>(Map.of(-1L, MARK)), true));
 
     @Test

@@ -16,6 +16,7 @@ import dev.likewise.replication.feed.ClusterPosition.OriginPosition;
 import dev.likewise.replication.feed.ClusterReader.ChangeBatch;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
+import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.store.Commit;
@@ -111,6 +112,19 @@ class ClusterReaderTest {
                 .hasValueSatisfying(awaited -> assertThat(awaited).startsWith(REMOTE.toString()));
     }
 
+    @Test
+    void exportWaitsForARetirementUntilNewerReportsDenyIt() {
+        HybridTimestamp closedAt = HybridTimestamp.ofMicros(1_000);
+        ClusterPosition cursor = new ClusterPosition(
+                new TreeMap<>(), cursor(Set.of(), Set.of(REMOTE)).closed(), 0, closedAt, HighWaterMarks.NONE);
+
+        assertThat(awaitedBeforeExport(cursor, ClusterMember.UNKNOWN, VersionVector.EMPTY, Map.of(REMOTE, closedAt)))
+                .contains("the retirement of " + REMOTE);
+        assertThat(awaitedBeforeExport(
+                        cursor, ClusterMember.UNKNOWN, VersionVector.EMPTY, Map.of(REMOTE, closedAt.next())))
+                .isEmpty();
+    }
+
     /** Returns a cursor at the start of the open logs. */
     private static ClusterPosition cursor(Set<ReplicaId> open, Set<ReplicaId> closed) {
         SortedMap<Long, List<OriginPosition>> positions = new TreeMap<>();
@@ -124,6 +138,20 @@ class ClusterReaderTest {
     /** Asks a node that has no link to the only other member that it knows. */
     private static Optional<String> awaitedBeforeExport(
             ClusterPosition cursor, ClusterMember remote, VersionVector applied) {
+        return awaitedBeforeExport(cursor, remote, applied, Map.of());
+    }
+
+    /** @param reportedAt when each connected member last reported */
+    private static Optional<String> awaitedBeforeExport(
+            ClusterPosition cursor,
+            ClusterMember remote,
+            VersionVector applied,
+            Map<ReplicaId, HybridTimestamp> reportedAt) {
+        Map<ReplicaId, Stability.MemberReport> reports = new TreeMap<>();
+        reportedAt
+                .keySet()
+                .forEach(
+                        member -> reports.put(member, new Stability.MemberReport(0, false, List.of(PeerView.NOTHING))));
         MemberTable members =
                 MemberTable.EMPTY.with(SELF, ClusterMember.UNKNOWN).with(REMOTE, remote);
         List<ShardView> views = List.of(new ShardView(
@@ -132,7 +160,7 @@ class ClusterReaderTest {
                 VersionVector.EMPTY,
                 HybridTimestamp.ZERO,
                 HybridTimestamp.ZERO,
-                Map.of(),
+                reportedAt,
                 0,
                 false,
                 ShardView.TombstoneGauges.NONE,
@@ -146,6 +174,6 @@ class ClusterReaderTest {
                         members,
                         List.of(MemoryNodeStore.create(1, MemoryFaults.NONE).shard(0)),
                         views)
-                .awaitedBeforeExport(cursor, new Stability(SELF, members, views, Set.of(), Map.of()));
+                .awaitedBeforeExport(cursor, new Stability(SELF, members, views, Set.of(), reports));
     }
 }

@@ -133,7 +133,7 @@ enum FeedMutation implements Mutation {
         public ClusterPosition checkpoint(ClusterReader reader, ClusterPosition next, ShardSlice slice) {
             HighWaterMarks marks =
                     new HighWaterMarks(reader.checkpoint(next, slice).marks().byOrigin(), false);
-            return new ClusterPosition(next.open(), next.closed(), next.closedDigest(), marks);
+            return new ClusterPosition(next.open(), next.closed(), next.closedDigest(), next.closedAt(), marks);
         }
     },
     /** A consumer exports only its slice, but then receives the changes of all shards. */

@@ -190,6 +190,7 @@ public final class DataDirectory {
 
     private Tables openReadOnly(StoreSettings options) throws IOException {
         requireStore();
+        Manifest.verify(db());
         // A damaged manifest can lose families and rows, so the copy decides which version has written the store.
         Optional<SortedMap<byte[], byte[]>> copy = MetadataCopy.read(db());
         if (copy.isPresent()) {

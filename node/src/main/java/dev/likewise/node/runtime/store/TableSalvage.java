@@ -5,8 +5,6 @@ import dev.likewise.node.runtime.store.Tables.NativeStack;
 import java.io.File;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +14,6 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.zip.CRC32C;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -172,73 +169,13 @@ final class TableSalvage {
             Files.deleteIfExists(link);
             Files.createSymbolicLink(link, table.file().toPath());
         }
-        Files.write(scratch.resolve(Manifest.NAME), Manifest.of(tables));
+        Files.write(
+                scratch.resolve(Manifest.NAME),
+                Manifest.of(tables.stream().map(Table::file).toList(), BEYOND));
         Files.writeString(scratch.resolve("CURRENT"), Manifest.NAME + "\n");
         Options options =
                 natives.add(new Options()).setForceConsistencyChecks(false).setMaxFileOpeningThreads(1);
         options.setLogger(natives.add(new StdErrLogger(InfoLogLevel.FATAL_LEVEL)));
         return natives.add(RocksDB.openReadOnly(options, scratch.toString()));
-    }
-
-    /** Encodes a manifest of one edit. Source: {@code db/version_edit.cc} and {@code db/log_format.h} in RocksDB. */
-    private static final class Manifest {
-
-        private static final String NAME = "MANIFEST-000001";
-
-        private static final int LOG_NUMBER = 2;
-        private static final int NEXT_FILE_NUMBER = 3;
-        private static final int LAST_SEQUENCE = 4;
-        private static final int NEW_FILE = 100;
-        /** Above all file and sequence numbers. */
-        private static final long NUMBER_MAX = 1L << 55;
-
-        private static final int HEADER_BYTES = 7;
-        private static final int FRAGMENT_BYTES = (32 << 10) - HEADER_BYTES;
-        private static final byte FULL_FRAGMENT = 1;
-        private static final byte FIRST_FRAGMENT = 2;
-        private static final byte MIDDLE_FRAGMENT = 3;
-        private static final byte LAST_FRAGMENT = 4;
-
-        static byte[] of(List<Table> tables) {
-            ByteWriter edit = Keys.buffer().varint(LOG_NUMBER).varint(0);
-            edit.varint(NEXT_FILE_NUMBER)
-                    .varint(NUMBER_MAX)
-                    .varint(LAST_SEQUENCE)
-                    .varint(NUMBER_MAX);
-            for (Table table : tables) {
-                long number = Long.parseLong(table.file().getName().replace(".sst", ""));
-                edit.varint(NEW_FILE)
-                        .varint(0)
-                        .varint(number)
-                        .varint(table.file().length());
-                // The widest ranges of keys and of sequence numbers.
-                edit.varint(Long.BYTES)
-                        .u64(0)
-                        .varint(KEY_BYTES + Long.BYTES)
-                        .raw(BEYOND)
-                        .u64(0);
-                edit.varint(0).varint(NUMBER_MAX);
-            }
-            return fragments(edit.toBytes());
-        }
-
-        private static byte[] fragments(byte[] edit) {
-            ByteWriter out = Keys.buffer();
-            for (int at = 0; at < edit.length; at += FRAGMENT_BYTES) {
-                int length = Math.min(FRAGMENT_BYTES, edit.length - at);
-                boolean isLast = at + length == edit.length;
-                byte type = at == 0
-                        ? (isLast ? FULL_FRAGMENT : FIRST_FRAGMENT)
-                        : (isLast ? LAST_FRAGMENT : MIDDLE_FRAGMENT);
-                CRC32C crc = new CRC32C();
-                crc.update(type);
-                crc.update(edit, at, length);
-                int masked = Integer.rotateRight((int) crc.getValue(), 15) + 0xa282ead8;
-                ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-                out.raw(header.putInt(masked).putShort((short) length).put(type).array())
-                        .raw(edit, at, length);
-            }
-            return out.toBytes();
-        }
     }
 }

@@ -22,6 +22,7 @@ import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -156,6 +157,23 @@ class DamagedStoreTest {
         }
         Files.write(file, intact);
         assertThat(likers(crashed)).containsExactly("ann", "bob", "cy");
+    }
+
+    /** RocksDB itself never returns from a manifest in which this bit marks a record as recycled. */
+    @Test
+    void flippedRecordTypeInTheManifestIsDamage() throws IOException {
+        StoreFiles.create(dir).close();
+        Path manifest = files("MANIFEST").get(0);
+        byte[] intact = Files.readAllBytes(manifest);
+        ByteBuffer records = ByteBuffer.wrap(intact).order(ByteOrder.LITTLE_ENDIAN);
+
+        for (int at = 0; at < intact.length; at += 7 + records.getShort(at + 4)) {
+            byte[] damaged = intact.clone();
+            damaged[at + 6] ^= 4;
+            Files.write(manifest, damaged);
+
+            assertThat(RocksNodeStore.verify(dir)).containsExactly(manifest + " does not match its checksums");
+        }
     }
 
     private RocksNodeStore withAnnInATableAndBobInTheLog() throws InterruptedException {

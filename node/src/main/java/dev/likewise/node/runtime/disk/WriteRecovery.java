@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -133,7 +134,12 @@ public final class WriteRecovery implements AutoCloseable {
     }
 
     private void run() throws InterruptedException, IOException {
-        for (String name : home.files().unrecovered()) {
+        List<String> names = new ArrayList<>(home.files().unrecovered());
+        if (restoring) {
+            // The newest store takes the place of a snapshot, so the older ones are compared with it.
+            Collections.reverse(names);
+        }
+        for (String name : names) {
             try {
                 recover(name);
             } catch (IOException | RuntimeException | Error e) {
@@ -217,7 +223,7 @@ public final class WriteRecovery implements AutoCloseable {
                         engine.store().shard(shard),
                         key -> !engine.members().cell().held().contains(key));
                 requireStored(resubmitAll(unsent, old, report));
-                if (restoring && home.files().unrecovered().size() == 1) {
+                if (restoring) {
                     inheritHorizon(shard, old.shard(shard).state().horizon());
                 }
                 report.unverified(shard, unsent.unverified(readable.equals(dir)));
@@ -226,7 +232,7 @@ public final class WriteRecovery implements AutoCloseable {
         }
     }
 
-    /** Keeps the nodes that join later from reviving what the damaged store has removed and purged. */
+    /** Keeps older stores, here or on other nodes, from reviving what the damaged store has removed and purged. */
     private void inheritHorizon(int shard, HybridTimestamp horizon) throws InterruptedException {
         while (engine.views().get(shard).horizon().compareTo(horizon) < 0) {
             engine.deliver(shard, new Input.InheritHorizon(horizon));

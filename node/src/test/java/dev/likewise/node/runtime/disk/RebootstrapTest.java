@@ -6,6 +6,7 @@ import static dev.likewise.node.TestCluster.total;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
@@ -16,6 +17,7 @@ import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -136,6 +138,38 @@ class RebootstrapTest {
                 awaitTotals(200, us, first, clone);
                 assertThat(first.view().self()).isNotEqualTo(clone.view().self());
             }
+        }
+    }
+
+    @Test
+    void acceptedLossRevivesNothingFromAnOlderStoreThatAwaitsRecovery() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            DataFiles files = new DataFiles(dir.resolve("us"));
+            likes(cluster.bootstrap("us"), 0, 100);
+            cluster.stop("us");
+            FileDamage.copy(dir.resolve("us/db"), dir.resolve("older/db"));
+            Node us = cluster.start(cluster.config("us")
+                    .with("tap-age-limit", "0ms")
+                    .with("purge-interval", "100ms")
+                    .with("events-retention", "0ms")
+                    .with("trim-interval", "100ms"));
+            TestCluster.tap(us, "p0", "u0", false).get();
+            await().atMost(Duration.ofMinutes(3))
+                    .until(() -> us.reads()
+                            .registers(List.of(RegisterKey.like("p0", "u0")))
+                            .get(0)
+                            .isNone());
+            cluster.stop("us");
+            FileDamage.copy(dir.resolve("older"), files.quarantineDir("older"));
+            files.markUnrecovered("older");
+            Files.delete(dir.resolve("us/db/CURRENT"));
+
+            Node damaged = cluster.start(cluster.config("us"));
+            ReplicaId old = damaged.view().self();
+            damaged.retirements().acceptLoss(false, false).toCompletableFuture().get();
+
+            awaitNewIncarnation(damaged, old);
+            assertThat(total(damaged)).isEqualTo(99);
         }
     }
 

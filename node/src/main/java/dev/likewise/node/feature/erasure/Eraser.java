@@ -19,6 +19,7 @@ import dev.likewise.node.feature.erasure.ErasureRounds.PassContext;
 import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.engine.SystemClock;
+import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.stability.Stability;
@@ -66,7 +67,7 @@ public final class Eraser implements Erasures {
     private final ShardPlacement placement;
     private final SystemClock clock;
     private final Supplier<Stability> stability;
-    private final long goneWithinMillis;
+    private final NodeConfig config;
     private final Scrubber scrubber;
     private final Worker passes;
     private final Runnable startPasses;
@@ -98,7 +99,7 @@ public final class Eraser implements Erasures {
         this.placement = config.placement();
         this.clock = clock;
         this.stability = stability;
-        this.goneWithinMillis = goneWithinMillis(settings);
+        this.config = config;
         this.scrubber = new Scrubber(engine, files, clock, settings.audit().scrubMillis(), supervisor.unreadableRows());
         this.nextPassAt = clock.ticks();
         this.passes = supervisor.worker("erasure");
@@ -108,16 +109,21 @@ public final class Eraser implements Erasures {
     }
 
     /**
-     * Returns how long an erased id can remain in the files. A tombstone waits for late writes before it is settled,
-     * and may then wait as long again behind younger tombstones. The last delta with the id stays in the log for its
-     * retention period, and idempotency records expire in whole days.
+     * Returns how long an erased id can remain in the files. A tombstone waits for late writes and for the next whole
+     * anti-entropy pass before it is settled, and may then wait as long again behind younger tombstones. The last delta
+     * with the id stays in the log for its retention period, and idempotency records expire in whole days.
      */
-    private static long goneWithinMillis(Settings settings) {
+    static long goneWithinMillis(NodeConfig config, RocksNodeStore.StoreLoad load) {
+        Settings settings = config.settings();
+        long ageLimit = settings.replication().tapAgeLimitMillis();
+        long interval = config.replica().digestMillis();
+        long passes =
+                interval < ageLimit ? 2 * (interval + load.antiEntropyPass().toMillis()) : 0;
         long logs = Math.max(
                 settings.replication().eventsRetentionMillis(),
                 settings.replication().logRetentionMillis());
         long idempotencyMillis = settings.store().idempotencyTtlMillis() + TimeUnit.DAYS.toMillis(2);
-        return 2 * settings.replication().tapAgeLimitMillis()
+        return 2 * Math.max(ageLimit, passes)
                 + Math.max(logs, idempotencyMillis)
                 + settings.audit().scrubMillis();
     }
@@ -218,7 +224,11 @@ public final class Eraser implements Erasures {
         }
         SortedSet<String> waitingFor = new TreeSet<>(unreachable);
         workers.forEach(member -> waitingFor.add(member.toString()));
-        return new ErasureRequests(all, List.copyOf(waitingFor), List.copyOf(unreachable), goneWithinMillis);
+        return new ErasureRequests(
+                all,
+                List.copyOf(waitingFor),
+                List.copyOf(unreachable),
+                goneWithinMillis(config, ((RocksNodeStore) engine.store()).load()));
     }
 
     /** Returns the number of counted likes of a user or post. */

@@ -58,7 +58,7 @@ public interface Erasures {
      * @param unreachable the members that this node cannot reach while one of the requests is open, as replica ids, or
      *     as addresses if it has never reached them
      * @param goneWithinMs how long this node's files may contain an id after its request completes, given the node's
-     *     settings
+     *     settings and size
      */
     record ErasureRequests(
             List<ErasureProgress> erasures, List<String> waitingFor, List<String> unreachable, long goneWithinMs) {}

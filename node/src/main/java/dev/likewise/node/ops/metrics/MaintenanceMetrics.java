@@ -25,10 +25,6 @@ final class MaintenanceMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(MaintenanceMetrics.class);
     private static final double MILLIS = Duration.ofSeconds(1).toMillis();
 
-    // The planning figures of docs/how-to/operate/sizing.md, in stored registers and counters.
-    private static final double COMPARED_PER_SECOND = 10_000;
-    private static final double AUDITED_PER_SECOND = 1_000;
-
     private final MetricSources sources;
     private final Instant startedAt;
 
@@ -206,12 +202,10 @@ final class MaintenanceMetrics {
                         "likewise_rocksdb_written_rows_total",
                         "Rows written or deleted, including those that await their write-back.")
                 .is(load.writtenRows());
-        long stored = load.families().get("registers").rows()
-                + load.families().get("counters").rows();
         out.gauge("likewise_anti_entropy_pass_seconds", "Time allowed for comparing a store of this size.")
-                .is(stored / COMPARED_PER_SECOND);
+                .is(load.antiEntropyPass().toSeconds());
         out.gauge("likewise_audit_pass_seconds", "Time allowed for the background audit of a store of this size.")
-                .is(stored / AUDITED_PER_SECOND);
+                .is(load.auditPass().toSeconds());
         MetricWriter.Gauge tables =
                 out.gauge("likewise_rocksdb_table_bytes", "Size of the table files in use, by column family.");
         MetricWriter.Gauge rows = out.gauge("likewise_rocksdb_rows", "Approximate number of rows, by column family.");

@@ -25,6 +25,7 @@ import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -597,6 +598,26 @@ public final class RocksNodeStore implements EngineStore {
             long reads,
             long writtenRows,
             SortedMap<String, FamilyLoad> families) {
+        // The planning figures of docs/how-to/operate/sizing.md, in stored registers and counters.
+        private static final long COMPARED_PER_SECOND = 10_000;
+        private static final long AUDITED_PER_SECOND = 1_000;
+
+        /** Returns the time to allow for an anti-entropy pass over a store of this size. */
+        public Duration antiEntropyPass() {
+            return passAt(COMPARED_PER_SECOND);
+        }
+
+        /** Returns the time to allow for its background audit. */
+        public Duration auditPass() {
+            return passAt(AUDITED_PER_SECOND);
+        }
+
+        private Duration passAt(long rowsPerSecond) {
+            return Duration.ofSeconds((families.get(Family.REGISTERS.label()).rows()
+                            + families.get(Family.COUNTERS.label()).rows())
+                    / rowsPerSecond);
+        }
+
         /**
          * One column family.
          *

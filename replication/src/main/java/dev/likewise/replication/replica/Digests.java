@@ -247,6 +247,9 @@ final class Digests {
             } else {
                 conclude(step);
             }
+        } else if (digest.phase() == Phase.BUSY) {
+            // The session has ended only here. The peer would decline all requests until it has read its range.
+            step.send(from, Message.Digest.abort(digest.session()));
         }
     }
 

@@ -682,6 +682,19 @@ class DigestsTest implements TestCluster.Listener {
         assertThat(last(A, Phase.ABORT)).isEmpty();
     }
 
+    @Test
+    void peerThatIsBusyWithAnEndedSessionIsToldToStop() {
+        twoWithLikes();
+
+        cluster.step(
+                A,
+                new Input.Received(
+                        B,
+                        new Message.Digest(7, Phase.BUSY, cluster.get(B).view().applied(), List.of())));
+
+        assertThat(last(A, Phase.ABORT)).map(DigestFrame::getSession).contains(7L);
+    }
+
     // ---- counts ----
 
     @Test

@@ -208,6 +208,11 @@ final class Nodes implements Server {
         }
     }
 
+    /** Whether all nodes, in all regions, have rebuilt the register filter of a large store. */
+    boolean havePreloaded() {
+        return all.stream().allMatch(node -> node.process().output().contains(" rows of registers"));
+    }
+
     /** Sends SIGKILL to the last node. */
     void killLast() throws IOException {
         kill(List.of(last()));

@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /**
  * The data of a region that has accepted the first so many of {@link Traffic#feedLikes}. Filling it is slow, so it is kept
@@ -110,6 +111,15 @@ final class PreloadedStore {
                 testbed.log(nodes.name() + " is still busy, which will distort the results");
             }
         }
+    }
+
+    /** Like {@link #awaitBackgroundWork}, for nodes with upkeep, from which CPU time cannot tell a slow preload. */
+    void awaitPreload(Nodes nodes) {
+        Awaitility.await()
+                .atMost(Duration.ofHours(1))
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> likes < STEP_LIKES || nodes.havePreloaded());
+        awaitBackgroundWork(nodes);
     }
 
     private int largestSmallerSize(Path sizes) throws IOException {

@@ -71,12 +71,12 @@ final class StoreWorkloads {
     private void upkeep(int likes, int depth) throws IOException {
         PreloadedStore store = store("", likes, withPeer("anti-entropy-interval=7d", "audit-interval=0ms"));
         Nodes off = store.start(NO_UPKEEP).get(0);
-        store.awaitBackgroundWork(off);
+        store.awaitPreload(off);
         Load ofOff = scattered(off, store).withDepth(depth);
         double rate = comparison.ceiling(off, ofOff) / 2;
         Nodes on = store.start(UPKEEP, withPeer("anti-entropy-interval=1ms", "audit-interval=1s"))
                 .get(0);
-        store.awaitBackgroundWork(on);
+        store.awaitPreload(on);
         Load ofOn = scattered(on, store).withDepth(depth);
         // This gives both the same warm-up.
         comparison.ceiling(on, ofOn);

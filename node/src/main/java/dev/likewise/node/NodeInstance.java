@@ -238,6 +238,7 @@ final class NodeInstance implements AutoCloseable {
                         engine::store,
                         engine::members,
                         shard -> engine.views().get(shard).peers(),
+                        () -> ((RocksNodeStore) engine.store()).load().auditSample(),
                         engine::deliver),
                 home.files(),
                 Clock.systemUTC(),

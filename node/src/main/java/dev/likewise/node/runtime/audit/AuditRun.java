@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -81,6 +82,10 @@ final class AuditRun {
     private final Set<AuditFinding> undecidedBefore;
     private final Map<ShardSubject, Suspect> suspects = new LinkedHashMap<>();
     private final ElementRowAudit rows;
+
+    /** The fraction of the element index that a scan checks. Subjects that are read by name are checked in full. */
+    private final double sample;
+
     private final Set<UnreadableRow> skippedRows = new HashSet<>();
 
     /** The sums of these subjects are missing a register, so they must be neither compared nor repaired. */
@@ -98,6 +103,8 @@ final class AuditRun {
 
         this.undecidedBefore = undecidedBefore;
         this.rows = new ElementRowAudit(node, findings, pacer);
+        this.sample =
+                findings.isBackground() && !scope.isPosts() ? node.indexSample().getAsDouble() : 1;
     }
 
     /**
@@ -116,6 +123,9 @@ final class AuditRun {
         Set<Subject> drifted =
                 withOwnDrift().stream().map(suspect -> suspect.subject).collect(Collectors.toSet());
         // Before repairing, determine whether the counter entry is wrong or a register was lost.
+        if (alone && sample < 1) {
+            withOwnDrift().forEach(suspect -> read(suspect.shard, List.of(suspect.subject)));
+        }
         boolean indexRead = (scope.elementRows() || (alone && !drifted.isEmpty())) && elementRows(drifted);
         findings.phase("repair");
         if (!alone) {
@@ -149,7 +159,7 @@ final class AuditRun {
     private void read(int shard, List<Subject> subjects) {
         try (PinnedShard pinned =
                 PinnedShard.of(node, node.store().get().shard(shard).skipping(row -> skipped(shard, row)))) {
-            ShardAudit audit = new ShardAudit(shard, pinned);
+            ShardAudit audit = new ShardAudit(shard, pinned, subjects.isEmpty());
             SubjectWalk walk = new SubjectWalk(pinned.readSnapshot(), pacer);
             if (subjects.isEmpty()) {
                 Optional<Subject> after = scope.after().map(Position::subject);
@@ -223,7 +233,7 @@ final class AuditRun {
             if (scope.elementRows()) {
                 Optional<ElementRow> after =
                         scope.after().map(at -> new ElementRow(at.element(), at.time(), at.subject()));
-                stoppedAt = rows.scan(subject -> true, after, scope.rows())
+                stoppedAt = rows.scan(subject -> isSampled(), after, scope.rows())
                         .map(row -> new Position(row.subject(), row.element(), row.time()));
             } else {
                 rows.scan(drifted::contains, Optional.empty(), Long.MAX_VALUE);
@@ -233,6 +243,10 @@ final class AuditRun {
             unreadable(AuditFinding.NO_SHARD, Optional.empty(), e.getMessage());
             return false;
         }
+    }
+
+    private boolean isSampled() {
+        return ThreadLocalRandom.current().nextDouble() < sample;
     }
 
     private void skipped(int shard, UnreadableRow row) {
@@ -423,6 +437,7 @@ final class AuditRun {
     private final class ShardAudit implements SubjectWalk.Visitor {
         private final int shard;
         private final PinnedShard pinned;
+        private final boolean isScan;
         private Subject subject;
         private PnVector counterEntries;
         private CreditSum sum;
@@ -431,9 +446,10 @@ final class AuditRun {
         private long registers;
         private long baseLikes;
 
-        ShardAudit(int shard, PinnedShard pinned) {
+        ShardAudit(int shard, PinnedShard pinned, boolean isScan) {
             this.shard = shard;
             this.pinned = pinned;
+            this.isScan = isScan;
         }
 
         @Override
@@ -458,6 +474,7 @@ final class AuditRun {
                 (row.stored().register().present() ? present : absent).add(elementRow);
                 present.addAll(ElementRow.derivedFrom(row.key(), row.stored().register()));
             }
+            present.removeIf(row -> isScan && !isSampled());
             Set<ElementRow> there = pinned.readSnapshot().elementRows(present);
             present.removeAll(there);
             rows.found(FindingKind.ELEMENT_ROW_MISSING, shard, pinned.readSnapshot(), present);

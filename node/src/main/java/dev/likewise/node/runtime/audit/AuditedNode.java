@@ -7,6 +7,7 @@ import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.ShardView.PeerProgress;
 import dev.likewise.replication.store.NodeStore;
 import java.util.Map;
+import java.util.function.DoubleSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  * @param store the current store; after a disk failure it is closed and replaced
  * @param members all replicas known to the node
  * @param peers for a shard, what each peer has applied
+ * @param indexSample the fraction of the element index that a background round checks, up to 1
  * @param repairs delivers repairs to a shard's replica
  */
 public record AuditedNode(
@@ -26,6 +28,7 @@ public record AuditedNode(
         Supplier<NodeStore> store,
         Supplier<MemberTable> members,
         IntFunction<Map<ReplicaId, PeerProgress>> peers,
+        DoubleSupplier indexSample,
         Repairs repairs) {
 
     /** Whether another active member has a copy of the registers, even if it is unreachable now. */

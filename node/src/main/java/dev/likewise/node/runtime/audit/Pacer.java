@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 
 /** Limits an audit to a share of one core and of the disk, in short slices. One thread. */
 final class Pacer {
-    /** Rows per read. Each needs a random lookup, so a page takes about a millisecond. */
+    /** Rows per read. Each may need a random lookup. */
     static final int PAGE_ROWS = 100;
 
     /** Shorter pauses cost more than they save. */

@@ -599,23 +599,30 @@ public final class RocksNodeStore implements EngineStore {
             long writtenRows,
             SortedMap<String, FamilyLoad> families) {
         // The planning figures of docs/how-to/operate/sizing.md, in stored registers and counters.
-        private static final long COMPARED_PER_SECOND = 10_000;
+        private static final long COMPARED_PER_SECOND = 5_000;
         private static final long AUDITED_PER_SECOND = 1_000;
+        private static final long LOOKED_UP_PER_SECOND = 50;
+        private static final long LOOKED_UP_MAX = 1_000_000;
 
         /** Returns the time to allow for an anti-entropy pass over a store of this size. */
         public Duration antiEntropyPass() {
-            return passAt(COMPARED_PER_SECOND);
+            return Duration.ofSeconds(stored() / COMPARED_PER_SECOND);
         }
 
         /** Returns the time to allow for its background audit. */
         public Duration auditPass() {
-            return passAt(AUDITED_PER_SECOND);
+            return Duration.ofSeconds(
+                    stored() / AUDITED_PER_SECOND + Math.min(stored(), LOOKED_UP_MAX) / LOOKED_UP_PER_SECOND);
         }
 
-        private Duration passAt(long rowsPerSecond) {
-            return Duration.ofSeconds((families.get(Family.REGISTERS.label()).rows()
-                            + families.get(Family.COUNTERS.label()).rows())
-                    / rowsPerSecond);
+        /** Returns the fraction of the element index that this audit checks, because each row needs a random read. */
+        public double auditSample() {
+            return LOOKED_UP_MAX / (double) Math.max(stored(), LOOKED_UP_MAX);
+        }
+
+        private long stored() {
+            return families.get(Family.REGISTERS.label()).rows()
+                    + families.get(Family.COUNTERS.label()).rows();
         }
 
         /**

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EraserTest {
 
     @ParameterizedTest
-    @CsvSource({"1h, 1000000, 16", "1h, 8640000000, 54", "18h, 0, 17", "7d, 8640000000, 16"})
+    @CsvSource({"1h, 1000000, 16", "1h, 4320000000, 54", "18h, 0, 17", "7d, 4320000000, 16"})
     void estimateAllowsForThePassesThatTombstonesAwait(String interval, long likes, long days) {
         NodeConfig config =
                 NodeConfig.of("test", "us", "us-1", Path.of("data")).with("anti-entropy-interval", interval);

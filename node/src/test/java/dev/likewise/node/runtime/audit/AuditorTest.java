@@ -118,8 +118,10 @@ class AuditorTest {
         assertThat(auditor.summary().checkedAt()).isEmpty();
     }
 
-    @Test
-    void backgroundAuditCoversAllSlotsAndRepairs() {
+    @ParameterizedTest
+    @CsvSource({"1", "0"})
+    void backgroundAuditCoversAllSlotsAndRepairs(double sample) {
+        node.indexSample = sample;
         likes(10);
         node.draft(KEY)
                 .counterEntry(KEY.subject(), SELF, new CounterEntry(12, 0))
@@ -171,8 +173,9 @@ class AuditorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"accept, 4", "like again, 5"})
-    void lostRegisterOfALoneNodeIsReportedUntilTheAdviceIsFollowed(String remedy, long expected) {
+    @CsvSource({"accept, 4, 1", "like again, 5, 1", "accept, 4, 0"})
+    void lostRegisterOfALoneNodeIsReportedUntilTheAdviceIsFollowed(String remedy, long expected, double sample) {
+        node.indexSample = sample;
         likes(5);
         LwwRegister like =
                 node.store.shard(node.placement().shardOf(KEY)).register(KEY).register();
@@ -199,6 +202,39 @@ class AuditorTest {
         await().until(() -> auditor.summary().driftPosts() == 0);
         assertThat(count()).isEqualTo(expected);
         assertThat(done(ALL).drift()).isEmpty();
+    }
+
+    @Test
+    void sampledAuditRepairsNoCountFromARegisterThatTheIndexLacks() {
+        node.indexSample = 0;
+        likes(5);
+        removeIndexRow();
+        node.draft(KEY)
+                .counterEntry(KEY.subject(), SELF, new CounterEntry(5, 1))
+                .commit();
+
+        auditor(20);
+
+        await().until(() -> auditor.summary().checkedAt().isPresent());
+        assertThat(auditor.summary().driftPosts()).isOne();
+        assertThat(count()).isEqualTo(4);
+    }
+
+    @Test
+    void requestedAuditChecksTheIndexRowsOutsideTheSample() {
+        node.indexSample = 0;
+        likes(5);
+        removeIndexRow();
+        auditor(20);
+        await().until(() -> auditor.summary().checkedAt().isPresent());
+
+        assertThat(done(ALL).totals().repaired()).isOne();
+    }
+
+    private void removeIndexRow() {
+        LwwRegister like =
+                node.store.shard(node.placement().shardOf(KEY)).register(KEY).register();
+        node.draft(KEY).memberRow(ElementRow.of(KEY, like.since()), false).commit();
     }
 
     @Test

@@ -32,6 +32,7 @@ final class FakeAuditedNode {
 
     private final List<Replica> replicas = new ArrayList<>();
     volatile boolean deaf;
+    volatile double indexSample = 1;
     volatile MemberTable members = MemberTable.EMPTY.with(SELF, ClusterMember.UNKNOWN);
     private long ticks;
 
@@ -74,7 +75,8 @@ final class FakeAuditedNode {
     }
 
     AuditedNode parts() {
-        return new AuditedNode(SELF, placement(), () -> store, () -> members, this::peers, this::deliver);
+        return new AuditedNode(
+                SELF, placement(), () -> store, () -> members, this::peers, () -> indexSample, this::deliver);
     }
 
     private synchronized Map<ReplicaId, PeerProgress> peers(int shard) {

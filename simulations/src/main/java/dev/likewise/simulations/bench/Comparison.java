@@ -38,8 +38,8 @@ final class Comparison {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** The threads of a node whose CPU time is reported separately, by name prefix. */
-    private static final Map<String, String> THREADS =
-            Map.of("likewise-http", "loops", "likewise-writer", "writers", "C2 Compiler", "jit");
+    private static final Map<String, String> THREADS = Map.of(
+            "likewise-http", "loops", "likewise-writer", "writers", "C2 Compiler", "jit", "rocksdb:low", "compaction");
 
     /** A probe is a light load that measures latency during other work. */
     private static final int PROBES_PER_SECOND = 100;

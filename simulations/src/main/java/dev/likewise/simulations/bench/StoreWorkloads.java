@@ -78,8 +78,11 @@ final class StoreWorkloads {
                 .get(0);
         store.awaitPreload(on);
         Load ofOn = scattered(on, store).withDepth(depth);
-        // This gives both the same warm-up.
-        comparison.ceiling(on, ofOn);
+        // A compaction affects p99 more than upkeep does, so both must begin with the same data and without a backlog.
+        testbed.fill(ofOn, Math.toIntExact(ofOff.traffic().total()));
+        comparison.check(on, ofOn.traffic());
+        on.awaitReplication();
+        store.awaitBackgroundWork(on);
         comparison.addTurn(on.name(), () -> off.whileFrozen(() -> upkeepTurn(on, ofOn.withRate(rate))));
         comparison.addTurn(off.name(), () -> on.whileFrozen(() -> upkeepTurn(off, ofOff.withRate(rate))));
     }

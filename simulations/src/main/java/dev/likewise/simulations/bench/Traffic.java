@@ -45,6 +45,7 @@ abstract class Traffic {
     private int firstUser;
     private int users;
     private long failed;
+    private long total;
     private boolean comments;
 
     private Traffic(int posts) {
@@ -300,6 +301,11 @@ abstract class Traffic {
         return this;
     }
 
+    /** Returns the number of taps drawn so far. */
+    final long total() {
+        return total;
+    }
+
     final int newUser() {
         return users++;
     }
@@ -309,6 +315,7 @@ abstract class Traffic {
         tap.user = firstUser + user;
         tap.like = change >= 0;
         tap.sequence++;
+        total++;
         if (post < counts.length) {
             counts[post] += change;
         }

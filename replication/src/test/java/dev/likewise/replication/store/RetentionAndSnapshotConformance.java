@@ -49,6 +49,16 @@ abstract class RetentionAndSnapshotConformance extends CounterEntryAndLogConform
         assertThat(store.shard(0).logExtent(A).bytes()).isBetween(100_000L, 2_000_000L);
     }
 
+    /** Otherwise a log at its size limit is trimmed again and again, until a compaction frees the space. */
+    @Test
+    void logExtentExcludesTrimmedDeltas() {
+        deltasOf(0, A, 50, 10_000);
+        store = reopen(store);
+        long before = store.shard(0).logExtent(A).bytes();
+        draft(0).trim(A, 40).commit();
+        assertThat(store.shard(0).logExtent(A).bytes()).isBetween(before / 10, before / 2);
+    }
+
     @Test
     void tombstonesAreReadInTheOrderOfTheirDeltas() {
         RegisterKey late = RegisterKey.like("a", "late");

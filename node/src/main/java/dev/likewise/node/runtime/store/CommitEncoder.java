@@ -12,6 +12,7 @@ import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.Commit.StageWrite;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.IdempotencyRecord;
+import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredDelta;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.List;
@@ -31,14 +32,17 @@ final class CommitEncoder {
         this.numbers = replicas.new ForBatch();
     }
 
-    void add(Commit commit) {
+    /** @param stored the shard before this batch */
+    void add(Commit commit, ShardReader stored) {
         int shard = commit.shard();
         commit.registers().forEach(write -> addRegister(shard, write));
         // Explicit rows come after the rows derived from registers, because the later change wins.
         commit.elementRows().forEach(write -> addRow(write.row(), write.present()));
         commit.counters().forEach((subject, write) -> addCounter(shard, subject, write.after()));
         commit.deltas().forEach(delta -> addDelta(shard, delta));
-        commit.trims().forEach((origin, last) -> trim(shard, origin, last));
+        commit.trims()
+                .forEach((origin, last) ->
+                        trim(shard, origin, stored.logExtent(origin).firstSeq(), last));
         commit.stage().forEach(write -> addStage(shard, write));
         Keys.shardState(batch.key(), shard);
         Values.writeShardState(batch.value(), commit.state(), numbers);
@@ -137,11 +141,14 @@ final class CommitEncoder {
         batch.put(Family.LOG, delta.bytes());
     }
 
-    private void trim(int shard, ReplicaId origin, long last) {
-        int number = numbers.applyAsInt(origin);
-        Keys.log(batch.key(), shard, number, 0);
-        Keys.log(batch.value(), shard, number, last + 1);
-        batch.deleteRange(Family.LOG);
+    /** A range that covered earlier trims would make RocksDB rewrite them again while a snapshot can see them. */
+    private void trim(int shard, ReplicaId origin, long first, long last) {
+        if (first <= last) {
+            int number = numbers.applyAsInt(origin);
+            Keys.log(batch.key(), shard, number, first);
+            Keys.log(batch.value(), shard, number, last + 1);
+            batch.deleteRange(Family.LOG);
+        }
     }
 
     private void addStage(int shard, StageWrite write) {

@@ -28,7 +28,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -280,8 +279,7 @@ public final class RocksNodeStore implements EngineStore {
         int capacity = registers * BYTES_PER_REGISTER + commits.size() * BYTES_PER_SHARD;
         CommitEncoder encoder = new CommitEncoder(new Batch(capacity), replicas);
         for (Commit commit : commits) {
-            Objects.checkIndex(commit.shard(), shards());
-            encoder.add(commit);
+            encoder.add(commit, shard(commit.shard()));
             commit.registers().forEach(write -> {
                 if (!write.after().isNone()) {
                     sparse.add(write.key().subject());

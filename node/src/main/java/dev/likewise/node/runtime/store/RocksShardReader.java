@@ -321,9 +321,12 @@ final class RocksShardReader implements ShardReader {
             first[0] = Keys.lastLong(key);
             return false;
         });
-        return first[0] == 0
-                ? LogExtent.NONE
-                : new LogExtent(first[0], database.approximateBytes(Family.LOG, from, to));
+        if (first[0] == 0) {
+            return LogExtent.NONE;
+        }
+        // Trimmed deltas remain in the files until a compaction, and must not count.
+        byte[] retained = Keys.log(Keys.buffer(), shard, number, first[0]).toBytes();
+        return new LogExtent(first[0], database.approximateBytes(Family.LOG, retained, to));
     }
 
     @Override

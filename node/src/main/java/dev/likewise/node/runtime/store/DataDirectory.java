@@ -3,6 +3,7 @@ package dev.likewise.node.runtime.store;
 import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.node.runtime.store.Tables.OpenMode;
@@ -40,7 +41,7 @@ import org.rocksdb.RocksDBException;
  */
 public final class DataDirectory {
     /** The only format that this version writes and reads. */
-    private static final int FORMAT = 5;
+    private static final int FORMAT = 6;
 
     private static final String USE_ANOTHER_DIRECTORY = ", or use another data directory";
     private static final String UNFINISHED = "db.new";
@@ -94,6 +95,9 @@ public final class DataDirectory {
         batch.value().varint(FORMAT);
         batch.put(Family.META);
         batch.putMeta(Keys.IDENTITY, identity.toBytes());
+        batch.putMeta(
+                Keys.SALT,
+                Keys.buffer().u64(SubjectHash.of(identity.replica().toString())).toBytes());
         if (!members.equals(MemberTable.EMPTY)) {
             batch.putMeta(Keys.MEMBER_TABLE, Canonical.MEMBER_TABLE.encode(members));
         }
@@ -174,8 +178,7 @@ public final class DataDirectory {
             for (TableFile table : tables.files()) {
                 (toRead.test(table.path()) ? table.verify(pace) : table.checkSize()).ifPresent(damage::add);
             }
-            long checkpoint = Database.checkpoint(tables.get(Family.META, Keys.CHECKPOINT));
-            damage.addAll(WalReader.read(db(), checkpoint, (record, changes, afterGap) -> {}));
+            damage.addAll(WalReader.read(db(), tables, (record, changes, afterGap) -> {}));
         } catch (StoreDamagedException e) {
             damage.add(e.getMessage());
         }

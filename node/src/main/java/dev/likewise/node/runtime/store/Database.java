@@ -6,7 +6,6 @@ import dev.likewise.node.runtime.store.RowCursor.Range;
 import dev.likewise.node.runtime.store.WritePath.Wal;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -88,8 +87,10 @@ final class Database implements Wal, AutoCloseable {
 
     private Database(Tables tables, StoreSettings settings) throws IOException {
         this.tables = tables;
-        this.log =
-                new WriteAheadLog(tables.dir(), Math.min(settings.walBytesMax() / SEGMENTS_PER_LOG, SEGMENT_BYTES_MAX));
+        this.log = new WriteAheadLog(
+                tables.dir(),
+                Values.number(tables.get(Family.META, Keys.SALT)),
+                Math.min(settings.walBytesMax() / SEGMENTS_PER_LOG, SEGMENT_BYTES_MAX));
         this.overlayBytes = Math.min(
                 Math.min(settings.writeBufferBytes() / OVERLAYS_PER_WRITE_BUFFER, OVERLAY_BYTES_MAX),
                 settings.walBytesMax() / OVERLAYS_PER_LOG_MIN);
@@ -300,12 +301,7 @@ final class Database implements Wal, AutoCloseable {
 
     /** Returns the number of the last record whose changes are in the table files. */
     private long checkpoint() {
-        return checkpoint(tables.getFlushed(Family.META, Keys.CHECKPOINT));
-    }
-
-    /** Decodes the row of the checkpoint, which may be null. */
-    static long checkpoint(byte[] value) {
-        return value == null ? 0 : ByteBuffer.wrap(value).getLong();
+        return Values.number(tables.getFlushed(Family.META, Keys.CHECKPOINT));
     }
 
     private void writeBackAndFlush() throws IOException {
@@ -325,7 +321,7 @@ final class Database implements Wal, AutoCloseable {
         }
         synchronized (writeBackLock) {
             // RocksDB writes a new manifest only if there is something to flush.
-            long writtenBack = checkpoint(tables.get(Family.META, Keys.CHECKPOINT));
+            long writtenBack = Values.number(tables.get(Family.META, Keys.CHECKPOINT));
             tables.write(new Batch()
                     .putMeta(Keys.CHECKPOINT, Keys.buffer().u64(writtenBack).toBytes()));
         }

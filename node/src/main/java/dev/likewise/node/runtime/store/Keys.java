@@ -37,6 +37,7 @@ final class Keys {
     static final byte[] MEMBER_TABLE = meta("members");
     static final byte[] REPLICAS = meta("replica/");
     static final byte[] CHECKPOINT = meta("checkpoint");
+    static final byte[] SALT = meta("salt");
 
     /** Sorts after every key of {@code elements}, because this byte never occurs in UTF-8. */
     static final byte[] BEYOND_ELEMENTS = {-1};

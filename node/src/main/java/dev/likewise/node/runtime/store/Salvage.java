@@ -17,7 +17,8 @@ import java.util.function.BooleanSupplier;
 public final class Salvage {
 
     /** What the recovery of writes reads. */
-    private static final List<Family> FAMILIES = List.of(Family.META, Family.REGISTERS, Family.ELEMENTS, Family.LOG);
+    private static final List<Family> FAMILIES =
+            List.of(Family.META, Family.REGISTERS, Family.ELEMENTS, Family.COUNTERS, Family.LOG);
 
     private static final int BATCH_BYTES = 1 << 20;
 
@@ -59,8 +60,7 @@ public final class Salvage {
         }
         MetadataCopy.read(damaged).ifPresent(rows -> rows.forEach(batch::putMeta));
         writeBatch();
-        long checkpoint = Database.checkpoint(copy.get(Family.META, Keys.CHECKPOINT));
-        List<String> lost = WalReader.read(damaged, checkpoint, (record, changes, afterGap) -> {
+        List<String> lost = WalReader.read(damaged, copy, (record, changes, afterGap) -> {
             batch.changes().raw(changes);
             writeBatch();
         });

@@ -3,6 +3,7 @@ package dev.likewise.node.runtime.store;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import java.util.stream.IntStream;
  *
  * <p>It is written after each sync of the log but rarely synced itself, so after a power failure it may be behind,
  * though never ahead. Writes alternate between two blocks, each with the number and its complement, so that a torn
- * write or a bad block leaves the other.
+ * write or a corrupt block leaves the other.
  */
 final class SyncMark implements AutoCloseable {
 
@@ -43,7 +44,7 @@ final class SyncMark implements AutoCloseable {
         }
     }
 
-    /** Returns the record in a directory's file, or empty if that is missing or corrupt. */
+    /** Returns the record in a directory's file, or empty if that is missing, unreadable or corrupt. */
     static OptionalLong read(Path dir) throws IOException {
         try {
             ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(dir.resolve(FILE)));
@@ -52,7 +53,11 @@ final class SyncMark implements AutoCloseable {
                             at + ENTRY_BYTES <= bytes.limit() && bytes.getLong(at) == ~bytes.getLong(at + Long.BYTES))
                     .mapToLong(bytes::getLong)
                     .max();
-        } catch (NoSuchFileException e) {
+        } catch (IOException e) {
+            // A file that cannot be opened, for lack of permission or descriptors, may well be intact.
+            if (e instanceof FileSystemException && !(e instanceof NoSuchFileException)) {
+                throw e;
+            }
             return OptionalLong.empty();
         }
     }

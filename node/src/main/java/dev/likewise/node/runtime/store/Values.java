@@ -19,6 +19,7 @@ import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.ShardState.Pass;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.store.TapOutcome;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -281,5 +282,10 @@ final class Values {
             throw new IllegalArgumentException("kind " + number + " (expected: 0 to " + (KINDS.size() - 1) + ")");
         }
         return KINDS.get(number);
+    }
+
+    /** Decodes a row of eight bytes. A missing row, which is null, counts as 0. */
+    static long number(byte[] value) {
+        return value == null ? 0 : ByteBuffer.wrap(value).getLong();
     }
 }

@@ -2,6 +2,7 @@ package dev.likewise.node.runtime.store;
 
 import static dev.likewise.node.runtime.store.WriteAheadLog.HEADER_BYTES;
 
+import dev.likewise.node.runtime.store.Keys.Family;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -33,6 +34,7 @@ final class WalReader {
     }
 
     private final Path dir;
+    private final long salt;
     private final RecordVisitor visitor;
     private final List<String> damage = new ArrayList<>();
 
@@ -42,16 +44,23 @@ final class WalReader {
     private long lastRead;
     private long synced;
 
-    private WalReader(Path dir, long checkpoint, RecordVisitor visitor) {
+    private WalReader(Path dir, long salt, long checkpoint, RecordVisitor visitor) {
         this.dir = dir;
+        this.salt = salt;
         this.visitor = visitor;
         this.end = checkpoint;
         this.lastRead = checkpoint;
     }
 
     /** Visits the records after a checkpoint, and describes the damage. The list is empty if no synced record is lost. */
-    static List<String> read(Path dir, long checkpoint, RecordVisitor visitor) throws IOException {
-        return new WalReader(dir, checkpoint, visitor).readAll();
+    static List<String> read(Path dir, long salt, long checkpoint, RecordVisitor visitor) throws IOException {
+        return new WalReader(dir, salt, checkpoint, visitor).readAll();
+    }
+
+    /** The same for the records that these tables lack. */
+    static List<String> read(Path dir, Tables tables, RecordVisitor visitor) throws IOException {
+        long salt = Values.number(tables.get(Family.META, Keys.SALT));
+        return read(dir, salt, Values.number(tables.get(Family.META, Keys.CHECKPOINT)), visitor);
     }
 
     private List<String> readAll() throws IOException {
@@ -118,7 +127,7 @@ final class WalReader {
         int next = bytes.position() + length;
         if (length <= 0
                 || length > bytes.remaining()
-                || checksum != WriteAheadLog.checksum(segment, content, at, next)) {
+                || checksum != WriteAheadLog.checksum(salt + segment, content, at, next)) {
             return at + 1;
         }
         synced = Math.max(synced, syncedBefore);

@@ -25,7 +25,8 @@ import java.util.zip.CRC32C;
  * magic (4 bytes) | CRC-32C (4) | length of the changes (4) | number (8) | last synced record (8) | changes
  * </pre>
  *
- * <p>The checksum covers the segment's number and the rest of the record. {@link WalReader} reads the log.
+ * <p>The checksum covers the rest of the record and a seed, which is the sum of the store's salt and the segment's
+ * number, so a record is valid nowhere else. {@link WalReader} reads the log.
  *
  * <p>A segment is extended with zeros ahead of its records. Most syncs therefore change no file system metadata, which
  * makes them about twice as fast, and a full disk is detected before any part of a record is written. Segments are
@@ -49,6 +50,7 @@ final class WriteAheadLog implements AutoCloseable {
     }
 
     private final Path dir;
+    private final long salt;
     private final long segmentBytes;
 
     /** The size of each segment, by the number of its first record. */
@@ -77,8 +79,9 @@ final class WriteAheadLog implements AutoCloseable {
      *
      * @param segmentBytes the size at which a new segment begins
      */
-    WriteAheadLog(Path dir, long segmentBytes) throws IOException {
+    WriteAheadLog(Path dir, long salt, long segmentBytes) throws IOException {
         this.dir = dir;
+        this.salt = salt;
         this.segmentBytes = segmentBytes;
         this.segments = segmentsIn(dir);
     }
@@ -110,7 +113,7 @@ final class WriteAheadLog implements AutoCloseable {
      */
     synchronized void replay(long checkpoint, Replay replay) throws IOException {
         lastRecord = checkpoint;
-        DataDirectory.requireNone(WalReader.read(dir, checkpoint, (record, changes, afterGap) -> {
+        DataDirectory.requireNone(WalReader.read(dir, salt, checkpoint, (record, changes, afterGap) -> {
             if (!afterGap) {
                 replay.apply(record, changes);
                 lastRecord = record;
@@ -119,10 +122,10 @@ final class WriteAheadLog implements AutoCloseable {
     }
 
     /** Returns the checksum of the record in {@code bytes[from, to)}. */
-    static int checksum(long segment, byte[] bytes, int from, int to) {
+    static int checksum(long seed, byte[] bytes, int from, int to) {
         int covered = from + 2 * Integer.BYTES;
         CRC32C crc = new CRC32C();
-        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(segment).array());
+        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(seed).array());
         crc.update(bytes, covered, to - covered);
         return (int) crc.getValue();
     }
@@ -152,7 +155,7 @@ final class WriteAheadLog implements AutoCloseable {
                 .putLong(record)
                 .putLong(mark.record())
                 .put(changes.array(), 0, changes.size())
-                .putInt(Integer.BYTES, checksum(current.firstRecord, bytes, 0, bytes.length));
+                .putInt(Integer.BYTES, checksum(salt + current.firstRecord, bytes, 0, bytes.length));
         current.file.write(bytes);
         current.end += bytes.length;
         lastRecord = record;

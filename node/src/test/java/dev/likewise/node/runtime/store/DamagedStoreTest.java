@@ -119,6 +119,34 @@ class DamagedStoreTest {
     }
 
     @Test
+    void logOfAnotherStoreIsDamage(@TempDir Path other, @TempDir Path crashed) throws Exception {
+        StoreIdentity peer = new StoreIdentity("test", StoreFiles.PLACEMENT, StoreFiles.B);
+        try (RocksNodeStore own = StoreFiles.create(dir);
+                RocksNodeStore theirs = RocksNodeStore.create(other, peer, StoreFiles.SMALL)) {
+            like(own, "ann");
+            own.sync();
+            like(theirs, "bob");
+            DiskImage.copy(dir, crashed);
+            Files.write(
+                    DiskImage.segments(crashed).get(0),
+                    Files.readAllBytes(DiskImage.segments(other).get(0)));
+        }
+        assertThatThrownBy(() -> likers(crashed)).isInstanceOf(StoreDamagedException.class);
+    }
+
+    /** Like a file on a bad sector, a directory can be opened but not read. */
+    @Test
+    void unreadableSyncMarkIsDamage() throws Exception {
+        withAnnInATableAndBobInTheLog().close();
+        Path mark = files(SyncMark.FILE).get(0);
+        Files.delete(mark);
+        Files.createDirectory(mark);
+        assertThatThrownBy(() -> likers(dir))
+                .isInstanceOf(StoreDamagedException.class)
+                .hasMessageContaining(mark.toString());
+    }
+
+    @Test
     void verificationFindsABitThatNoReadHasReached() throws Exception {
         try (RocksNodeStore store = withAnnInATableAndBobInTheLog()) {
             assertThat(store.files().verify(bytes -> {})).isTrue();

@@ -104,7 +104,7 @@ class DataDirectoryTest {
             batch.put(Family.META);
             database.write(batch);
         }
-        refused(() -> StoreFiles.open(dir), "another version", "format 1, expected 5", "run that version");
+        refused(() -> StoreFiles.open(dir), "another version", "format 1, expected 6", "run that version");
     }
 
     @Test

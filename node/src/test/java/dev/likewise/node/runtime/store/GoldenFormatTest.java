@@ -46,7 +46,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every form of key and value against bytes that must stay readable: {@code store/format-5.txt}. */
+/** Every form of key and value against bytes that must stay readable: {@code store/format-6.txt}. */
 class GoldenFormatTest {
     private static final HybridTimestamp TIME = HybridTimestamp.ofMicros(1_767_225_600_000_000L);
     private static final RegisterKey KEY = new RegisterKey(new Subject(Relation.of(1), "post"), "usér");
@@ -138,6 +138,7 @@ class GoldenFormatTest {
         forms.put("key meta identity", out().raw(Keys.IDENTITY));
         forms.put("key meta members", out().raw(Keys.MEMBER_TABLE));
         forms.put("key meta checkpoint", out().raw(Keys.CHECKPOINT));
+        forms.put("key meta salt", out().raw(Keys.SALT));
         forms.put("key meta replica", Keys.replica(out(), 258));
         forms.put("key meta shard", Keys.shardState(out(), 258));
         REGISTERS.keySet().stream()
@@ -209,7 +210,7 @@ class GoldenFormatTest {
 
     private static Map<String, byte[]> golden() {
         Map<String, byte[]> forms = new LinkedHashMap<>();
-        try (InputStream file = GoldenFormatTest.class.getResourceAsStream("/store/format-5.txt")) {
+        try (InputStream file = GoldenFormatTest.class.getResourceAsStream("/store/format-6.txt")) {
             new String(file.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.startsWith("#"))

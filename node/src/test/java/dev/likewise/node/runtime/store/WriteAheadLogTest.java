@@ -37,7 +37,7 @@ class WriteAheadLogTest {
     @BeforeEach
     void appendEightRecords() throws IOException {
         dir = Files.createDirectory(temp.resolve("db"));
-        log = new WriteAheadLog(dir, SEGMENT_BYTES);
+        log = new WriteAheadLog(dir, 0, SEGMENT_BYTES);
         log.deleteAll();
         for (long record = 1; record <= 8; record++) {
             assertThat(log.append(changes(record))).isEqualTo(record);
@@ -229,7 +229,7 @@ class WriteAheadLogTest {
         log.append(changes(10));
 
         List<byte[]> replayed = new ArrayList<>();
-        try (WriteAheadLog reader = new WriteAheadLog(dir, SEGMENT_BYTES)) {
+        try (WriteAheadLog reader = new WriteAheadLog(dir, 0, SEGMENT_BYTES)) {
             reader.replay(8, (record, changes) -> replayed.add(changes));
         }
         assertThat(replayed).containsExactly(large, changes(10).toBytes());
@@ -309,7 +309,7 @@ class WriteAheadLogTest {
 
     private void reopenAt(long checkpoint) throws IOException {
         log.close();
-        log = new WriteAheadLog(dir, SEGMENT_BYTES);
+        log = new WriteAheadLog(dir, 0, SEGMENT_BYTES);
         log.replay(checkpoint, (record, changes) -> {});
         log.deleteAll();
     }
@@ -317,7 +317,7 @@ class WriteAheadLogTest {
     /** Returns the numbers of the records that a restart would find, and checks their content. */
     private List<Long> replay(long checkpoint) throws IOException {
         List<Long> records = new ArrayList<>();
-        try (WriteAheadLog reader = new WriteAheadLog(dir, SEGMENT_BYTES)) {
+        try (WriteAheadLog reader = new WriteAheadLog(dir, 0, SEGMENT_BYTES)) {
             reader.replay(checkpoint, (record, changes) -> {
                 assertThat(changes).isEqualTo(changes(record).toBytes());
                 records.add(record);

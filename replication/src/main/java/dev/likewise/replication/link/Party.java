@@ -104,6 +104,22 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards, boolean i
                                 other.shards.get(shard).applied().asMap().keySet()));
     }
 
+    /**
+     * A cluster that was founded on a damaged store has the data of its predecessor, but none of its logs. The purges
+     * of a related cluster have reached it only if they have waited for that store.
+     */
+    private boolean hasLeftBehind(Party other) {
+        Set<ReplicaId> theirs = other.members.asMap().keySet();
+        String founder = other.members
+                .founderOf(other.cluster())
+                .map(ReplicaId::fullName)
+                .orElse("");
+        return !Collections.disjoint(members.asMap().keySet(), theirs)
+                && members.active().stream()
+                        .noneMatch(member ->
+                                theirs.contains(member) && member.fullName().equals(founder));
+    }
+
     /** Whether this is the other's cluster, or one that was founded on a backup or a damaged store of it. */
     boolean continues(Party other) {
         return !isStrangerTo(other) || isRestoredFrom(other);
@@ -120,7 +136,7 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards, boolean i
     boolean hasPurgedBeyond(Party other) {
         return isComplete()
                 && other.isComplete()
-                && sharesDataWith(other)
+                && (sharesDataWith(other) || hasLeftBehind(other))
                 && IntStream.range(0, shards.size())
                         .anyMatch(shard -> !other.shards
                                 .get(shard)

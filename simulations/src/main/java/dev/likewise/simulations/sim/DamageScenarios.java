@@ -56,7 +56,17 @@ final class DamageScenarios {
                     "older-copy-joins-after-a-loss",
                     "a node that was retired before a purge joins the cluster that replaces its own",
                     Scenarios.purged(2),
-                    DamageScenarios::olderCopyJoins));
+                    DamageScenarios::olderCopyJoins),
+            Scenario.ofDisasters(
+                    "intact-member-returns-after-a-loss",
+                    "the cluster that a forced loss has founded purges an unlike, and then meets the old one",
+                    Scenarios.purged(2),
+                    cluster -> intactReturns(cluster, 0)),
+            Scenario.ofDisasters(
+                    "intact-member-purges-after-a-loss",
+                    "the old cluster purges an unlike, and then meets the one that a forced loss has founded",
+                    Scenarios.purged(2),
+                    cluster -> intactReturns(cluster, 1)));
 
     private DamageScenarios() {}
 
@@ -171,6 +181,28 @@ final class DamageScenarios {
         List.of(0, 1).forEach(node -> damage(cluster, node, Kind.FOUND));
         cluster.converge();
         cluster.requireCounts(1);
+    }
+
+    private static void intactReturns(Cluster cluster, int purging) {
+        likeEverywhere(cluster, "stays", "x");
+        cluster.isolate(1);
+        damage(cluster, 0, Kind.FOUND);
+        cluster.retire(1, cluster.world.node(0).id);
+        cluster.run(WAIT_MILLIS);
+        cluster.world.node(0).process().acceptLoss(true);
+        cluster.run(WAIT_MILLIS);
+        unlikeAndPurge(cluster, purging, "x");
+        cluster.healLinks();
+        cluster.run(WAIT_MILLIS);
+        ReplicaId ahead = cluster.world.node(purging).id;
+        SimNode behind = cluster.world.node(1 - purging);
+        cluster.world.node(purging).process().join(behind.cluster(), false);
+        cluster.run(WAIT_MILLIS);
+        cluster.require(
+                "the side that has purged keeps its store",
+                cluster.world.node(purging).id.equals(ahead));
+        behind.process().join(cluster.world.node(purging).cluster(), false);
+        convergeUnattended(cluster, 1);
     }
 
     private static void alone(Cluster cluster) {

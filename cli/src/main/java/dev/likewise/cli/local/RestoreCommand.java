@@ -89,6 +89,7 @@ public final class RestoreCommand extends BaseCommand {
         output.target(restorable.cluster().map(name -> "cluster " + name + ", ").orElse("") + "node "
                 + restorable.replica().fullName() + " in " + data.toAbsolutePath());
         if (confirmation.isDryRun()) {
+            Restore.requireIntact(backup);
             print(output, restorable);
             return ExitCode.OK;
         }

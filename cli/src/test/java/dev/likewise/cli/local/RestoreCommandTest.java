@@ -115,6 +115,8 @@ class RestoreCommandTest {
         assertThat(CommandRun.with(Map.of("LIKEWISE_BACKUP_DIR", backups.toString()), restore)
                         .out())
                 .startsWith("would restore " + replica);
+        Files.delete(backups.resolve("monday/db/CURRENT"));
+        assertThat(CommandRun.of(restoreFrom).err()).contains("is damaged");
         assertThat(CommandRun.with(Map.of("LIKEWISE_BACKUP_DIR", "/elsewhere"), restoreFrom)
                         .out())
                 .startsWith("would restore " + replica);

@@ -80,14 +80,15 @@ public final class BackupFiles {
         return Files.isRegularFile(dir.resolve(BackupManifest.FILE)) || Files.isRegularFile(dir.resolve(SUMS));
     }
 
-    /** Durably copies the store of another directory, and expects the bytes that were read. */
+    /** Durably copies the expected files of another store. If none are expected, it copies and expects all. */
     void copyStore(Path from) throws IOException {
         PrivateFiles.createDirectories(dir.resolve(DB));
+        boolean all = sums.isEmpty();
         for (String entry : Trees.unknownEntries(from.resolve(DB), Set.of())) {
             String name = DB + "/" + entry;
-            if (Files.isRegularFile(from.resolve(name))) {
+            if ((all || sums.containsKey(name)) && Files.isRegularFile(from.resolve(name))) {
                 try (FileChannel out = PrivateFiles.open(dir.resolve(name), StandardOpenOption.CREATE_NEW)) {
-                    sums.put(name, digest(from.resolve(name), Optional.of(out)));
+                    sums.putIfAbsent(name, digest(from.resolve(name), Optional.of(out)));
                 }
             }
         }
@@ -100,7 +101,7 @@ public final class BackupFiles {
         Optional<byte[]> key = new VisitorKeyFile(from.resolve(DataFiles.VISITOR_KEY)).read();
         if (key.isPresent()) {
             PrivateFiles.replace(dir.resolve(DataFiles.VISITOR_KEY), key.get());
-            sums.put(
+            sums.putIfAbsent(
                     DataFiles.VISITOR_KEY,
                     HexFormat.of().formatHex(Chain.sha256().digest(key.get())));
         }

@@ -144,7 +144,8 @@ public final class Restore {
         }
     }
 
-    private static void requireIntact(Path backup) {
+    /** Reads a whole backup, and throws {@link DiskException} if it is damaged. */
+    public static void requireIntact(Path backup) {
         List<String> damage = BackupFiles.verify(backup);
         if (!damage.isEmpty()) {
             throw damaged(backup, damage);
@@ -262,10 +263,11 @@ public final class Restore {
     void copy() throws IOException {
         try {
             BackupFiles copy = new BackupFiles(data.dir(), () -> {});
+            boolean listed = copy.expect(backup).isEmpty();
             copy.copyStore(backup);
             // A quarantined store leaves its node's key in the data directory above it.
             copy.copyVisitorKey(source.cluster().isPresent() ? backup : backup.resolve("../.."));
-            if (!copy.expect(backup).isEmpty() || !copy.damage().isEmpty()) {
+            if (!listed || !copy.damage().isEmpty()) {
                 throw new IOException("the copy differs from the backup, which is intact");
             }
         } catch (IOException | StoreException e) {

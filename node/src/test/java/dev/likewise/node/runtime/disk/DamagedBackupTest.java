@@ -128,6 +128,9 @@ class DamagedBackupTest {
         Files.writeString(backup.resolve("db/.DS_Store"), "icons");
         assertThat(BackupFiles.verify(backup)).isEmpty();
         new Restore(backup, dir.resolve("again"), Optional.empty()).run();
+        assertThat(dir.resolve("again/db/.DS_Store"))
+                .as("only verified files are restored")
+                .doesNotExist();
     }
 
     @Test

@@ -29,11 +29,13 @@ import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.replication.store.UnreadableRowException;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -285,10 +287,11 @@ class DamagedRowsTest {
     }
 
     @Test
-    void recoveryThatFailsIsReportedWithItsCause() {
+    void recoveryThatFailsIsReportedWithItsCause() throws IOException {
         cluster.bootstrap("us");
+        Files.createDirectories(dir.resolve("us/quarantined/empty/db"));
         Node us = restart(
-                "us", shard -> new DataFiles(dir.resolve("us")).write("unsent", List.of("missing")), config -> config);
+                "us", shard -> new DataFiles(dir.resolve("us")).write("unsent", List.of("empty")), config -> config);
 
         assertThat(awaitAlert(us, "LikewiseRecoveryIncomplete").danger()).isEqualTo(Danger.AT_RISK);
         assertThat(awaitAlert(us, "LikewiseWorkerFailing").detail()).contains("no store in");

@@ -113,7 +113,8 @@ public final class SalvageCommand extends BaseCommand {
                 + ifAny(report.withheld(), "withheld")
                 + ifAny(report.unreplicated(), "unreplicated")
                 + ifAny(report.unverifiedDeltas(), "unverified")
-                + ifAny(report.skipped(), "skipped");
+                + ifAny(report.skipped(), "skipped")
+                + ifAny(report.lost(), "lost");
     }
 
     private static String ifAny(long count, String outcome) {
@@ -141,6 +142,7 @@ public final class SalvageCommand extends BaseCommand {
         json.put("unreplicated", report.unreplicated());
         json.put("unverified_deltas", report.unverifiedDeltas());
         json.put("skipped", report.skipped());
+        json.put("lost", report.lost());
         return json;
     }
 

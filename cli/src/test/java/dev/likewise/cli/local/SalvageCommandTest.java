@@ -20,7 +20,7 @@ class SalvageCommandTest {
     @BeforeEach
     void quarantined() throws IOException {
         Path first = quarantined("homq35v4", "this replica, eu/eu-1/homq35v4, is retired");
-        new DataFiles(first).write("totals", List.of("eu/eu-1/homq382a", "1040", "10", "5", "2", "0", "0"));
+        new DataFiles(first).write("totals", List.of("eu/eu-1/homq382a", "1040", "10", "5", "2", "0", "0", "0"));
         quarantined("homq39s9", "restored from a backup of 2026-11-29T10:00:00Z");
         new DataFiles(data).write("unsent", List.of("homq39s9"));
     }

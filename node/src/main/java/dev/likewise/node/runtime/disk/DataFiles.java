@@ -167,19 +167,20 @@ public final class DataFiles {
         delete(PREVIOUS_INCARNATIONS);
     }
 
-    /** Returns the names of the quarantined stores whose writes are not recovered yet, oldest first. */
+    /**
+     * Returns the names of the quarantined stores whose writes are not recovered yet, oldest first. The marker reveals a
+     * deleted store, and a store without a report reveals a lost marker.
+     */
     List<String> unrecovered() {
-        return read(UNSENT)
-                .map(names -> names.isEmpty() ? storesWithoutReport() : names)
-                .orElse(List.of());
-    }
-
-    private List<String> storesWithoutReport() {
-        return Stream.ofNullable(quarantineRoot().toFile().list())
+        Stream<String> withoutReport = Stream.ofNullable(
+                        quarantineRoot().toFile().list())
                 .flatMap(Stream::of)
-                .filter(name -> Files.exists(quarantineDir(name).resolve("db"))
-                        && WriteRecoveryReport.totals(quarantineDir(name)).isEmpty())
-                .sorted()
+                .filter(name -> WriteRecoveryReport.totals(quarantineDir(name)).isEmpty()
+                        && new DataFiles(quarantineDir(name)).exists(Rebootstrap.WHY)
+                        && Files.exists(quarantineDir(name).resolve("db")))
+                .sorted();
+        return Stream.concat(read(UNSENT).orElse(List.of()).stream(), withoutReport)
+                .distinct()
                 .toList();
     }
 
@@ -189,11 +190,11 @@ public final class DataFiles {
     }
 
     void markUnrecovered(String name) {
-        List<String> all = new ArrayList<>(unrecovered());
-        if (!all.contains(name)) {
-            all.add(name);
-            write(UNSENT, all);
-        }
+        write(
+                UNSENT,
+                Stream.concat(unrecovered().stream(), Stream.of(name))
+                        .distinct()
+                        .toList());
     }
 
     void markRecovered(String name) {

@@ -86,7 +86,8 @@ public record DroppedWrites(
         LongAdder other = new LongAdder();
         LongAdder imported = new LongAdder();
         PrivateFiles.createDirectories(dir);
-        try (WriteRecoveryReport report = WriteRecoveryReport.open(dir, engine.self(), engine.self())) {
+        try (WriteRecoveryReport report =
+                WriteRecoveryReport.open(dir, engine.self().toString(), engine.self())) {
             writes.forEach(write -> {
                 if (node.members().cell().isNone() && isCopied(write.stamp(), node)) {
                     imported.increment();

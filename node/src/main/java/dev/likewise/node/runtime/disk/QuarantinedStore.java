@@ -51,7 +51,8 @@ public record QuarantinedStore(
      * @param withheld writes that were not applied, because the cluster may have removed them and purged the tombstone
      * @param unreplicated those of the withheld writes that the cluster never received, and that can be imported
      * @param unverifiedDeltas deltas that could not be compared, so writes in them may be lost
-     * @param skipped rows that were not recovered, because they are unreadable or belong to another cell
+     * @param skipped rows and files that were not recovered, because they are unreadable or belong to another cell
+     * @param lost after an accepted loss, the likes and named relations of which only the count was readable
      */
     public record RecoveryReport(
             Path file,
@@ -61,7 +62,8 @@ public record QuarantinedStore(
             long withheld,
             long unreplicated,
             long unverifiedDeltas,
-            long skipped) {
+            long skipped,
+            long lost) {
         /** Returns the import file with the unreplicated writes, which exists only if there are any. */
         public Path unreplicatedFile() {
             return file.resolveSibling(WriteRecoveryReport.UNREPLICATED_FILE);

@@ -10,6 +10,7 @@ import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.Salvage;
+import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.replica.Input;
@@ -142,6 +143,7 @@ public final class WriteRecovery implements AutoCloseable {
         for (String name : names) {
             try {
                 recover(name);
+                home.files().markRecovered(name);
             } catch (IOException | RuntimeException | Error e) {
                 incomplete.put(
                         name,
@@ -167,6 +169,10 @@ public final class WriteRecovery implements AutoCloseable {
     /** Describes what needs an operator's attention. Other withheld writes do not, because users have removed them. */
     private static Optional<IncompleteRecovery> omissions(QuarantinedStore.RecoveryReport report) {
         List<String> sentences = new ArrayList<>();
+        if (report.lost() > 0) {
+            sentences.add("About " + report.lost()
+                    + " likes and relations were unreadable. Another node or a backup may have them.");
+        }
         if (report.unreplicated() > 0) {
             sentences.add(
                     "Writes that may exist only here, and are too old to recover safely or belong to another cell: "
@@ -185,10 +191,21 @@ public final class WriteRecovery implements AutoCloseable {
 
     private void recover(String name) throws InterruptedException, IOException {
         Path dir = home.files().quarantineDir(name);
+        if (Files.notExists(dir.resolve("db"))) {
+            PrivateFiles.createDirectories(dir);
+            try (WriteRecoveryReport report = WriteRecoveryReport.open(dir, name, engine.self())) {
+                report.damaged(dir + " was deleted before its writes were recovered");
+                LOG.error("{} was deleted: {}", dir, report.finish());
+            }
+            return;
+        }
         Path salvaged = dir.resolve("salvaged");
         Trees.remove(salvaged);
         List<String> damage = new ArrayList<>(RocksNodeStore.verify(dir));
-        new DataFiles(dir).read(DataFiles.DAMAGED).ifPresent(damage::addAll);
+        new DataFiles(dir)
+                .read(DataFiles.DAMAGED)
+                .filter(any -> damage.isEmpty())
+                .ifPresent(damage::addAll);
         if (damage.isEmpty()) {
             recover(dir, dir, List.of());
         } else {
@@ -203,15 +220,18 @@ public final class WriteRecovery implements AutoCloseable {
                 Trees.remove(salvaged);
             }
         }
-        home.files().markRecovered(name);
     }
 
     /** @param losses the damage that may have destroyed the only copy of a write */
     private void recover(Path dir, Path readable, List<String> losses) throws InterruptedException, IOException {
         try (RocksNodeStore old = home.openQuarantined(readable);
                 WriteRecoveryReport report =
-                        WriteRecoveryReport.open(dir, old.identity().replica(), engine.self())) {
-            losses.forEach(loss -> report.unreadable(new UnreadableRow(0, Optional.empty(), Optional.empty(), loss)));
+                        WriteRecoveryReport.open(dir, old.identity().replica().toString(), engine.self())) {
+            losses.forEach(report::damaged);
+            boolean isLastCopy = restoring && !losses.isEmpty();
+            if (isLastCopy) {
+                new SalvagedLikes(old, () -> requireStored(stopping.getCount() > 0)).rebuild();
+            }
             Batch first = new Batch(report);
             for (LostWrites.LostWrite write : screens.apply(old).firstWrites(engine.store())) {
                 requireStored(first.resubmit(write, Optional.empty()));
@@ -225,6 +245,12 @@ public final class WriteRecovery implements AutoCloseable {
                 requireStored(resubmitAll(unsent, old, report));
                 if (restoring) {
                     inheritHorizon(shard, old.shard(shard).state().horizon());
+                }
+                if (isLastCopy) {
+                    report.lost(Math.max(
+                            0,
+                            SalvagedLikes.counted(old.shard(shard))
+                                    - SalvagedLikes.counted(engine.store().shard(shard))));
                 }
                 report.unverified(shard, unsent.unverified(readable.equals(dir)));
             }

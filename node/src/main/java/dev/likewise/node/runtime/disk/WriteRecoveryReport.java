@@ -58,6 +58,7 @@ final class WriteRecoveryReport implements AutoCloseable {
     private long superseded;
     private long unverified;
     private long misdirected;
+    private long lost;
     private final Set<UnreadableRow> unreadable = new HashSet<>();
 
     private WriteRecoveryReport(Path dir, ReplicaId self, JsonGenerator out, OutputStream importLines) {
@@ -70,7 +71,7 @@ final class WriteRecoveryReport implements AutoCloseable {
     }
 
     /** Starts a report on the writes of {@code old} that {@code self} recovers. */
-    static WriteRecoveryReport open(Path dir, ReplicaId old, ReplicaId self) throws IOException {
+    static WriteRecoveryReport open(Path dir, String old, ReplicaId self) throws IOException {
         JsonGenerator out = new JsonFactory()
                 .createGenerator(PrivateFiles.newOutputStream(dir.resolve(FILE + ".new")), JsonEncoding.UTF8);
         out.setRootValueSeparator(new SerializedString("\n"));
@@ -83,7 +84,7 @@ final class WriteRecoveryReport implements AutoCloseable {
             throw e;
         }
         report.line(() -> {
-            out.writeStringField("old", old.toString());
+            out.writeStringField("old", old);
             out.writeStringField("new", self.toString());
         });
         return report;
@@ -98,7 +99,15 @@ final class WriteRecoveryReport implements AutoCloseable {
         return new DataFiles(dir).read(TOTALS).filter(lines -> !lines.isEmpty()).map(lines -> {
             long[] counts = lines.stream().skip(1).mapToLong(Long::parseLong).toArray();
             return new QuarantinedStore.RecoveryReport(
-                    dir.resolve(FILE), lines.get(0), counts[0], counts[1], counts[2], counts[3], counts[4], counts[5]);
+                    dir.resolve(FILE),
+                    lines.get(0),
+                    counts[0],
+                    counts[1],
+                    counts[2],
+                    counts[3],
+                    counts[4],
+                    counts[5],
+                    counts[6]);
         });
     }
 
@@ -163,6 +172,16 @@ final class WriteRecoveryReport implements AutoCloseable {
         }
     }
 
+    /** Adds damage to a file, which may have destroyed any number of writes. */
+    void damaged(String description) {
+        unreadable(new UnreadableRow(0, Optional.empty(), Optional.empty(), description));
+    }
+
+    /** Adds likes and named relations of which only the count remains. */
+    synchronized void lost(long count) {
+        lost += count;
+    }
+
     private void describe(LostWrites.LostWrite tap, String outcome) throws IOException {
         out.writeStringField("outcome", outcome);
         out.writeNumberField("relation", tap.key().subject().relation().id());
@@ -208,6 +227,9 @@ final class WriteRecoveryReport implements AutoCloseable {
             if (misdirected > 0) {
                 out.writeNumberField(MISDIRECTED, misdirected);
             }
+            if (lost > 0) {
+                out.writeNumberField("lost", lost);
+            }
             if (!unreadable.isEmpty()) {
                 out.writeNumberField(UNREADABLE, unreadable.size());
             }
@@ -226,13 +248,15 @@ final class WriteRecoveryReport implements AutoCloseable {
                                         withheld,
                                         unreplicated,
                                         unverified,
-                                        misdirected + unreadable.size())
+                                        misdirected + unreadable.size(),
+                                        lost)
                                 .map(Object::toString)
                                 .toList());
         return recovered + " writes recovered, " + superseded + " superseded, " + withheld + " withheld, "
                 + (unreplicated > 0 ? unreplicated + " TO IMPORT because they never reached the cluster, " : "")
                 + (misdirected > 0 ? misdirected + " NOT RECOVERED because their users belong to another cell, " : "")
-                + (unreadable.isEmpty() ? "" : unreadable.size() + " unreadable rows SKIPPED, ")
+                + (unreadable.isEmpty() ? "" : unreadable.size() + " unreadable rows or files SKIPPED, ")
+                + (lost > 0 ? lost + " LOST, " : "")
                 + unverified
                 + " deltas that could not be compared; see " + file;
     }

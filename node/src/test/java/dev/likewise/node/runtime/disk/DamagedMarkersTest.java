@@ -48,6 +48,7 @@ class DamagedMarkersTest {
         files.markUnrecovered("0a");
         files.write(Rebootstrap.FILE, List.of("eu/eu-1/0a"));
         Files.createDirectories(files.quarantineDir("0a").resolve("db"));
+        new DataFiles(files.quarantineDir("0a")).write(Rebootstrap.WHY, List.of("eu/eu-1/0a", "retired"));
         new LastFailure(files, "backup").fail("no space");
         for (String name : FileDamage.files(dir)) {
             damage.apply(dir.resolve(name), random);

@@ -32,7 +32,7 @@ class QuarantinedStoreTest {
 
     private void report(String incarnation) {
         new DataFiles(data.resolve("quarantined").resolve(incarnation))
-                .write("totals", List.of("eu/eu-1/0c", "40", "8", "3", "2", "1", "0"));
+                .write("totals", List.of("eu/eu-1/0c", "40", "8", "3", "2", "1", "0", "7"));
     }
 
     @Test
@@ -58,7 +58,7 @@ class QuarantinedStoreTest {
         assertThat(all.get(0).recovery()).isEqualTo(RecoveryState.DONE);
         assertThat(all.get(0).report())
                 .contains(new QuarantinedStore.RecoveryReport(
-                        data.resolve("quarantined/0a/report.jsonl"), "eu/eu-1/0c", 40, 8, 3, 2, 1, 0));
+                        data.resolve("quarantined/0a/report.jsonl"), "eu/eu-1/0c", 40, 8, 3, 2, 1, 0, 7));
         assertThat(all.get(1).recovery()).isEqualTo(RecoveryState.NOT_YET);
         assertThat(all.get(1).report()).isEmpty();
     }
@@ -86,6 +86,13 @@ class QuarantinedStoreTest {
         assertThat(one.replica()).isEmpty();
         assertThat(one.reason()).isEmpty();
         assertThat(one.recovery()).isEqualTo(RecoveryState.UNKNOWN);
+    }
+
+    @Test
+    void storeWithoutAReportAwaitsRecoveryEvenIfItsMarkerIsGone() throws IOException {
+        quarantined("0a", "retired");
+        assertThat(new DataFiles(data).unrecovered()).containsExactly("0a");
+        assertThatThrownBy(() -> QuarantinedStore.remove(data, "0a")).isInstanceOf(DiskException.class);
     }
 
     @Test

@@ -435,7 +435,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has not recovered all writes from a quarantined store"
-          description: "Some acknowledged likes may exist only in the quarantined store. Keep that store. Remove the cause of the failure, or read the recovery report."
+          description: "Some acknowledged likes may exist only in the quarantined store. Keep that store until the recovery has finished and you have acted on its report."
           runbook_url: docs/how-to/operate/runbooks/recovery.md#likewiserecoveryincomplete
 
   # The number of all, failed and slow taps and reads, by node. A 4xx response is not a failure, because the client

@@ -151,7 +151,7 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 has not recovered all writes from a quarantined store'
-              description: "Some acknowledged likes may exist only in the quarantined store. Keep that store. Remove the cause of the failure, or read the recovery report."
+              description: "Some acknowledged likes may exist only in the quarantined store. Keep that store until the recovery has finished and you have acted on its report."
               runbook_url: docs/how-to/operate/runbooks/recovery.md#likewiserecoveryincomplete
       - eval_time: 15m
         alertname: LikewiseRecoveryIncomplete

@@ -239,6 +239,7 @@ final class NodeInstance implements AutoCloseable {
                         engine::members,
                         shard -> engine.views().get(shard).peers(),
                         () -> ((RocksNodeStore) engine.store()).load().auditSample(),
+                        pace -> ((RocksNodeStore) engine.store()).files().verify(pace),
                         engine::deliver),
                 home.files(),
                 Clock.systemUTC(),
@@ -298,7 +299,8 @@ final class NodeInstance implements AutoCloseable {
     private void onDamage(String found) {
         LOG.error(
                 "The store is damaged; rejecting writes, and looking for an intact member to rebuild from: {}", found);
-        engine.halt(DAMAGED + found);
+        // Clients see this reason, so it names no files.
+        engine.halt("the store is damaged");
         dataWatch.execute(() -> home.markDamaged(found));
     }
 
@@ -347,7 +349,7 @@ final class NodeInstance implements AutoCloseable {
                 view.members(),
                 view.peers(),
                 view.region(),
-                view.notReady(),
+                damage.isDone() ? Optional.of(DAMAGED + damage.join()) : view.notReady(),
                 closing.get() ? Cause.STOPPING : availability.cause().orElse(Cause.BROKEN),
                 replicasWithSameName(),
                 certificates(),

@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.AuditReport.AuditState;
+import dev.likewise.node.api.Audits.AuditRequest;
 import dev.likewise.node.api.Health.HealthIssue;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.node.runtime.disk.QuarantinedStore;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -20,12 +23,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
@@ -36,6 +41,7 @@ import org.rocksdb.SstFileReader;
 class StoreDamageTest {
 
     private static final String DAMAGED = "LikewiseStoreDamaged";
+    private static final String INCOMPLETE = "LikewiseRecoveryIncomplete";
 
     @TempDir
     Path dir;
@@ -86,7 +92,9 @@ class StoreDamageTest {
         cluster.stop("us");
         Node us = cluster.start(withoutBackgroundChecks("us"));
 
-        assertThat(us.view().notReady()).get().asString().contains(table.toString());
+        assertThat(us.view().notReady()).as("clients see no paths").contains("the store is damaged");
+        assertThat(awaitAlert(us, DAMAGED).detail()).contains(table.toString());
+        assertThat(us.view().health().nodes()).hasSize(1);
         assertThat(us.view().notReadable()).isEmpty();
         assertThat(TestCluster.total(us)).isEqualTo(2_000);
         assertThat(MeasuredCluster.scrape(us).sum("likewise_store_damaged")).isOne();
@@ -118,14 +126,84 @@ class StoreDamageTest {
         assertThatThrownBy(() -> Node.start(cluster.config("us"))).hasMessageContaining("in use by another process");
     }
 
+    @ParameterizedTest
+    @CsvSource({"registers log, 0", "elements log, 0", "counters log, 0", "registers, 0", "registers elements log, 2999"
+    })
+    void acceptedLossKeepsTheLikesOfAnyIntactFileAndCountsTheOthers(String families, int lost) throws Exception {
+        likes(cluster.bootstrap("us"), 0, 3_000);
+        TestCluster.tap(cluster.get("us"), "p0", "u0", false).get();
+        cluster.stop("us");
+        for (String family : families.split(" ", -1)) {
+            for (Path table : tables("us", family)) {
+                Files.delete(table);
+            }
+        }
+
+        Node us = cluster.start(cluster.config("us"));
+        us.retirements().acceptLoss(false, false).toCompletableFuture().get();
+
+        String detail = awaitAlert(us, INCOMPLETE).detail();
+        assertThat(TestCluster.total(us)).isEqualTo(2_999 - lost);
+        assertThat(detail)
+                .startsWith(lost == 0 ? "Skipped" : "About 2999 likes")
+                .contains("damaged files: 1,");
+    }
+
+    @Test
+    void requestedAuditVerifiesTheFiles() throws Exception {
+        likes(cluster.bootstrap("us"), 0, 2_000);
+        cluster.stop("us");
+        Node us = cluster.start(withoutBackgroundChecks("us"));
+        flipABit(largestTable("us", "log"));
+
+        String id = us.audits().start(new AuditRequest(List.of(), false)).id();
+
+        await().until(() -> us.audits().find(id).orElseThrow().state() != AuditState.RUNNING);
+        assertThat(us.audits().find(id).orElseThrow().state()).isEqualTo(AuditState.FAILED);
+        awaitAlert(us, DAMAGED);
+    }
+
+    @Test
+    void deletedQuarantinedStoreIsReportedAndBlocksNoOther() throws Exception {
+        Node us = cluster.bootstrap("us");
+        likes(us, 0, 50);
+        awaitTotals(50, cluster.bootstrap("eu"));
+        cluster.stop("eu");
+        likes(us, 50, 70);
+        cluster.stop("us");
+        new DataFiles(dir.resolve("us")).write("unsent", List.of("deleted"));
+        Files.delete(dir.resolve("us/db/CURRENT"));
+
+        us = cluster.start(cluster.config("us"));
+
+        awaitTotals(70, cluster.start(cluster.config("eu")));
+        assertThat(awaitAlert(us, INCOMPLETE).detail()).contains("quarantined/deleted");
+        QuarantinedStore.remove(dir.resolve("us"), "deleted");
+        assertThat(MeasuredCluster.scrape(us).sum("likewise_incomplete_recoveries"))
+                .isZero();
+    }
+
+    @Test
+    void loneNodeWhoseStoreIsGoneDoesNotBootstrapAgain() throws Exception {
+        likes(cluster.bootstrap("us"), 0, 50);
+        cluster.stop("us");
+        Files.move(dir.resolve("us/db"), dir.resolve("moved"));
+
+        assertThatThrownBy(() -> cluster.bootstrap("us")).hasMessageContaining("is not empty and holds no store");
+    }
+
     private NodeConfig withoutBackgroundChecks(String region) {
         return cluster.config(region).with("audit-interval", "0ms");
     }
 
-    private static void awaitAlert(Node node, String alert) {
-        await().untilAsserted(() -> assertThat(node.view().health().issues())
-                .extracting(HealthIssue::alert)
-                .contains(alert));
+    private static HealthIssue awaitAlert(Node node, String alert) {
+        return await(alert)
+                .until(
+                        () -> node.view().health().issues().stream()
+                                .filter(issue -> issue.alert().equals(alert))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     private static void flipABit(Path table) throws IOException {
@@ -135,6 +213,12 @@ class StoreDamageTest {
     }
 
     private Path largestTable(String region, String family) throws IOException, RocksDBException {
+        return tables(region, family).stream()
+                .max(Comparator.comparingLong(file -> file.toFile().length()))
+                .orElseThrow();
+    }
+
+    private List<Path> tables(String region, String family) throws IOException, RocksDBException {
         List<Path> tables = new ArrayList<>();
         try (Stream<Path> files = Files.list(dir.resolve(region).resolve("db"));
                 Options options = new Options()) {
@@ -148,8 +232,6 @@ class StoreDamageTest {
                 }
             }
         }
-        return tables.stream()
-                .max(Comparator.comparingLong(file -> file.toFile().length()))
-                .orElseThrow();
+        return tables;
     }
 }

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "audit",
         description = "Checks that each node's counter entries, per-user lists and counts match its stored likes,"
-                + " and has them repaired, as the background audit does."
+                + " and has them repaired, as the background audit does. Without posts, it first verifies all files."
                 + " Exits with status 1 if there was any drift, even if it was repaired. The audit continues"
                 + " in the node if you interrupt the command.",
         footer = {

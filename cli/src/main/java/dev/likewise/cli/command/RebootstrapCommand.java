@@ -49,7 +49,8 @@ public abstract class RebootstrapCommand extends ClientCommand {
         }
         confirmation.require(shell, "the node would " + effect, cluster(response), "nothing has changed");
         output.result(Map.of(field, send(node, false)), "the node will now " + effect);
-        output.note("Run 'likewise status' until it is healthy; it lists any writes that you must import yourself.");
+        output.note(
+                "The node restarts, which briefly closes its ports. Then follow 'likewise status' until it is healthy.");
         return ExitCode.OK;
     }
 

@@ -277,7 +277,7 @@ public record Settings(
                     value = "1d",
                     range = "0ms to 366d",
                     help = "The period in which the background audit checks every shard once, not counting the time"
-                            + " that it reads; 0ms disables it.")
+                            + " that it reads; 0ms disables it and the regular verification of checksums.")
             long intervalMillis,
 
             @Setting(

@@ -220,7 +220,8 @@ public record CellIdentity(ReplicaId self, MemberTable members) {
                 .contains(members.cluster().toString())) {
             origin = "was replaced";
         } else {
-            origin = "was restored from a backup" + (members.cell().hasMissedCutover() ? " from before a split" : "");
+            origin = "was restored from a backup"
+                    + (members.cell().hasMissedCutover() ? " from before a split" : " or a damaged store");
         }
         return "the node does not have the data of cell " + cell + " (cluster " + owner + "), because its cluster "
                 + members.cluster() + " " + origin

@@ -30,7 +30,7 @@ enum FaultKind {
     DISK_FULL(Target.NODES, "a disk runs out of space", "mkfs.ext4"),
     FSYNC(Target.NODES, "some or all syncs of a node fail", "strace"),
     POWER_LOSS(Target.NODES, "a disk loses what was not synced", "mkfs.ext4", "xfs_io"),
-    CORRUPT(Target.NODES, "a bit flips in a table file, and the node rebuilds itself from a peer"),
+    CORRUPT(Target.NODES, "a node restarts with a flipped bit in a table file, and rebuilds itself from a peer"),
     LOST_DISK(Target.NODES, "a disk is destroyed, its replica retired, and a new node joins");
 
     private static final Map<String, String> PACKAGES = Map.of(

@@ -305,7 +305,7 @@ public enum Alert {
             "{} has not recovered all writes from a quarantined store",
             AT_RISK,
             "Some acknowledged likes may exist only in the quarantined store.",
-            "Keep that store. Remove the cause of the failure, or read the recovery report.");
+            "Keep that store until the recovery has finished and you have acted on its report.");
 
     /** The window in which an increase of its counter raises {@link #DIGEST_MISMATCH} or {@link #COUNT_REPAIRED}. */
     static final Duration DIGEST_MISMATCH_WINDOW = ofMinutes(15);

@@ -82,7 +82,8 @@ final class ClusterChecks {
         }
         checkCells(alive);
         issues.sort(MOST_SEVERE_FIRST);
-        List<NodeHealth> nodes = members.active().stream()
+        List<NodeHealth> nodes = Stream.concat(members.active().stream(), Stream.of(self))
+                .distinct()
                 .map(this::row)
                 .sorted(Comparator.comparing(NodeHealth::level).reversed())
                 .toList();

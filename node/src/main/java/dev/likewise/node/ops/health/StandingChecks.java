@@ -153,9 +153,9 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
                     + " which adds what they can read.";
             steps = acceptLoss("unless another node has done so", "");
         } else {
-            advice = "No other member has a copy. Accept the loss of the unreadable writes, or move its directory aside"
-                    + " and restore a backup with --only-member, which loses all writes since that backup.";
-            steps = acceptLoss("unless you restore a backup", "");
+            advice = "No other member has a copy. Accept the loss of the unreadable writes. The node keeps the damaged"
+                    + " files and reports how much is missing, which you can then take from a backup.";
+            steps = acceptLoss("unless you can repair the file", "");
         }
         return Alert.storeDamaged(machine.node(), reason, advice, steps);
     }

@@ -13,7 +13,6 @@ import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.api.AuditReport.AuditFinding;
 import dev.likewise.node.api.AuditReport.AuditFinding.FindingKind;
 import dev.likewise.node.api.AuditReport.AuditedShard;
-import dev.likewise.node.runtime.audit.BackgroundRound.Position;
 import dev.likewise.node.runtime.audit.CreditSum.Difference;
 import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
 import dev.likewise.node.runtime.audit.Pacer.CancelledException;
@@ -54,6 +53,9 @@ import java.util.stream.Stream;
  * to anti-entropy. Without them, the second source is the element index.
  */
 final class AuditRun {
+    /** The last row of a range. Only the element index is ordered by time. */
+    record Position(Subject subject, String element, HybridTimestamp time) {}
+
     /** Three heartbeats. By then every connected peer of an idle shard has reported what it has applied. */
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(3);
 

@@ -7,8 +7,8 @@ import dev.likewise.node.api.AuditReport.AuditState;
 import dev.likewise.node.api.AuditReport.Totals;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.config.Settings.AuditSettings;
+import dev.likewise.node.runtime.audit.AuditRun.Position;
 import dev.likewise.node.runtime.audit.AuditRun.Scope;
-import dev.likewise.node.runtime.audit.BackgroundRound.Position;
 import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
 import dev.likewise.node.runtime.audit.Pacer.Cancellation;
 import dev.likewise.node.runtime.audit.Pacer.CancelledException;
@@ -17,6 +17,7 @@ import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.TimeShare;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
+import java.io.IOException;
 import java.time.Clock;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -219,11 +220,16 @@ public final class Auditor implements Audits, AutoCloseable {
                         rows.add(read);
                         job.findings.rows(read);
                     });
+            if (!job.findings.isBackground()
+                    && !job.scope.isPosts()
+                    && !node.files().areIntact(bytes -> pacer.read(0))) {
+                throw new StoreException("the store is damaged: see 'likewise status'", null);
+            }
             updateDrift(job, new AuditRun(node, job.scope, job.findings, pacer, undecided).run());
             end(job, AuditState.DONE, "");
         } catch (CancelledException e) {
             end(job, AuditState.STOPPED, e.getMessage());
-        } catch (StoreException e) {
+        } catch (StoreException | IOException e) {
             end(job, AuditState.FAILED, e.getMessage());
         } catch (IllegalStateException e) {
             // Thrown by a closed store: the node is shutting down, or reopening the store after a disk failure.

@@ -3,7 +3,7 @@ package dev.likewise.node.runtime.audit;
 import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Subject;
+import dev.likewise.node.runtime.audit.AuditRun.Position;
 import dev.likewise.node.runtime.audit.AuditRun.Scope;
 import dev.likewise.node.runtime.disk.DataFiles;
 import java.time.Instant;
@@ -31,9 +31,6 @@ final class BackgroundRound {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundRound.class);
     private static final String FILE = "audited";
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-    /** The last row of a range. Only the element index is ordered by time. */
-    record Position(Subject subject, String element, HybridTimestamp time) {}
 
     private final boolean never;
     private final long pauseNanos;

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,10 +41,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class DataHome {
     private static final Logger LOG = LoggerFactory.getLogger(DataHome.class);
-
-    /** Left by an unfinished start, or created by the file system. */
-    private static final Set<String> STARTUP_LEFTOVERS =
-            DataFiles.withCopies("joining", "previous-incarnations", "db.new", "lost+found");
 
     private final NodeConfig config;
     private final StoreSettings options;
@@ -254,7 +251,12 @@ public final class DataHome {
 
     /** Refuses to bootstrap in a non-empty directory, which may hold part of a node that was moved here. */
     private void requireEmpty() throws IOException {
-        List<String> others = Trees.unknownEntries(config.data(), STARTUP_LEFTOVERS);
+        // An unfinished start has written 'joining' first. Without it, any other marker is that of a lost store.
+        Set<String> leftovers = new HashSet<>(DataFiles.withCopies("joining", "db.new", "lost+found"));
+        if (files.isJoining()) {
+            leftovers.addAll(DataFiles.withCopies(DataFiles.PREVIOUS_INCARNATIONS));
+        }
+        List<String> others = Trees.unknownEntries(config.data(), leftovers);
         if (!others.isEmpty()) {
             throw DiskException.refused("data: '" + config.data() + "' is not empty and holds no store, but '"
                     + others.get(0) + "' (expected: an empty directory for --bootstrap, or the one that this node had"

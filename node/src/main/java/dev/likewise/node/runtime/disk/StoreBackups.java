@@ -181,7 +181,8 @@ public final class StoreBackups implements Backups, AutoCloseable {
 
     private void requirePossible(Path dir) throws BackupException {
         if (joining.getAsBoolean()) {
-            throw refused("this node has not completed its initial sync: use another node, or wait");
+            throw refused(
+                    "this node has not completed its initial sync or rebuild: use another node, or see 'likewise status'");
         }
         if (Files.exists(dir) && !Files.isDirectory(dir)) {
             throw refused("'" + dir + "' is not a directory");

@@ -13,7 +13,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.AuditReport.AuditFinding.FindingKind;
-import dev.likewise.node.runtime.audit.BackgroundRound.Position;
+import dev.likewise.node.runtime.audit.AuditRun.Position;
 import dev.likewise.node.runtime.audit.CreditSum.Difference;
 import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
 import dev.likewise.node.runtime.audit.Pacer.Cancellation;

@@ -76,7 +76,14 @@ final class FakeAuditedNode {
 
     AuditedNode parts() {
         return new AuditedNode(
-                SELF, placement(), () -> store, () -> members, this::peers, () -> indexSample, this::deliver);
+                SELF,
+                placement(),
+                () -> store,
+                () -> members,
+                this::peers,
+                () -> indexSample,
+                pace -> true,
+                this::deliver);
     }
 
     private synchronized Map<ReplicaId, PeerProgress> peers(int shard) {

@@ -275,7 +275,8 @@ class BackupTest {
             assertThat(again.view().notReady()).isPresent();
             assertThat(again.writes().refusal()).isPresent();
             assertThat(refusal(again, "other").getMessage())
-                    .isEqualTo("this node has not completed its initial sync: use another node, or wait");
+                    .isEqualTo(
+                            "this node has not completed its initial sync or rebuild: use another node, or see 'likewise status'");
             assertThat(QuarantinedStore.all(data("eu")).get(0).recovery()).isEqualTo(RecoveryState.NOT_YET);
             String incarnation = QuarantinedStore.all(data("eu")).get(0).incarnation();
             assertThatThrownBy(() -> QuarantinedStore.remove(data("eu"), incarnation))

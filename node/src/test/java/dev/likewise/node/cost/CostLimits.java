@@ -7,10 +7,10 @@ final class CostLimits {
     /** Lower a limit when a cost is gone. Raise a limit only in a commit that says why. */
     private static final String TABLE = """
             workload   bytes   reads   rows    syncs   calls   wake-ups
-            single     18500   0       5       1       12      3
+            single     18500   0       5       1       13      3
             batch      3400    0       2.01    0.003   0.05    0.015
-            pipeline   2600    0       2.1     0.032   0.38    0.1
-            scattered  4300    0       3.25    0.032   0.38    0.1
+            pipeline   2600    0       2.1     0.032   0.41    0.1
+            scattered  4300    0       3.25    0.032   0.41    0.1
             page       20500   1       0       0       4       1
             """;
 

@@ -352,7 +352,9 @@ final class AntiEntropy implements AutoCloseable {
 
     /** Keeps the peer from timing out while this side reads, which can take any length of time. */
     void keepAlive(StepState step) {
-        if (scan != null && hasWork(step.applied) && step.now.ticks() - keptAliveAt >= settings.timeoutMillis() / 3) {
+        // The message names the cut, which the initiator may not have applied yet.
+        boolean isReading = scan != null && step.applied.covers(cut()) && hasWork(step.applied);
+        if (isReading && step.now.ticks() - keptAliveAt >= settings.timeoutMillis() / 3) {
             keptAliveAt = step.now.ticks();
             step.send(partner, new Message.Digest(id, Phase.BUSY, cut(), List.of()));
         }

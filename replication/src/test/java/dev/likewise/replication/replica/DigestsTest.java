@@ -683,6 +683,25 @@ class DigestsTest implements TestCluster.Listener {
     }
 
     @Test
+    void signOfLifeNamesNoCutThatIsNotAppliedYet() {
+        twoWithLikes();
+        asked();
+        TestReplica a = cluster.get(A);
+        TestReplica b = cluster.get(B);
+        long now = DIGEST_MILLIS;
+        Message first = b.step(Steps.at(now), Steps.like("p1", "arrives"))
+                .sends()
+                .get(0)
+                .message();
+        b.step(Steps.at(now), Steps.like("p1", "in flight"));
+        Message accept = new Message.Digest(session(), Phase.ACCEPT, b.view().applied(), List.of());
+        a.step(Steps.at(now), new Input.Received(B, accept), new Input.Received(B, first));
+
+        assertThat(a.step(Steps.at(now + GIVE_UP_MILLIS / 2), new Input.Tick()).sends())
+                .noneMatch(send -> send.message() instanceof Message.Digest);
+    }
+
+    @Test
     void peerThatIsBusyWithAnEndedSessionIsToldToStop() {
         twoWithLikes();
 

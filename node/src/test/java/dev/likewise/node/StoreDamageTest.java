@@ -184,6 +184,26 @@ class StoreDamageTest {
     }
 
     @Test
+    void damagedNodeRefusesMetadataCopiedFromAPeerAndItsAdviceWorks() throws Exception {
+        likes(cluster.bootstrap("us"), 0, 2_000);
+        awaitTotals(2_000, cluster.bootstrap("eu"));
+        cluster.stop("eu");
+        likes(cluster.get("us"), 2_000, 2_010);
+        cluster.stop("us");
+        flipABit(largestTable("us", "registers"));
+        awaitAlert(cluster.start(cluster.config("us")), DAMAGED);
+        cluster.stop("us");
+        Path metadata = dir.resolve("us/db/METADATA");
+        Files.write(metadata, Files.readAllBytes(dir.resolve("eu/db/METADATA")));
+
+        assertThatThrownBy(() -> cluster.start(cluster.config("us")))
+                .hasMessageContaining("if " + metadata + " was copied from that node, delete it");
+
+        Files.delete(metadata);
+        awaitTotals(2_010, cluster.start(cluster.config("us")), cluster.start(cluster.config("eu")));
+    }
+
+    @Test
     void loneNodeWhoseStoreIsGoneDoesNotBootstrapAgain() throws Exception {
         likes(cluster.bootstrap("us"), 0, 50);
         cluster.stop("us");

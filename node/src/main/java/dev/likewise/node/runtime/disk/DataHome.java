@@ -86,7 +86,7 @@ public final class DataHome {
             }
             RocksNodeStore store = unusable.isPresent() ? openStandIn(unusable.get()) : openOrStandIn();
             try {
-                requireOwn(store.identity().replica());
+                requireOwn(store.identity().replica(), "");
                 foundClusterIfAlone(store);
                 // Only now is the directory known to be ours. Kubernetes widens its permissions for fsGroup.
                 Stream.of(config.data(), config.data().resolve("db"), files.quarantineRoot())
@@ -125,8 +125,7 @@ public final class DataHome {
             if (damage.isEmpty()) {
                 return reopen();
             }
-            DataDirectory.requireCluster(
-                    config.data(), DataDirectory.identity(config.data()), config.cluster(), config.placement());
+            identityOfDamagedStore(damage.get());
             return RocksNodeStore.openDamaged(config.data(), options, damage.get());
         } catch (StoreDamagedException e) {
             return openStandIn(e.getMessage());
@@ -158,6 +157,14 @@ public final class DataHome {
     private RocksNodeStore openStandIn(String damage) throws IOException {
         // The files of a running node change, which can look like damage.
         requireUnused();
+        RocksNodeStore.create(standIn(), identityOfDamagedStore(damage), DataDirectory.members(config.data()), options)
+                .close();
+        onStandIn = true;
+        return RocksNodeStore.openDamaged(standIn(), options, damage);
+    }
+
+    /** Reads the identity and checks that it is this node's, because an operator may have replaced files with a peer's. */
+    private StoreIdentity identityOfDamagedStore(String damage) {
         StoreIdentity identity;
         try {
             identity = DataDirectory.identity(config.data());
@@ -167,11 +174,12 @@ public final class DataHome {
                             + "): move it aside, then start the node with a running --peer or restore a backup",
                     e);
         }
+        requireOwn(
+                identity.replica(),
+                "the store is damaged, so if " + config.data().resolve("db").resolve("METADATA")
+                        + " was copied from that node, delete it; otherwise ");
         DataDirectory.requireCluster(config.data(), identity, config.cluster(), config.placement());
-        RocksNodeStore.create(standIn(), identity, DataDirectory.members(config.data()), options)
-                .close();
-        onStandIn = true;
-        return RocksNodeStore.openDamaged(standIn(), options, damage);
+        return identity;
     }
 
     private void requireUnused() throws IOException {
@@ -264,10 +272,11 @@ public final class DataHome {
         }
     }
 
-    private void requireOwn(ReplicaId replica) {
+    private void requireOwn(ReplicaId replica, String firstRemedy) {
         if (!replica.region().equals(config.region()) || !replica.node().equals(config.name())) {
             throw DiskException.refused("data: '" + config.data() + "' belongs to " + replica + " (expected: "
-                    + config.region() + "/" + config.name() + "): correct region and name, or use another directory");
+                    + config.region() + "/" + config.name() + "): " + firstRemedy
+                    + "correct region and name, or use another directory");
         }
     }
 

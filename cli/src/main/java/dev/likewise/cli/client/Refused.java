@@ -79,7 +79,7 @@ public final class Refused extends Failure {
             case 404 -> "has no such resource";
             case 410 -> "no longer has this data";
             case 429 -> "is rate limiting requests";
-            case 503 -> "is temporarily unavailable";
+            case 503 -> "is unavailable";
             default -> status >= 500 ? "failed" : "refused";
         };
     }
@@ -98,7 +98,8 @@ public final class Refused extends Failure {
             case 404 -> "check the request, and that this is the right port";
             case 409 -> "check the current state";
             case 410 -> "specify another --url, or start again with an export";
-            case 429, 503 -> "try again in a moment, or specify another " + option;
+            case 429 -> "try again in a moment, or specify another " + option;
+            case 503 -> "try again or specify another " + option + "; if it persists, run 'likewise status' there";
             case 301, 302, 307, 308 -> "commands do not follow redirects, so specify the final address with " + option;
             case 502, 504 -> "a proxy or load balancer at this address does not reach a node: check its backends";
             default -> status >= 500 ? "check the log of " + url.getAuthority() : "correct the request";

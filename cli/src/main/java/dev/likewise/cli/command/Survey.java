@@ -27,7 +27,7 @@ record Survey<T>(List<NodeResponse<T>> responses, List<Missing> missing) {
         String sentence() {
             return why instanceof Unreachable unreachable
                     ? name + " unreachable (" + unreachable.reason() + ")"
-                    : name + " is temporarily unavailable";
+                    : name + " is unavailable";
         }
     }
 

@@ -349,7 +349,7 @@ final class NodeInstance implements AutoCloseable {
                 view.members(),
                 view.peers(),
                 view.region(),
-                damage.isDone() ? Optional.of(DAMAGED + damage.join()) : view.notReady(),
+                damage.isDone() ? Optional.of(DAMAGED + damage.join()) : notReady(availability.forOperators()),
                 closing.get() ? Cause.STOPPING : availability.cause().orElse(Cause.BROKEN),
                 replicasWithSameName(),
                 certificates(),
@@ -520,7 +520,11 @@ final class NodeInstance implements AutoCloseable {
      * down still serves the requests that reach it.
      */
     private Optional<String> notReady() {
-        return closing.get() ? SHUTTING_DOWN : engine.writes().refusal().or(supervisor::stopReason);
+        return notReady(availability.forWrites());
+    }
+
+    private Optional<String> notReady(Optional<String> refusal) {
+        return closing.get() ? SHUTTING_DOWN : refusal.or(supervisor::stopReason);
     }
 
     private boolean isDialled(String address) {

@@ -51,7 +51,11 @@ class StartTest {
 
             await().untilAsserted(() -> assertThat(node.view().notReady())
                     .hasValueSatisfying(reason -> assertThat(reason).contains("was deleted or replaced")));
-            assertThat(node.writes().refusal()).isPresent();
+            assertThat(node.writes().refusal().orElseThrow())
+                    .as("clients see no paths")
+                    .doesNotContain(dir.toString());
+            await().untilAsserted(() -> assertThat(node.view().health().issues())
+                    .anyMatch(issue -> issue.detail().contains(dir.toString())));
         }
     }
 

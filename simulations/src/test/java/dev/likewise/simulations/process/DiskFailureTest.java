@@ -74,7 +74,8 @@ class DiskFailureTest {
         await().untilAsserted(() -> assertThat(likes.lastRefusal())
                 .contains("\"status\":503")
                 .contains("not-writable")
-                .contains(reason));
+                .contains(reason)
+                .doesNotContain("/mount"));
     }
 
     private static void end(AcknowledgedLikes likes, CheckingReader reader) throws Exception {

@@ -44,7 +44,7 @@ public final class DataWatch implements AutoCloseable {
         this.store = store;
         this.worker = supervisor.worker("data-watch");
         this.onLost = gone;
-        this.data = data;
+        this.data = data.toAbsolutePath();
     }
 
     /** Records the identities of the files, and begins the checks. */

@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Tracks whether this node accepts writes and reads, and if not, why. Thread-safe; a query costs one volatile read. */
 public final class Availability {
@@ -29,6 +30,8 @@ public final class Availability {
     private static final Set<Cause> FOR_READS = EnumSet.of(
             Cause.STOPPING, Cause.STARTING, Cause.JOINING, Cause.RESTORING, Cause.MISSED_CUTOVER, Cause.CATCHING_UP);
 
+    private static final Pattern ABSOLUTE_PATH = Pattern.compile("(?<![^\\s('])/[^\\s:;,')]+");
+
     private final Map<Cause, String> messages = new EnumMap<>(Cause.class);
     private volatile Optional<String> forWrites = Optional.empty();
     private volatile Optional<String> forReads = Optional.empty();
@@ -46,14 +49,24 @@ public final class Availability {
     }
 
     private void update() {
-        forWrites = messages.values().stream().findFirst();
+        forWrites = forOperators().map(Availability::withoutPaths);
         forReads = messages.keySet().stream()
                 .filter(FOR_READS::contains)
                 .map(messages::get)
                 .findFirst();
     }
 
-    /** Returns why writes are rejected, or empty if they are accepted. */
+    /** Prepares the message of a disk error for clients, who must not learn the layout of the file system. */
+    static String withoutPaths(String message) {
+        return ABSOLUTE_PATH.matcher(message).replaceAll("[path]");
+    }
+
+    /** Like {@link #forWrites}, but includes the paths of files. */
+    public synchronized Optional<String> forOperators() {
+        return messages.values().stream().findFirst();
+    }
+
+    /** Returns a message for clients that says why writes are rejected, or empty if they are accepted. */
     public Optional<String> forWrites() {
         return forWrites;
     }

@@ -146,7 +146,7 @@ final class GroupCommit implements Effects {
     private void abandon(Generation stepGeneration, List<CommittedStep> steps) {
         List<Input.LocalWrite> writes = new ArrayList<>();
         steps.forEach(step -> writes.addAll(step.writes()));
-        fail(writes, stepGeneration.failure().reason());
+        fail(writes, stepGeneration.failure().forClients());
     }
 
     @Override

@@ -289,9 +289,13 @@ final class StoreRecovery {
         /**
          * Describes how a generation ended.
          *
-         * @param reason a message for clients and operators
+         * @param reason a message for operators
          */
-        record Failure(Cause cause, String reason) {}
+        record Failure(Cause cause, String reason) {
+            String forClients() {
+                return Availability.withoutPaths(reason);
+            }
+        }
 
         private final int number;
         private volatile EngineStore store;

@@ -397,7 +397,7 @@ final class Writer implements Runnable {
     private void abandon(Generation generation) {
         // Fails the earlier steps, which must have left the generation before the recovery may begin.
         sync();
-        context.groupCommit().fail(driver.abandon(), generation.failure().reason());
+        context.groupCommit().fail(driver.abandon(), generation.failure().forClients());
         abandonedGeneration = generation;
     }
 

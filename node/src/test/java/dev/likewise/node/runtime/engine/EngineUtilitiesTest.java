@@ -34,6 +34,16 @@ class EngineUtilitiesTest {
     }
 
     @Test
+    void onlyOperatorsSeePathsInARefusal() {
+        String message = "us/n1 cannot write to /srv/us/db (/srv/us/db/1.wal: Input/output error)";
+        Availability availability = new Availability();
+        availability.refuse(Availability.Cause.STORE_FAILED, message);
+
+        assertThat(availability.forWrites()).contains("us/n1 cannot write to [path] ([path]: Input/output error)");
+        assertThat(availability.forOperators()).contains(message);
+    }
+
+    @Test
     void clockOffsetAffectsOnlyTheWallClock() {
         SystemClock clock = new SystemClock();
         long before = clock.wallMicros();

@@ -115,8 +115,6 @@ class RestoreCommandTest {
         assertThat(CommandRun.with(Map.of("LIKEWISE_BACKUP_DIR", backups.toString()), restore)
                         .out())
                 .startsWith("would restore " + replica);
-        Files.delete(backups.resolve("monday/db/CURRENT"));
-        assertThat(CommandRun.of(restoreFrom).err()).contains("is damaged");
         assertThat(CommandRun.with(Map.of("LIKEWISE_BACKUP_DIR", "/elsewhere"), restoreFrom)
                         .out())
                 .startsWith("would restore " + replica);
@@ -127,6 +125,9 @@ class RestoreCommandTest {
         assertThat(CommandRun.with(Map.of("LIKEWISE_BACKUP_DIR", "/elsewhere"), path)
                         .err())
                 .contains("nothing was restored: confirm by typing 'yes'");
+
+        Files.delete(backups.resolve("monday/db/CURRENT"));
+        assertThat(CommandRun.of(restoreFrom).err()).contains("is damaged");
     }
 
     @Test

@@ -170,17 +170,16 @@ class AddressShareTest {
         for (int network = 1; network <= 36; network++) {
             Http2Client greedy =
                     Http2Client.over(from("127.0." + network + ".1")).withWindow(0);
-            for (int i = 0; i < 60; i++) {
-                greedy.request("GET", "/v1/likes?posts=" + POSTS);
-            }
-            await().until(() -> running.used(Resource.QUEUED_READS) == 0);
+            List<Integer> streams = IntStream.range(0, 60)
+                    .mapToObj(i -> greedy.request("GET", "/v1/likes?posts=" + POSTS))
+                    .toList();
+            streams.forEach(greedy::awaitHeadersOrReset);
         }
         awaitRejection(Resource.RESPONSE_BYTES);
 
-        assertThat(honest().request("GET", "/v1/likes?posts=" + POSTS)
-                        .response()
-                        .status())
-                .isEqualTo(200);
+        RawClient.ReceivedResponse response =
+                honest().request("GET", "/v1/likes?posts=" + POSTS).response();
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
     }
 
     @Test

@@ -369,6 +369,14 @@ final class Http2Client implements AutoCloseable {
         return responses.values().stream().map(response -> response.reset).toList();
     }
 
+    /** Waits until the server has begun a response on a stream, or has reset it. */
+    void awaitHeadersOrReset(int stream) {
+        PartialResponse response = responses.computeIfAbsent(stream, s -> new PartialResponse());
+        while (response.status == 0 && response.reset < 0) {
+            next();
+        }
+    }
+
     /** Waits for {@code 100 Continue}. */
     void awaitContinue(int stream) {
         PartialResponse response = responses.computeIfAbsent(stream, s -> new PartialResponse());

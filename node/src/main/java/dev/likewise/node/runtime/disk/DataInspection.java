@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -179,13 +180,31 @@ public record DataInspection(
     }
 
     private static Optional<Long> lockOwner(Path file) throws IOException {
-        String inode = ":" + Files.getAttribute(file, "unix:ino");
-        try (Stream<String> lines = Files.lines(LOCKS)) {
-            return lines.map(line -> line.trim().split(" +"))
-                    .filter(parts -> parts.length > FILE && parts[1].equals("POSIX") && parts[FILE].endsWith(inode))
-                    .map(parts -> Long.parseLong(parts[PROCESS]))
-                    .findFirst();
+        try (Stream<String> locks = Files.lines(LOCKS)) {
+            return lockOwner(
+                    locks, (long) Files.getAttribute(file, "unix:dev"), (long) Files.getAttribute(file, "unix:ino"));
         }
+    }
+
+    /**
+     * Finds a file in the lines of {@code /proc/locks}. Inode numbers repeat across devices. Btrfs lists another device than {@code stat} does, so this process's own locks, which cannot be probed, match by inode alone.
+     *
+     * @param device as encoded by {@code makedev(3)}
+     */
+    static Optional<Long> lockOwner(Stream<String> locks, long device, long inode) {
+        String file = String.format(
+                Locale.ROOT,
+                "%02x:%02x:%d",
+                (device >> 8) & 0xfff,
+                (device & 0xff) | ((device >> 12) & 0xfff00),
+                inode);
+        String self = Long.toString(ProcessHandle.current().pid());
+        return locks.map(line -> line.trim().split(" +"))
+                .filter(parts -> parts.length > FILE && parts[1].equals("POSIX"))
+                .filter(parts ->
+                        parts[PROCESS].equals(self) ? parts[FILE].endsWith(":" + inode) : parts[FILE].equals(file))
+                .map(parts -> Long.parseLong(parts[PROCESS]))
+                .findFirst();
     }
 
     /** Briefly tries to acquire the lock. Returns false without write permission. */

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -114,5 +115,16 @@ class DataInspectionTest {
                 .hasValueSatisfying(why -> assertThat(why)
                         .contains("cannot read the store in " + dir)
                         .contains("check the disk"));
+    }
+
+    @Test
+    void lockOnTheSameInodeOfAnotherDiskIsIgnored() {
+        List<String> locks = List.of(
+                "1: POSIX  ADVISORY  WRITE 9000001 07:00:15 0 EOF",
+                "2: POSIX  ADVISORY  WRITE 9000002 103:101:15 0 EOF");
+
+        assertThat(DataInspection.lockOwner(locks.stream(), 0x700, 15)).contains(9_000_001L);
+        assertThat(DataInspection.lockOwner(locks.stream(), 0x701, 15)).isEmpty();
+        assertThat(DataInspection.lockOwner(locks.stream(), 0x110301, 15)).contains(9_000_002L);
     }
 }

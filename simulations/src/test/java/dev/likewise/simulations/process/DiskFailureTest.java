@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -179,6 +181,8 @@ class DiskFailureTest {
                 end(likes, reader);
             }
             node.kill();
+            // The limit has also cut off the node's log in the middle of a line.
+            Files.writeString(home.resolve("us-1.log"), "\n", StandardOpenOption.APPEND);
             startAndVerify(node, likes);
         }
     }

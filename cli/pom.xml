@@ -104,6 +104,18 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <!-- Shares the fixtures that run commands with the tests of `replay`. -->
+          <execution>
+            <id>tests</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <archive combine.self="override"/>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

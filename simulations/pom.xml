@@ -127,7 +127,7 @@
         <configuration>
           <archive>
             <manifest>
-              <mainClass>dev.likewise.simulations.SimulationsMain</mainClass>
+              <mainClass>dev.likewise.cli.Main</mainClass>
               <addClasspath>true</addClasspath>
               <classpathPrefix>lib/</classpathPrefix>
               <useUniqueVersions>false</useUniqueVersions>
@@ -179,6 +179,13 @@
         <dependency>
           <groupId>dev.likewise</groupId>
           <artifactId>likewise-node</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.likewise</groupId>
+          <artifactId>likewise-cli</artifactId>
+          <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

@@ -27,7 +27,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reports an error as one sentence on standard error, and maps it to an exit status. */
-public final class ErrorReport {
+final class ErrorReport {
     private static final int TYPING_ERRORS_MAX = 2;
     private static final Pattern INVALID =
             Pattern.compile("Invalid value for (?:option|positional parameter[^']*) ?'([^']*)'(?: \\([^)]*\\))?: (.*)");
@@ -75,8 +75,9 @@ public final class ErrorReport {
             trace(e, debug);
             return disk.isDiskFailure() ? ExitCode.BUG : ExitCode.USAGE;
         }
-        print("a bug: " + e + "; please report it" + (debug ? "" : ", with what --debug adds to this command"));
-        trace(e, debug);
+        boolean withTrace = debug || line.getCommandSpec().findOption("--debug") == null;
+        print("a bug: " + e + "; please report it" + (withTrace ? "" : ", with what --debug adds to this command"));
+        trace(e, withTrace);
         return ExitCode.BUG;
     }
 
@@ -138,7 +139,7 @@ public final class ErrorReport {
      * Describes a parse error and points to the command's help. picocli's own messages are not used, because they refer
      * to argument indices and Java types.
      */
-    public static String sentence(ParameterException e) {
+    private static String sentence(ParameterException e) {
         String reason = reason(e);
         String help = e.getCommandLine().getCommandSpec().qualifiedName() + " --help'";
         return reason + (reason.endsWith("?") ? " See '" : ": see '") + help;

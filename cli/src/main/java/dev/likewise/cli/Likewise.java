@@ -43,9 +43,7 @@ import dev.likewise.cli.local.NodeCommand;
 import dev.likewise.cli.local.RestoreCommand;
 import dev.likewise.cli.local.SalvageCommand;
 import dev.likewise.cli.local.TokenCommand;
-import dev.likewise.cli.replay.ReplayCommand;
 import dev.likewise.cli.shell.ExitCode;
-import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import java.time.Duration;
@@ -53,8 +51,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -80,9 +78,6 @@ import picocli.CommandLine.ParseResult;
         })
 public final class Likewise extends CommandGroup {
     static final String DESCRIPTION = "An active-active like counter that stays exact across network partitions.";
-
-    /** A system property that the launcher sets in a checkout. */
-    static final String LAUNCHED = "likewise.launcher";
 
     @Option(
             names = {"-V", "--version"},
@@ -220,18 +215,13 @@ public final class Likewise extends CommandGroup {
 
     private static List<CommandLine> testCommands(Shell shell) {
         List<CommandLine> commands = new ArrayList<>();
-        if (Boolean.getBoolean(LAUNCHED)) {
-            commands.add(command(OtherJar.spec("sim"), "Simulate clusters deterministically and check invariants"));
-            commands.add(command(OtherJar.spec("chaos"), "Inject faults into real processes and check the history"));
-            commands.add(command(OtherJar.spec("bench"), "Benchmark nodes against Redis and PostgreSQL"));
-        }
+        ServiceLoader.load(CommandProvider.class).forEach(provider -> commands.addAll(provider.testCommands(shell)));
         commands.add(command(new FaultCommand(shell), "Inject a network fault into a link, or heal it"));
-        commands.add(command(new ReplayCommand(shell), "Replay recorded taps and verify the counts"));
         return commands;
     }
 
     /** Attaches the one-line summary that command lists and man pages show. */
-    private static CommandLine command(Object command, String summary) {
+    public static CommandLine command(Object command, String summary) {
         CommandLine line = command instanceof CommandLine given ? given : new CommandLine(command);
         line.getCommandSpec().usageMessage().header(summary);
         return line;
@@ -338,25 +328,6 @@ public final class Likewise extends CommandGroup {
             output.result(
                     new TreeMap<>(Map.of("version", versions.version(), "java", versions.java())), versions.line());
             return ExitCode.OK;
-        }
-    }
-
-    /**
-     * A placeholder that lists a command of the simulations jar in the help. The launcher selects the jar by the first
-     * argument. Installed copies do not have these commands.
-     */
-    private record OtherJar(String name) implements Callable<Integer> {
-        static CommandSpec spec(String name) {
-            CommandSpec spec =
-                    CommandSpec.wrapWithoutInspection(new OtherJar(name)).name(name);
-
-            spec.parser().stopAtUnmatched(true).unmatchedArgumentsAllowed(true);
-            return spec;
-        }
-
-        @Override
-        public Integer call() {
-            throw Failure.usage(name + " must be the first argument: see 'likewise " + name + " --help'");
         }
     }
 }

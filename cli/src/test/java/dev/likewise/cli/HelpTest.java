@@ -70,28 +70,8 @@ class HelpTest {
     }
 
     @Test
-    void simulationCommandsAreListedOnlyInACheckout() {
-        assertThat(CommandRun.of("--help").out()).doesNotContain("  sim ");
-        System.setProperty(Likewise.LAUNCHED, "true");
-        try {
-            assertThat(CommandRun.of("--help").out()).containsPattern("(?m)^Test +sim +Simulate ");
-            assertThat(CommandRun.of("sim", "--seeds", "3").err())
-                    .isEqualTo("likewise: sim must be the first argument: see 'likewise sim --help'\n");
-        } finally {
-            System.clearProperty(Likewise.LAUNCHED);
-        }
-    }
-
-    @Test
-    void topLevelHelpFitsOnOneScreen() {
-        System.setProperty(Likewise.LAUNCHED, "true");
-        try {
-            assertThat(CommandRun.of("--help").lines())
-                    .hasSizeLessThanOrEqualTo(45)
-                    .allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(100));
-        } finally {
-            System.clearProperty(Likewise.LAUNCHED);
-        }
+    void packagesDoNotListTheTestTools() {
+        assertThat(CommandRun.of("--help").out()).doesNotContain("  sim ", "  replay ");
     }
 
     @Test
@@ -170,7 +150,7 @@ class HelpTest {
                 "like p1 --user|--user needs a value",
                 "like p1 --user --json|--user needs a value",
                 "like p1 --user a --user b|--user: given more than once (expected: once)",
-                "replay f.csv --seed x|--seed: 'x' (expected: a whole number)",
+                "likers p1 --limit x|--limit: 'x' (expected: a whole number)",
                 "fault eu --loss much|--loss: 'much' (expected: a number)",
                 "fault eu --delay slow|--delay: 'slow' (expected: a duration such as 500ms, 10s, 2m, 1h or 7d)",
                 "count p --timeout 30|--timeout: '30' (expected: a duration such as 500ms, 10s, 2m, 1h or 7d)",

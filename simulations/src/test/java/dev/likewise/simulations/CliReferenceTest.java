@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
  * Generates {@code docs/reference/cli.md} from the help of the commands. It is in this module because no other one
- * sees {@code sim}, {@code chaos} and {@code bench}.
+ * sees the {@link TestTools}.
  */
 class CliReferenceTest {
     private static final String PAGE = "reference/cli.md";
@@ -76,8 +76,6 @@ class CliReferenceTest {
     /** Returns the commands that can be run, by the section of the help that lists them. */
     private static Map<String, List<CommandSpec>> sections() {
         Map<String, List<CommandLine>> listed = Likewise.sections(Shell.ofProcess());
-        listed.get("Test")
-                .addAll(0, SimulationsMain.commandLine().getSubcommands().values());
         Map<String, List<CommandSpec>> sections = new LinkedHashMap<>();
         listed.forEach((title, commands) -> sections.put(
                 title,

@@ -2,7 +2,7 @@ package dev.likewise.simulations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.PrintWriter;
+import dev.likewise.cli.CommandRun;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +11,18 @@ class HelpTest {
     private final StringWriter err = new StringWriter();
 
     private int run(String... arguments) {
-        return SimulationsMain.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
+        CommandRun run = CommandRun.of(arguments);
+        out.append(run.out());
+        err.append(run.err());
+        return run.exitCode();
+    }
+
+    @Test
+    void topLevelHelpListsTheTestToolsAndFitsOnOneScreen() {
+        assertThat(CommandRun.of("--help").lines())
+                .anyMatch(line -> line.matches("Test +sim +Simulate .*"))
+                .hasSizeLessThanOrEqualTo(45)
+                .allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(100));
     }
 
     @Test

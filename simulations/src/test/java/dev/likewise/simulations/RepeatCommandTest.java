@@ -2,6 +2,7 @@ package dev.likewise.simulations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.cli.Main;
 import dev.likewise.testkit.Slow;
 import java.io.BufferedReader;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ class RepeatCommandTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
                 System.getProperty("java.class.path"),
-                SimulationsMain.class.getName()));
+                Main.class.getName()));
         command.addAll(List.of(arguments.split(" ")));
 
         Process process = new ProcessBuilder(command)

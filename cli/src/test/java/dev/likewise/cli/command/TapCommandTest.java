@@ -193,10 +193,6 @@ class TapCommandTest {
 
         assertThat(CommandRun.of("like", "p1", "--token-file", file.toString()).err())
                 .isEqualTo("likewise: --token-file: cannot read " + file + " (no such file): check its name\n");
-        assertThat(CommandRun.of("replay", file.toString()).err())
-                .isEqualTo("likewise: cannot read " + file + " (no such file): check its name\n");
-        assertThat(CommandRun.of("replay", directory.toString()).err())
-                .isEqualTo("likewise: cannot read " + directory + " (is a directory): check its name\n");
     }
 
     @Test

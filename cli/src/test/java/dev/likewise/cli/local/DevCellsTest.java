@@ -7,12 +7,9 @@ import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.node.browser.Browser;
 import dev.likewise.testkit.Slow;
-import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -96,16 +93,10 @@ class DevCellsTest {
     }
 
     @Test
-    void traceVerifiesAtTheGatewaysAndThePageShowsPartialCounts(@TempDir Path dir) throws IOException {
-        Path trace = Files.writeString(
-                dir.resolve("trace.csv"),
-                IntStream.rangeClosed(1, 20)
-                        .mapToObj(user -> user + ",u" + user + ",played,like\n")
-                        .collect(Collectors.joining("", "ts_ms,user,post,action\n", "")));
+    void pageShowsPartialCounts() {
+        IntStream.rangeClosed(1, 20)
+                .forEach(user -> eventually("like played --user u" + user + " --url " + http("us")));
 
-        CommandRun replay = run("replay " + trace + " --verify --settle 60s --url " + http("us"));
-
-        assertThat(replay.exitCode()).as(replay.toString()).isEqualTo(ExitCode.OK);
         awaitCount("played", http("eu"), 20);
         assertThat(eventually("vector played --watch --for 0s --url " + http("eu"))
                         .out())

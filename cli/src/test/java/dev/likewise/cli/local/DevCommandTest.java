@@ -7,7 +7,6 @@ import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.FreePorts;
-import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
 import java.io.IOException;
@@ -21,7 +20,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -192,19 +190,6 @@ class DevCommandTest {
     private static HttpResponse<String> get(String url) throws IOException, InterruptedException {
         return HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.ofString());
-    }
-
-    @Test
-    void recordedTraceVerifiesInAllRegions() {
-        Path trace = Prerequisites.trace("klout-viral.csv");
-        try (RunningCommand dev = dev()) {
-            List<String> arguments = new ArrayList<>(List.of("replay", trace.toString(), "--verify", "--settle=60s"));
-            dev.json().list("nodes").forEach(node -> arguments.addAll(List.of("--url", node.text("http"))));
-
-            CommandRun run = CommandRun.withNodes(arguments.toArray(String[]::new));
-
-            assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
-        }
     }
 
     @Test

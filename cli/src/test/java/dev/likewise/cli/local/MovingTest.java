@@ -177,7 +177,7 @@ class MovingTest {
         assertThat(ok(run(us, "vector", "p")).out()).contains("41 likes, with a base count of 40");
         assertThat(ok(run(us, "explain", "p", "bob")).err()).contains("p has a base count of 40");
         assertThat(ok(run(us, "cluster", "audit")).out()).contains("40 likes in base counts");
-        ok(run(us, "replay", file("ts_ms,user,post,action\n1,ann,p,like\n2,bob,p,like\n"), "--verify"));
+        ok(run(us, "like", "p", "--user", "bob"));
 
         ok(run(us, "import", file("post,base_count\np,7\n")));
         assertThat(count(us, "p")).isEqualTo(9);

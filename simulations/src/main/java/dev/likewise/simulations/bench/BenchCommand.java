@@ -3,6 +3,7 @@ package dev.likewise.simulations.bench;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.cli.shell.Failure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -91,7 +92,15 @@ public final class BenchCommand implements Callable<Integer> {
     private final List<Result> results = new ArrayList<>();
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
+        try {
+            return execute();
+        } catch (IOException e) {
+            throw new Failure(FAILED, e.getMessage(), e);
+        }
+    }
+
+    private int execute() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         if (list) {
             Arrays.stream(Workload.values()).forEach(one -> out.printf("%-22s %s%n", one.label(), one.description()));

@@ -1,6 +1,8 @@
 package dev.likewise.simulations.chaos;
 
 import dev.likewise.cli.base.DurationConverter;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.simulations.chaos.ProcessCluster.Tool;
@@ -37,6 +39,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -165,6 +168,8 @@ public final class ChaosCommand implements Callable<Integer> {
             return execute();
         } catch (InvalidHistoryException e) {
             throw usageError(e.getMessage());
+        } catch (IOException | ConditionTimeoutException e) {
+            throw new Failure(ExitCode.BUG, e.getMessage(), e);
         }
     }
 

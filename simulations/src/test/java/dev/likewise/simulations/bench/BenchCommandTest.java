@@ -41,7 +41,7 @@ class BenchCommandTest {
         assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
         Path log = home.resolve("log");
         List<String> command = new ArrayList<>(List.of("env", "LIKEWISE_JAVA_OPTS=-XX:TieredStopAtLevel=1"));
-        command.addAll(Jvm.command("dev.likewise.simulations.SimulationsMain", "-Dlikewise.root=" + ROOT));
+        command.addAll(Jvm.command("dev.likewise.cli.Main", "-Dlikewise.root=" + ROOT));
         command.addAll(List.of("bench", "--dir=" + data));
         command.addAll(List.of(
                 "scattered-pipelined batch socket skewed ramp --json --turn=300ms --rounds=1 --warm-up=1s".split(" ")));

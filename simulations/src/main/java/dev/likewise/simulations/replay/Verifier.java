@@ -1,4 +1,4 @@
-package dev.likewise.cli.replay;
+package dev.likewise.simulations.replay;
 
 import dev.likewise.cli.client.CallerIdentity;
 import dev.likewise.cli.client.Counts.PostCountView;
@@ -6,8 +6,8 @@ import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.NodeResponse;
 import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.Unreachable;
-import dev.likewise.cli.replay.Trace.Outcome;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.simulations.replay.Trace.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

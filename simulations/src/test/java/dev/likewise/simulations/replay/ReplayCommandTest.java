@@ -1,4 +1,4 @@
-package dev.likewise.cli.replay;
+package dev.likewise.simulations.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -68,6 +68,23 @@ class ReplayCommandTest {
         assertThat(json.object("verification").object("wrong_posts").toString()).isEqualTo("{\"us\":0,\"eu\":0}");
         assertThat(taps(us)).isNotEmpty();
         assertThat(taps(eu)).isNotEmpty();
+    }
+
+    @Test
+    void missingFileIsNamedOnce() {
+        Path file = directory.resolve("missing.csv");
+
+        assertThat(replay(file).err()).isEqualTo("likewise: cannot read " + file + " (no such file): check its name\n");
+        assertThat(replay(directory).err())
+                .isEqualTo("likewise: cannot read " + directory + " (is a directory): check its name\n");
+    }
+
+    @Test
+    void settleNeedsVerify() {
+        CommandRun run = replay(directory, "--settle", "1s");
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains("--settle has no effect without --verify");
     }
 
     @Test

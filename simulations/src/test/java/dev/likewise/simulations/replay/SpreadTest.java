@@ -1,8 +1,8 @@
-package dev.likewise.cli.replay;
+package dev.likewise.simulations.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.cli.replay.Player.Spread;
+import dev.likewise.simulations.replay.Player.Spread;
 import org.junit.jupiter.api.Test;
 
 class SpreadTest {

@@ -1,13 +1,8 @@
-package dev.likewise.cli.replay;
+package dev.likewise.simulations.replay;
 
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.replay.Player.PlayOptions;
-import dev.likewise.cli.replay.Player.ReplayTotals;
-import dev.likewise.cli.replay.Player.Spread;
-import dev.likewise.cli.replay.Trace.Outcome;
-import dev.likewise.cli.replay.Verifier.Verification;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -15,6 +10,11 @@ import dev.likewise.cli.shell.ProgressBar;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.simulations.replay.Player.PlayOptions;
+import dev.likewise.simulations.replay.Player.ReplayTotals;
+import dev.likewise.simulations.replay.Player.Spread;
+import dev.likewise.simulations.replay.Trace.Outcome;
+import dev.likewise.simulations.replay.Verifier.Verification;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
-package dev.likewise.cli.replay;
+package dev.likewise.simulations.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.cli.replay.Player.Sessions;
+import dev.likewise.simulations.replay.Player.Sessions;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

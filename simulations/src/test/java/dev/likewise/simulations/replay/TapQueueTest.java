@@ -1,8 +1,8 @@
-package dev.likewise.cli.replay;
+package dev.likewise.simulations.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.cli.replay.Player.TapQueue;
+import dev.likewise.simulations.replay.Player.TapQueue;
 import org.junit.jupiter.api.Test;
 
 class TapQueueTest {

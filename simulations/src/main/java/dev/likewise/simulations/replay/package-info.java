@@ -1,2 +1,2 @@
 /** {@code likewise replay}: plays a recorded trace to several nodes, and checks their counts against the trace. */
-package dev.likewise.cli.replay;
+package dev.likewise.simulations.replay;

@@ -1,8 +1,8 @@
-package dev.likewise.cli.replay;
+package dev.likewise.simulations.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.cli.replay.Trace.Outcome;
+import dev.likewise.simulations.replay.Trace.Outcome;
 import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;

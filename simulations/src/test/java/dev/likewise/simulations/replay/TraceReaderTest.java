@@ -1,4 +1,4 @@
-package dev.likewise.cli.replay;
+package dev.likewise.simulations.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package dev.likewise.cli.replay;
+package dev.likewise.simulations.replay;
 
 import dev.likewise.cli.dump.IdDamage;
 import dev.likewise.cli.shell.Failure;

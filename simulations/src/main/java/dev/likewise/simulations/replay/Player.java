@@ -1,4 +1,4 @@
-package dev.likewise.cli.replay;
+package dev.likewise.simulations.replay;
 
 import dev.likewise.cli.client.CallerIdentity;
 import dev.likewise.cli.client.NodeClient;

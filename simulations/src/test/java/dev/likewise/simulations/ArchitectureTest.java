@@ -93,8 +93,6 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackage("dev.likewise.node.runtime.store..")
             .and()
-            .doNotHaveFullyQualifiedName("dev.likewise.simulations.bench.RawRocks")
-            .and()
             .resideOutsideOfPackage("dev.likewise.cli.consumer..")
             .should()
             .dependOnClassesThat()

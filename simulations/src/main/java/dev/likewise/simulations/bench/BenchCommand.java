@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
         abbreviateSynopsis = true,
         description = {
             "Starts nodes and the systems to compare them with on this machine, and measures them in turns. Prints each workload's"
-                    + " results, floors and goals when it is done. The nodes get LIKEWISE_JAVA_OPTS. Exits with status 1 if a server's counts"
+                    + " results when it is done. The nodes get LIKEWISE_JAVA_OPTS. Exits with status 1 if a server's counts"
                     + " differ from the taps that it acknowledged, and 70 if a workload could not run."
         },
         footer = {
@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  likewise bench --with redis,kvrocks --chart results.svg",
             "  likewise bench hot-post --with redis,postgres",
-            "  likewise bench sadd sadd-pipelined batch --with redis --json",
+            "  likewise bench sadd scattered-pipelined batch --with redis --json",
             "  likewise bench hot-post --nodes 2 --before ../before",
             "  likewise bench all --soak 60s --likes 1000000",
             "  likewise bench --list"
@@ -124,13 +124,7 @@ public final class BenchCommand implements Callable<Integer> {
         }
         int exitCode = 0;
         while (!waiting.isEmpty()) {
-            exitCode = Math.max(exitCode, runStage(waiting, out));
-        }
-        List<Target.Outcome> outcomes =
-                results.stream().flatMap(result -> result.outcomes().stream()).toList();
-        if (!json && results.size() > 1 && !outcomes.isEmpty()) {
-            out.printf("%n== all floors and goals%n");
-            Target.lines(outcomes).forEach(out::println);
+            exitCode = Math.max(exitCode, runOnSharedServers(waiting, out));
         }
         if (chart != null) {
             List<JsonNode> trees = results.stream()
@@ -187,7 +181,7 @@ public final class BenchCommand implements Callable<Integer> {
      * Runs the next workloads that share servers. A failure closes the servers, so the remaining workloads get new
      * ones.
      */
-    private int runStage(Deque<Workload> waiting, PrintWriter out) throws IOException {
+    private int runOnSharedServers(Deque<Workload> waiting, PrintWriter out) throws IOException {
         Workload first = waiting.element();
         int exitCode = 0;
         try (Testbed testbed =

@@ -41,10 +41,7 @@ final class BenchOptions {
             description = "How long each contender is measured in each round (default: 5s).")
     Duration turn = Duration.ofSeconds(5);
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            description = "Turns of each contender (default: 5). ramp, soak and heal run once.")
+    @Option(names = "--rounds", paramLabel = "N", description = "Turns of each contender (default: 5). soak runs once.")
     int rounds = 5;
 
     @Option(
@@ -69,7 +66,7 @@ final class BenchOptions {
     @Option(
             names = "--other-regions",
             paramLabel = "N",
-            description = "Regions in addition to the measured one, in deployed, apply-remote and heal (default: 2).")
+            description = "Regions in addition to the measured one, in deployed and apply-remote (default: 2).")
     int otherRegions = 2;
 
     @Option(
@@ -81,27 +78,9 @@ final class BenchOptions {
     @Option(
             names = "--likes",
             paramLabel = "N",
-            description = "Likes in a preloaded store (default: 4 million in split, 10 million in feed, 50 million in"
-                    + " soak and restart, and 100 million in large-store).")
+            description = "Likes in a preloaded store (default: 10 million in feed, 50 million in"
+                    + " soak, and 100 million in large-store).")
     Integer likes;
-
-    @Option(
-            names = "--comments",
-            paramLabel = "N",
-            description = "Comments of the large post in comment-pages (default: 500000).")
-    int comments = 500_000;
-
-    @Option(
-            names = "--commented-posts",
-            paramLabel = "N",
-            description = "Posts in comment-adds and comment-feed (default: 10000).")
-    int commentedPosts = 10_000;
-
-    @Option(
-            names = "--heal-taps",
-            paramLabel = "N",
-            description = "Likes on each side of the partition (default: 1000000).")
-    int healTaps = 1_000_000;
 
     @Option(
             names = "--soak",
@@ -165,10 +144,7 @@ final class BenchOptions {
         requireWithin("--nodes", nodes, 1, 3);
         requireWithin("--other-regions", otherRegions, 1, 8);
         requireWithin("--posts", posts, 1_000, Traffic.POSTS_MAX);
-        requireWithin("--comments", comments, CommentWorkloads.SMALL_POST_COMMENTS, LIKES_MAX);
-        requireWithin("--commented-posts", commentedPosts, 100, Traffic.POSTS_MAX);
         requireBatches("--likes", likesOr(Protocol.BATCH_TAPS));
-        requireBatches("--heal-taps", healTaps);
         require(Files.isDirectory(dir) && Files.isWritable(dir), "--dir: " + dir + " (expected: a writable directory)");
         require(
                 before == null || Files.exists(before.resolve("cli/target/likewise.jar")),
@@ -250,9 +226,6 @@ final class BenchOptions {
         all.put("nodes", nodes);
         all.put("other_regions", otherRegions);
         all.put("posts", posts);
-        all.put("comments", comments);
-        all.put("commented_posts", commentedPosts);
-        all.put("heal_taps", healTaps);
         all.put("soak_seconds", soakSeconds());
         return all;
     }

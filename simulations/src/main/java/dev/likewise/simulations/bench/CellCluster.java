@@ -22,7 +22,6 @@ final class CellCluster implements Server {
     private static final Duration CACHE_TIMEOUT = Duration.ofSeconds(10);
 
     private final String name;
-    private final List<String> settings;
     private final Map<String, Long> pids = new TreeMap<>();
     private final List<Nodes> cells;
     private final InetSocketAddress address = Server.address(NodeProcess.freePort(HOST));
@@ -32,11 +31,9 @@ final class CellCluster implements Server {
      * Starts a gateway of the same checkout as the cells, and waits until it reads from all of them.
      *
      * @param cells by name
-     * @param settings those of the gateway, each as {@code name=value}
      */
-    CellCluster(Testbed testbed, String name, Map<String, Nodes> cells, List<String> settings) throws IOException {
+    CellCluster(Testbed testbed, String name, Map<String, Nodes> cells) throws IOException {
         this.name = name;
-        this.settings = settings;
         this.cells = List.copyOf(cells.values());
         String http = HOST + ":" + address.getPort();
         List<String> command = new ArrayList<>(List.of(
@@ -48,7 +45,6 @@ final class CellCluster implements Server {
                 "--http=" + http,
                 "--admin=" + HOST + ":" + NodeProcess.freePort(HOST),
                 "--drain-notice=0ms"));
-        settings.forEach(setting -> command.add("--" + setting));
         cells.forEach((cell, nodes) -> {
             pids.put("node_" + cell, nodes.pids().values().iterator().next());
             command.add("--cell-url=" + cell + "=" + nodes.adminUrl());
@@ -64,11 +60,6 @@ final class CellCluster implements Server {
                 .untilAsserted(() -> client.counts(CallerIdentity.ANONYMOUS, List.of("any")));
     }
 
-    /** Returns the cells in the order of their ranges, which are equally large. */
-    List<Nodes> cells() {
-        return cells;
-    }
-
     @Override
     public String name() {
         return name;
@@ -76,8 +67,7 @@ final class CellCluster implements Server {
 
     @Override
     public String description() {
-        return "a gateway over " + cells.size() + " cell(s)"
-                + (settings.isEmpty() ? "" : " with " + String.join(" ", settings)) + "; the first: "
+        return "a gateway over " + cells.size() + " cell(s); the first: "
                 + cells.get(0).description();
     }
 
@@ -101,7 +91,7 @@ final class CellCluster implements Server {
         try {
             Awaitility.await()
                     .atMost(CACHE_TIMEOUT)
-                    .until(() -> traffic.matches(0, Nodes.counts(client, traffic, traffic.posts())));
+                    .until(() -> traffic.matches(Nodes.counts(client, traffic.posts())));
             return true;
         } catch (ConditionTimeoutException wrong) {
             return false;

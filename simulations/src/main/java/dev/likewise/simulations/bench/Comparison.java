@@ -41,11 +41,6 @@ final class Comparison {
     private static final Map<String, String> THREADS = Map.of(
             "likewise-http", "loops", "likewise-writer", "writers", "C2 Compiler", "jit", "rocksdb:low", "compaction");
 
-    /** A probe is a light load that measures latency during other work. */
-    private static final int PROBES_PER_SECOND = 100;
-
-    private static final int PROBE_CONNECTIONS = 20;
-
     private final Testbed testbed;
     private final BenchOptions options;
     private final Result result;
@@ -65,17 +60,6 @@ final class Comparison {
         turns.put(name, () -> measure(server, load, options.turnSeconds()));
     }
 
-    /** Adds a contender that runs in this process. */
-    void addContender(String name, Testbed.Task<Sample> turn) {
-        turns.put(name, () -> measure(Map.of(name, ProcessHandle.current().pid()), turn));
-    }
-
-    /** Adds a read and the no-op route of the same nodes as contenders. */
-    void addReads(Nodes nodes, Protocol read, Traffic traffic) throws IOException {
-        addContender(nodes.name(), nodes, nodes.load(read, traffic, options.connections));
-        addContender(nodes.name() + " no-op", nodes, nodes.load(Protocol.NO_OP, traffic, options.connections));
-    }
-
     /** Adds a contender whose turn returns its own metrics. */
     void addTurn(String name, Testbed.Task<Map<String, Double>> turn) {
         turns.put(name, turn);
@@ -93,13 +77,6 @@ final class Comparison {
                 .map(Result.Summary::median)
                 .filter(rate -> rate > 0)
                 .orElseThrow(() -> new IOException(nodes.name() + " acknowledged no tap"));
-    }
-
-    /** Returns a probe of the nodes, whose counts are checked at the end. */
-    Load probe(Nodes nodes, Protocol protocol) {
-        Traffic traffic = Traffic.likes(1);
-        check(nodes, traffic);
-        return nodes.load(protocol, traffic, PROBE_CONNECTIONS).withRate(PROBES_PER_SECOND);
     }
 
     /** Compares the server's counts with this traffic at the end. */
@@ -168,16 +145,7 @@ final class Comparison {
         return metrics;
     }
 
-    /** Returns the percentage of one core that each of a server's processes uses on average during the given time. */
-    static double cpuPercent(Server server, Duration time) {
-        long start = System.nanoTime();
-        long before = sum(cpuNanos(server.pids()));
-        pause(time.toNanos());
-        long used = sum(cpuNanos(server.pids())) - before;
-        return 100.0 * used / server.pids().size() / (System.nanoTime() - start);
-    }
-
-    static void pause(long nanos) {
+    private static void pause(long nanos) {
         new CompletableFuture<Void>()
                 .completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS)
                 .join();
@@ -207,10 +175,8 @@ final class Comparison {
                         Result.CPU + "_" + threads,
                         Math.max(0, nanos - threadsBefore.getOrDefault(threads, 0L)) / 1e3 / operations));
         metrics.putAll(latencies(sample));
-        if (sample.cpuNanos() > 0) {
-            metrics.put("generator_cpu_us", sample.cpuNanos() / 1e3 / operations);
-            metrics.put("generator_cores", (double) sample.cpuNanos() / sample.nanos());
-        }
+        metrics.put("generator_cpu_us", sample.cpuNanos() / 1e3 / operations);
+        metrics.put("generator_cores", (double) sample.cpuNanos() / sample.nanos());
         return metrics;
     }
 
@@ -295,11 +261,8 @@ final class Comparison {
         }
     }
 
-    /** Returns a process and its children. The children of this process are other contenders, and are excluded. */
+    /** Returns a process and its children. */
     private static Stream<ProcessHandle> withChildren(long pid) {
-        if (pid == ProcessHandle.current().pid()) {
-            return Stream.of(ProcessHandle.current());
-        }
         return ProcessHandle.of(pid).stream().flatMap(parent -> Stream.concat(Stream.of(parent), parent.children()));
     }
 }

@@ -62,10 +62,6 @@ final class Generator implements AutoCloseable {
             return new Load(addresses, protocol, traffic, connections, requests, rate);
         }
 
-        Load atFirstAddress() {
-            return new Load(addresses.subList(0, 1), protocol, traffic, connections, depth, rate);
-        }
-
         Load withRate(double perSecond) {
             return new Load(addresses, protocol, traffic, connections, depth, perSecond);
         }
@@ -118,12 +114,7 @@ final class Generator implements AutoCloseable {
 
     /** Connects, and starts to send the given number of requests. */
     Run start(Load load, long requests) throws IOException {
-        return start(load, requests, null);
-    }
-
-    /** @param source the local address of the connections; {@code null} for any */
-    Run start(Load load, long requests, InetSocketAddress source) throws IOException {
-        Run run = new Run(load, requests, source);
+        Run run = new Run(load, requests);
         loop.execute(run::connect);
         join(CompletableFuture.anyOf(run.begun, run.ended));
         return run;
@@ -149,7 +140,6 @@ final class Generator implements AutoCloseable {
     /** One load in progress. Only the generator's thread accesses its state. */
     final class Run {
         private final Load load;
-        private final InetSocketAddress source;
         private final CompletableFuture<Void> begun = new CompletableFuture<>();
         private final CompletableFuture<Sample> ended = new CompletableFuture<>();
         private final List<Connection> connections = new ArrayList<>();
@@ -169,8 +159,7 @@ final class Generator implements AutoCloseable {
         private int stalls;
         private long stallEndNanos = -1;
 
-        private Run(Load load, long requests, InetSocketAddress source) {
-            this.source = source;
+        private Run(Load load, long requests) {
             this.load = load;
             this.requests = requests;
         }
@@ -202,7 +191,6 @@ final class Generator implements AutoCloseable {
                     .group(loop)
                     .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
                     .handler(new Connection())
-                    .localAddress(source)
                     .connect(load.addresses()
                             .get(connections.size() % load.addresses().size()))
                     .addListener(connected -> {
@@ -283,7 +271,7 @@ final class Generator implements AutoCloseable {
             }
         }
 
-        /** Attributes each response to the oldest request. Only a WebSocket may respond out of order. */
+        /** Attributes each response to the oldest request. */
         private final class Connection extends ByteToMessageDecoder {
             private final Traffic.Tap tap = new Traffic.Tap();
             /** A ring buffer with the due times of the outstanding requests. */
@@ -301,7 +289,6 @@ final class Generator implements AutoCloseable {
                     loop.execute(Run.this::connectNext);
                     return;
                 }
-                tap.user = load.traffic().newUser();
                 ByteBuf out = channel.alloc().ioBuffer();
                 load.protocol().handshake().write(out, load.traffic(), tap);
                 channel.writeAndFlush(out, channel.voidPromise());
@@ -326,12 +313,9 @@ final class Generator implements AutoCloseable {
                 long now = elapsedNanos();
                 while (in.isReadable()) {
                     int start = in.readerIndex();
-                    int outcome = load.protocol().wire().read(in, channel);
+                    int outcome = load.protocol().wire().read(in);
                     if (outcome == Wire.INCOMPLETE) {
                         break;
-                    }
-                    if (outcome == Wire.NO_RESPONSE) {
-                        continue;
                     }
                     if (outcome < load.protocol().operations() && errors == 0) {
                         int length = Math.min(in.readerIndex() - start, ERROR_BYTES_MAX);

@@ -2,11 +2,8 @@ package dev.likewise.simulations.bench;
 
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.CommentClient;
 import dev.likewise.cli.client.NodeClient;
-import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.NodeView.PeerStatus;
-import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
 import dev.likewise.simulations.bench.Generator.Load;
 import dev.likewise.simulations.process.Command;
 import dev.likewise.simulations.process.NodeProcess;
@@ -21,13 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -44,17 +35,11 @@ final class Nodes implements Server {
      */
     private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration SPLIT_TIMEOUT = Duration.ofHours(12);
-    private static final Duration SPLIT_POLL = Duration.ofMillis(250);
-
-    private static final int LOOKUP_POSTS = 200;
-
     private record Node(NodeProcess process, NodeClient client, AdminClient admin) {}
 
     private final Testbed testbed;
     private final String name;
     private final String description;
-    private final int regions;
     private final Path launcher;
     private final Path data;
     private final List<Node> all = new ArrayList<>();
@@ -82,7 +67,6 @@ final class Nodes implements Server {
     Nodes(Testbed testbed, String name, Path checkout, Topology topology, Path data) throws IOException {
         this.testbed = testbed;
         this.name = name;
-        this.regions = 1 + topology.otherRegions();
         this.launcher = checkout.resolve("likewise").toAbsolutePath();
         this.data = data;
         for (int i = 1; i <= topology.siblings(); i++) {
@@ -90,7 +74,7 @@ final class Nodes implements Server {
             redis.add(Server.address(port));
             add("r1", i, topology.settings()).with("--redis=" + HOST + ":" + port);
         }
-        for (int region = 2; region <= regions; region++) {
+        for (int region = 2; region <= 1 + topology.otherRegions(); region++) {
             add("r" + region, 1, topology.settings());
         }
         measured = List.copyOf(topology.measuresAll() ? all : all.subList(0, topology.siblings()));
@@ -113,74 +97,19 @@ final class Nodes implements Server {
         return process;
     }
 
-    /** Adds an empty node to the first region, and waits until it has copied the data. */
-    void join(List<String> settings) throws IOException {
-        NodeProcess process = add("r1", all.size() + 1, settings);
-        testbed.own(() -> {
-            process.join(all.stream().map(Node::process).toList());
-            return process;
-        });
-        polling().failFast(process::requireAlive).ignoreExceptions().untilAsserted(process::awaitReady);
-        awaitReplication();
-    }
-
-    /** Moves half of the users to the cell of the last node, and waits until the split has ended on all nodes. */
-    void splitInto(String cell) {
-        all.get(0).admin().startSplit(cell, List.of(last().process().adminUrl()));
-        // The other nodes have begun by the time that the first has ended.
-        all.forEach(node -> polling()
-                .atMost(SPLIT_TIMEOUT)
-                .pollInterval(SPLIT_POLL)
-                .until(() -> !node.admin().splitProgress().isRunning()));
-    }
-
     Path launcher() {
         return launcher;
     }
 
-    /** Imports lines in the format of an export. */
-    void importLines(String ndjson) {
-        List<ImportOutcome> outcomes = all.get(0).admin().importLines(Ids.utf8(ndjson), false, OptionalLong.empty());
-        if (!outcomes.contains(ImportOutcome.ADDED)) {
-            throw new IllegalStateException(name + " has imported nothing: " + Set.copyOf(outcomes));
-        }
-    }
-
-    /** Starts the processes, again after {@link #kill}, and waits until they accept requests. */
-    void start() throws IOException {
-        start(all);
-    }
-
-    private void start(List<Node> nodes) throws IOException {
+    private void start() throws IOException {
         List<NodeProcess> processes = all.stream().map(Node::process).toList();
-        for (Node node : nodes) {
+        for (Node node : all) {
             testbed.own(() -> {
                 node.process().start(processes);
                 return node.process();
             });
         }
         processes.forEach(NodeProcess::awaitReady);
-    }
-
-    /** Sends SIGKILL to all nodes. */
-    void kill() throws IOException {
-        kill(all);
-    }
-
-    private void kill(List<Node> nodes) throws IOException {
-        try {
-            for (Node node : nodes) {
-                node.process().kill();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while killing " + name, e);
-        }
-    }
-
-    /** Sends SIGSTOP to the last node, which leaves its connections open. */
-    void freezeLast() throws IOException {
-        last().process().freeze();
     }
 
     /** Runs a task while all nodes are stopped by SIGSTOP, so that their background work does not disturb it. */
@@ -211,22 +140,6 @@ final class Nodes implements Server {
     /** Whether all nodes, in all regions, have rebuilt the register filter of a large store. */
     boolean havePreloaded() {
         return all.stream().allMatch(node -> node.process().output().contains(" rows of registers"));
-    }
-
-    /** Sends SIGKILL to the last node. */
-    void killLast() throws IOException {
-        kill(List.of(last()));
-    }
-
-    /** Replaces the process of the last node, whatever its state, and waits until the node has caught up. */
-    void restartLast() throws IOException {
-        killLast();
-        start(List.of(last()));
-        awaitReplication();
-    }
-
-    private Node last() {
-        return all.get(all.size() - 1);
     }
 
     /** Stops all nodes gracefully, and permanently. */
@@ -279,11 +192,6 @@ final class Nodes implements Server {
         return all.get(0).process().adminUrl();
     }
 
-    /** Returns a client for the comments of a post at the first node. */
-    CommentClient comments(String post) {
-        return all.get(0).client().comments(CallerIdentity.ANONYMOUS, post);
-    }
-
     /** As {@link #load}, but for the other regions. Each of them gets at least one connection. */
     Load remoteLoad(Protocol protocol, Traffic traffic, int connections) {
         List<InetSocketAddress> others = http(all.subList(measured.size(), all.size()));
@@ -303,35 +211,14 @@ final class Nodes implements Server {
         return pids;
     }
 
-    /** Partitions the first region from the others. Needs {@code chaos=true}. */
-    void partition() {
-        forEachLink((admin, region) -> admin.putLinkFault(region, Map.of("state", "partitioned")));
-    }
-
-    void heal() {
-        forEachLink(AdminClient::healLink);
-    }
-
-    private void forEachLink(BiConsumer<AdminClient, String> action) {
-        for (Node node : measured) {
-            IntStream.rangeClosed(2, regions).forEach(region -> action.accept(node.admin(), "r" + region));
-        }
-    }
-
     @Override
     public void awaitReplication() {
-        awaitLinks(peer -> peer.lagDeltas() == 0);
-    }
-
-    /** Waits until all nodes have the deltas from before a {@link System#nanoTime}. Taps may continue meanwhile. */
-    void awaitDeltasBefore(long nanos) {
-        awaitLinks(peer -> peer.lagDeltas() == 0 || peer.lagSeconds() < (System.nanoTime() - nanos) / 1e9);
-    }
-
-    private void awaitLinks(Predicate<PeerStatus> done) {
         polling().until(() -> {
             Stream<PeerStatus> links = all.stream().flatMap(node -> node.admin().peers().value().stream());
-            return links.filter(PeerStatus::isUp).filter(done).count() == all.size() * (all.size() - 1L);
+            return links.filter(PeerStatus::isUp)
+                            .filter(peer -> peer.lagDeltas() == 0)
+                            .count()
+                    == all.size() * (all.size() - 1L);
         });
     }
 
@@ -347,46 +234,19 @@ final class Nodes implements Server {
     }
 
     /** Returns whether all nodes currently have the counts of this traffic. */
-    boolean countsMatch(Traffic traffic) {
+    private boolean countsMatch(Traffic traffic) {
         List<String> posts = traffic.posts();
-        return all.stream().allMatch(node -> traffic.matches(0, counts(node.client(), traffic, posts)));
+        return all.stream().allMatch(node -> traffic.matches(counts(node.client(), posts)));
     }
 
-    /**
-     * Waits until each node has returned the correct count of each post. The traffic must have ended, and must consist
-     * only of likes.
-     *
-     * @return the {@link System#nanoTime} of the last response with a wrong count, or of the call if there was none
-     */
-    long awaitCounts(Traffic traffic) {
-        AtomicLong lastWrong = new AtomicLong(System.nanoTime());
-        List<String> posts = traffic.posts();
-        for (int next = 0; next < posts.size(); next += LOOKUP_POSTS) {
-            int from = next;
-            List<String> some = posts.subList(from, Math.min(posts.size(), from + LOOKUP_POSTS));
-            polling().until(() -> {
-                boolean correct =
-                        all.stream().allMatch(node -> traffic.matches(from, counts(node.client(), traffic, some)));
-                if (!correct) {
-                    lastWrong.set(System.nanoTime());
-                }
-                return correct;
-            });
-        }
-        return lastWrong.get();
-    }
-
-    static List<Long> counts(NodeClient client, Traffic traffic, List<String> posts) {
+    static List<Long> counts(NodeClient client, List<String> posts) {
         if (posts.isEmpty()) {
             return List.of();
         }
-        var counts = client.freshCounts(CallerIdentity.ANONYMOUS, posts, traffic.isComments())
+        var counts = client.freshCounts(CallerIdentity.ANONYMOUS, posts, false)
                 .value()
                 .posts();
-        return posts.stream()
-                .map(counts::get)
-                .map(one -> traffic.isComments() ? one.comments() : one.count())
-                .toList();
+        return posts.stream().map(counts::get).map(one -> one.count()).toList();
     }
 
     private static ConditionFactory polling() {

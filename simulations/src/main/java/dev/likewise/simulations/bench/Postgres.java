@@ -129,6 +129,6 @@ final class Postgres implements Server {
     @Override
     public boolean hasCorrectCounts(Traffic traffic) throws IOException {
         String counts = query(COUNTS.replace("POSTS", String.join(",", traffic.posts())));
-        return traffic.matches(0, counts.lines().map(Long::valueOf).toList());
+        return traffic.matches(counts.lines().map(Long::valueOf).toList());
     }
 }

@@ -24,7 +24,7 @@ final class PreloadedStore {
     private static final Duration BACKGROUND_WORK_TIMEOUT = Duration.ofMinutes(10);
 
     // The share of a core below which a node is idle, without and with constant upkeep.
-    static final int IDLE_PERCENT = 10;
+    private static final int IDLE_PERCENT = 10;
     private static final int UPKEEP_IDLE_PERCENT = 30;
 
     private final Testbed testbed;
@@ -58,7 +58,7 @@ final class PreloadedStore {
     }
 
     /** Copies the store of a checkout, which is filled first if necessary, to a directory that does not exist yet. */
-    void copyTo(Path data, String checkout) throws IOException {
+    private void copyTo(Path data, String checkout) throws IOException {
         Path sizes = options.stores(checkout)
                 .resolve(options.posts + "-posts-" + options.nodes + "-nodes"
                         + (topology.otherRegions() > 0 ? "-and-peer" : ""));

@@ -3,12 +3,10 @@ package dev.likewise.simulations.bench;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -44,20 +42,11 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
 
     static final Protocol NO_OP = read("no-op", "/v1/ping", "");
     static final Protocol PAGE = read("page", FEED, AS_USER);
-    static final Protocol FULL_PAGE = read("full-page", FEED + "&with=reactions,comments", AS_USER);
-    static final Protocol SAMPLE_PAGE = read("sample-page", FEED + "&with=sample", AS_USER);
-    static final Protocol FOLLOW =
-            taps("follow", Wire.HTTP, "", like -> http("PUT", "/v1/me/relations/follows/star", AS_USER));
     static final Protocol HTTP = taps(
             "http", Wire.HTTP, "", like -> http(like ? "POST" : "DELETE", "/v1/posts/" + POST + "/likes", AS_USER));
     /** For traffic without unlikes. */
-    static final Protocol BATCH = batch("batch", "");
-    /** As {@link #BATCH}, but every second like is a heart. */
-    static final Protocol REACTIONS = batch("reactions", ",\"reaction\":\"\\u2764\\ufe0f\"");
-    /** A comment of 90 bytes, whose id the node generates. */
-    static final Protocol COMMENT = comment();
+    static final Protocol BATCH = batch();
 
-    static final Protocol SOCKET = socket();
     static final Protocol SADD = taps("sadd", Wire.RESP, "", like -> resp(like ? "SADD" : "SREM", POST, USER));
     static final Protocol SQL = sql();
 
@@ -125,10 +114,6 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
         return id(POST, number);
     }
 
-    static String userId(int number) {
-        return id(USER, number);
-    }
-
     private static String id(String placeholder, int number) {
         ByteBuf id = Unpooled.wrappedBuffer(placeholder.getBytes(StandardCharsets.US_ASCII));
         setDigits(id, 1, number);
@@ -151,36 +136,6 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
             ByteBufUtil.writeAscii(out, "\r\n\r\n");
         });
         return new Protocol("signed", Wire.HTTP, 1, new Template(""), request, request);
-    }
-
-    /** Returns a page with samples of likers, whose request names those of the users whom the viewer follows. */
-    static Protocol pageWithFollows(int users) {
-        byte[] follows = String.join(",", Collections.nCopies(SampleWorkloads.FOLLOWS, USER))
-                .getBytes(StandardCharsets.US_ASCII);
-        Template request = new Template("GET " + FEED + "&with=sample&user=" + USER + "&follows=", (out, tap) -> {
-            int start = out.writerIndex();
-            out.writeBytes(follows);
-            for (int i = 0; i < SampleWorkloads.FOLLOWS; i++) {
-                setDigits(out, start + i * (USER.length() + 1) + 1, Traffic.followed(tap.user, i, users));
-            }
-            ByteBufUtil.writeAscii(out, " HTTP/1.1\r\nHost: localhost\r\n\r\n");
-        });
-        return new Protocol("page-with-follows", Wire.HTTP, 1, new Template(""), request, request);
-    }
-
-    static Protocol count(String post) {
-        return read("count", "/v1/posts/" + post + "/likes", "");
-    }
-
-    /** Returns the request for one page of a post's comments, as a user. */
-    static Protocol comments(String post, String sort, int limit, Optional<String> cursor) {
-        String from = cursor.map(at -> "&cursor=" + URLEncoder.encode(at, StandardCharsets.UTF_8))
-                .orElse("");
-        // The ranked page runs different code, so it has its own name and therefore its own warm-up.
-        return read(
-                "comments-" + sort,
-                "/v1/posts/" + post + "/comments?sort=" + sort + "&limit=" + limit + from,
-                "X-User-Id: reader\r\n");
     }
 
     /** Calls one of two scripts in Redis, by their digests. */
@@ -207,38 +162,12 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
         return method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n" + headers + "\r\n";
     }
 
-    private static Protocol comment() {
-        String body = "{\"text\":\"What a view! I was there with " + USER + " last year, and saw only " + KEY
-                + " and fog.\"}";
-        String headers = AS_USER + "Content-Type: application/json\r\nContent-Length: " + body.length() + "\r\n";
-        return taps("comment", Wire.HTTP, "", like -> http("POST", "/v1/posts/" + POST + "/comments", headers) + body);
-    }
-
-    /**
-     * @param more additional JSON fields for every second line
-     */
-    private static Protocol batch(String name, String more) {
-        String line = "{\"post\":\"" + POST + "\",\"user\":\"" + USER + "\",\"action\":\"like\"";
-        String body = (line + "}\n" + line + more + "}\n").repeat(BATCH_TAPS / 2);
+    private static Protocol batch() {
+        String body =
+                ("{\"post\":\"" + POST + "\",\"user\":\"" + USER + "\",\"action\":\"like\"}\n").repeat(BATCH_TAPS);
         String headers = "Content-Type: application/x-ndjson\r\nContent-Length: " + body.length() + "\r\n";
         Template request = new Template(http("POST", "/v1/likes:batch", headers) + body);
-        return new Protocol(name, Wire.BATCH, BATCH_TAPS, new Template(""), request, request);
-    }
-
-    private static Protocol socket() {
-        String headers = """
-                Connection: Upgrade\r
-                Upgrade: websocket\r
-                Sec-WebSocket-Version: 13\r
-                Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r
-                Sec-WebSocket-Protocol: likewise.v1\r
-                """;
-        return taps("socket", Wire.WEB_SOCKET, http("GET", "/v1/live?user=" + USER, headers), like -> {
-            String json =
-                    "{\"type\":\"%s\",\"post\":\"%s\",\"id\":\"%s\"}".formatted(like ? "like" : "unlike", POST, KEY);
-            // One text frame. Its mask is zero, so the payload is unchanged.
-            return "\201" + (char) (0x80 | json.length()) + int32(0) + json;
-        });
+        return new Protocol("batch", Wire.BATCH, BATCH_TAPS, new Template(""), request, request);
     }
 
     private static String resp(String... words) {

@@ -101,6 +101,6 @@ final class Redis implements Server {
     public boolean hasCorrectCounts(Traffic traffic) throws IOException {
         List<String> words = new ArrayList<>(traffic.posts());
         words.addAll(0, List.of("EVAL", COUNTS, Integer.toString(words.size())));
-        return traffic.matches(0, call(words).lines().map(Long::valueOf).toList());
+        return traffic.matches(call(words).lines().map(Long::valueOf).toList());
     }
 }

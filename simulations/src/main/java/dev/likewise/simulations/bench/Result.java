@@ -18,8 +18,6 @@ final class Result {
     static final String RATE = "per_second";
     static final String CPU = "cpu_us";
     static final String P99 = "p99_ms";
-    static final String CPU_PERCENT = "cpu_percent";
-    static final String FIRST_LIKE = "first_like_s";
     static final String MAX = "max_ms";
     static final String STALLS = "stalls";
     static final String ERRORS = "errors";
@@ -47,10 +45,7 @@ final class Result {
             if (SUMMED.contains(metric)) {
                 return Long.toString(rounds.stream().mapToLong(Math::round).sum());
             }
-            return text();
-        }
 
-        String text() {
             return number(median) + (rounds.size() > 1 ? " (" + number(min) + " to " + number(max) + ")" : "");
         }
 
@@ -105,7 +100,7 @@ final class Result {
     }
 
     /** Computes the ratios per round, because the turns of one round ran under the most similar conditions. */
-    List<Double> ratios(String metric, String one, String other) {
+    private List<Double> ratios(String metric, String one, String other) {
         List<Double> numerators = rounds(metric, one);
         List<Double> denominators = rounds(metric, other);
         return IntStream.range(0, Math.min(numerators.size(), denominators.size()))
@@ -119,13 +114,6 @@ final class Result {
             Summary.of(ratios(metric, one, other)).ifPresent(summary -> ratios.put(metric, summary));
         }
         return ratios;
-    }
-
-    /** Returns the workload's targets for which all contenders took part. */
-    List<Target.Outcome> outcomes() {
-        return Target.of(workload).stream()
-                .flatMap(target -> target.evaluate(workload, this).stream())
-                .toList();
     }
 
     /** Returns the fields of the JSON object, with the ratios of each pair. */
@@ -142,7 +130,6 @@ final class Result {
         json.put("servers", servers);
         json.put("contenders", metrics);
         json.put("ratios", ratios);
-        json.put("targets", outcomes());
         json.put("miscounted", miscounted);
         return json;
     }
@@ -165,10 +152,6 @@ final class Result {
         List<String> lines = new ArrayList<>(List.of("", "== " + workload.label() + ": " + workload.description()));
         servers.forEach((server, description) -> lines.add(server + ": " + description));
         lines.addAll(table.lines(false, Integer.MAX_VALUE));
-        if (!outcomes().isEmpty()) {
-            lines.add("");
-            lines.addAll(Target.lines(outcomes()));
-        }
         lines.add(
                 countsAreCorrect()
                         ? "The counts agree with the acknowledged taps."

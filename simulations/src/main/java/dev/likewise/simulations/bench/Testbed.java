@@ -110,28 +110,21 @@ final class Testbed implements AutoCloseable {
             case BenchOptions.REDIS -> Redis.redis(this);
             case BenchOptions.KVROCKS -> Redis.kvrocks(this);
             // The connections of a round may still be closing when the next round begins.
-            default -> new Postgres(this, 2 * Workloads.WIDE * options.connections);
+            default -> new Postgres(this, 2 * options.connections);
         };
     }
 
-    /** Returns the given number of single-node cells of this checkout, behind a gateway with these settings. */
-    CellCluster cells(String name, int number, String... settings) throws IOException {
-        return cells(name, number, List.of(), List.of(settings));
-    }
-
-    /** Like {@link #cells(String, int, String...)}, with further settings for the nodes. */
-    CellCluster cells(String name, int number, List<String> ofNodes, List<String> ofGateway) throws IOException {
+    /** Returns the given number of single-node cells of this checkout, behind a gateway. */
+    CellCluster cells(String name, int number) throws IOException {
         return (CellCluster) server(name, () -> {
             Path checkout = options.checkouts().get(BenchOptions.LIKEWISE);
             Map<String, Nodes> cells = new TreeMap<>();
             for (char cell = 'a'; cell < 'a' + number; cell++) {
-                List<String> settings = new ArrayList<>(options.settingsAnd("cell=" + cell));
-                settings.addAll(ofNodes);
-                Nodes.Topology topology = Nodes.Topology.region(1, settings);
+                Nodes.Topology topology = Nodes.Topology.region(1, options.settingsAnd("cell=" + cell));
                 String cluster = name + "-" + cell;
                 cells.put(String.valueOf(cell), new Nodes(this, cluster, checkout, topology, data(cluster)));
             }
-            return new CellCluster(this, name, cells, ofGateway);
+            return new CellCluster(this, name, cells);
         });
     }
 
@@ -143,14 +136,14 @@ final class Testbed implements AutoCloseable {
         return servers.get(name);
     }
 
-    /** Sends the given number of likes or comments, in whole requests. Throws unless the server accepts all. */
+    /** Sends the given number of likes, in whole requests. Throws unless the server accepts all. */
     void fill(Load load, int operations) throws IOException {
         long errors = generator
                 .start(load, Math.max(1, operations / load.protocol().operations()))
                 .await()
                 .errors();
         if (errors > 0) {
-            throw new IOException("the nodes refused " + errors + " of the likes or comments that the workload needs");
+            throw new IOException("the nodes refused " + errors + " of the likes that the workload needs");
         }
     }
 

@@ -46,7 +46,6 @@ abstract class Traffic {
     private int users;
     private long failed;
     private long total;
-    private boolean comments;
 
     private Traffic(int posts) {
         this(UNUSED_POST.getAndAdd(posts), posts);
@@ -111,57 +110,9 @@ abstract class Traffic {
         };
     }
 
-    /** Returns reads of this traffic's checked posts, all equally often: each {@link #PAGE_POSTS} draws are one page. */
-    final Traffic uniformPages() {
-        int posts = counts.length;
-        return new Traffic(firstPost, 0) {
-            @Override
-            void draw(Tap tap) {
-                set(tap, fromSlice(posts, PAGE_POSTS, tap.sequence % PAGE_POSTS), random.nextInt(SCATTERED_USERS), 0);
-            }
-        };
-    }
-
-    /** Draws a post from one of several disjoint slices, so that the posts of a session or a page all differ. */
+    /** Draws a post from one of several disjoint slices, so that the posts of a session all differ. */
     final int fromSlice(int posts, int slices, int slice) {
         return random.nextInt(posts / slices) * slices + slice;
-    }
-
-    /** For requests that are always the same. */
-    static Traffic none() {
-        return new Traffic(0) {
-            @Override
-            void draw(Tap tap) {
-                tap.sequence++;
-            }
-        };
-    }
-
-    /** As {@link #likes}, but each tap is a comment. */
-    static Traffic comments(int posts) {
-        return likes(posts).asComments();
-    }
-
-    /** The comments of the feed, which go to the posts in turn so that no post stays empty. */
-    static Traffic feedComments(int posts) {
-        Traffic traffic = new Traffic(0, posts) {
-            @Override
-            void draw(Tap tap) {
-                int user = newUser();
-                set(tap, user % posts, user, 1);
-            }
-        };
-        return traffic.asComments();
-    }
-
-    private Traffic asComments() {
-        comments = true;
-        return this;
-    }
-
-    /** Returns whether the expected counts are those of comments rather than likes. */
-    final boolean isComments() {
-        return comments;
     }
 
     /** As {@link #likes}, but 90 % of the likes go to 0.1 % of the posts. */
@@ -199,16 +150,6 @@ abstract class Traffic {
         };
     }
 
-    /** Each connection is one user, who likes the posts in turn and then unlikes them all. */
-    static Traffic scrolling(int posts) {
-        return new Traffic(posts) {
-            @Override
-            void draw(Tap tap) {
-                set(tap, tap.sequence % posts, tap.user, tap.sequence / posts % 2 == 0 ? 1 : -1);
-            }
-        };
-    }
-
     /** The data of a {@link PreloadedStore}: one user after the other likes {@link #LIKES_PER_READER} posts. */
     static Traffic feedLikes(int posts) {
         return new Traffic(0, posts) {
@@ -227,22 +168,6 @@ abstract class Traffic {
         };
     }
 
-    /** The posts of the feed in turn, each with another user. */
-    static Traffic feedPosts(int posts) {
-        return new Traffic(0, 0) {
-            @Override
-            void draw(Tap tap) {
-                int user = newUser();
-                set(tap, user % posts, user, 0);
-            }
-        };
-    }
-
-    /** Returns one of the users whom a viewer follows. */
-    static int followed(int viewer, int index, int users) {
-        return shift(0, viewer * SampleWorkloads.FOLLOWS + index, users);
-    }
-
     /** The reads of the feed: each {@link #PAGE_POSTS} draws are one page. */
     static Traffic feedPages(int posts, int readers) {
         return new Traffic(0, 0) {
@@ -251,19 +176,6 @@ abstract class Traffic {
             @Override
             void draw(Tap tap) {
                 set(tap, zipf(posts, page, tap.sequence % page.length), random.nextInt(readers), 0);
-            }
-        };
-    }
-
-    /** As {@link #feedPages}, but the readers take turns. */
-    static Traffic feedPagesInTurn(int posts, int readers) {
-        return new Traffic(0, 0) {
-            private final int[] page = new int[PAGE_POSTS];
-            private int drawn;
-
-            @Override
-            void draw(Tap tap) {
-                set(tap, zipf(posts, page, tap.sequence % page.length), drawn++ / PAGE_POSTS % readers, 0);
             }
         };
     }
@@ -333,11 +245,11 @@ abstract class Traffic {
                 .toList();
     }
 
-    /** Returns whether these counts of {@link #posts}, starting at an index, match the acknowledged taps. */
-    final boolean matches(int from, List<Long> actual) {
+    /** Returns whether these counts of {@link #posts} match the acknowledged taps. */
+    final boolean matches(List<Long> actual) {
         long difference = 0;
         for (int i = 0; i < actual.size(); i++) {
-            difference += Math.abs(actual.get(i) - counts[from + i]);
+            difference += Math.abs(actual.get(i) - counts[i]);
         }
         return difference <= failed;
     }

@@ -1,7 +1,6 @@
 package dev.likewise.simulations.bench;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
 import io.netty.util.AsciiString;
 
 /**
@@ -12,12 +11,12 @@ import io.netty.util.AsciiString;
 enum Wire {
     HTTP {
         @Override
-        int read(ByteBuf in, Channel channel) {
+        int read(ByteBuf in) {
             int start = in.readerIndex();
             if (skipHttp(in) == INCOMPLETE) {
                 return INCOMPLETE;
             }
-            if (has(in, start, "http/1.1 2") || has(in, start, "http/1.1 101")) {
+            if (has(in, start, "http/1.1 2")) {
                 return 1;
             }
             return has(in, start, "http/1.1 503") ? UNAVAILABLE : 0;
@@ -26,7 +25,7 @@ enum Wire {
     /** HTTP, where a successful response may still report rejected lines. */
     BATCH {
         @Override
-        int read(ByteBuf in, Channel channel) {
+        int read(ByteBuf in) {
             int start = in.readerIndex();
             int body = skipHttp(in);
             if (body == INCOMPLETE) {
@@ -38,41 +37,10 @@ enum Wire {
             return has(in, body, ACCEPTED) ? number(in, body + ACCEPTED.length()) : 0;
         }
     },
-    WEB_SOCKET {
-        private static final int PING = 0x89;
-        private static final int PONG = 0x8A;
-        private static final int MASKED = 0x80;
-        private static final int LENGTH_FOLLOWS = 126;
-
-        @Override
-        int read(ByteBuf in, Channel channel) {
-            int start = in.readerIndex();
-            if (in.getByte(start) == 'H') {
-                return HTTP.read(in, channel);
-            }
-            int head = in.isReadable(2) && in.getByte(start + 1) == LENGTH_FOLLOWS ? 4 : 2;
-            if (!in.isReadable(head)) {
-                return INCOMPLETE;
-            }
-            int length = head == 2 ? in.getByte(start + 1) : in.getUnsignedShort(start + 2);
-            if (!in.isReadable(head + length)) {
-                return INCOMPLETE;
-            }
-            in.skipBytes(head + length);
-            if (in.getUnsignedByte(start) == PING) {
-                ByteBuf pong = channel.alloc().buffer().writeByte(PONG).writeByte(MASKED | length);
-                channel.writeAndFlush(pong.writeInt(0).writeBytes(in, start + head, length));
-            }
-            if (has(in, start + head, "{\"type\":\"ack\"")) {
-                return 1;
-            }
-            return has(in, start + head, "{\"type\":\"error\"") ? 0 : NO_RESPONSE;
-        }
-    },
     /** The Redis protocol. Each reply is an integer or an error. */
     RESP {
         @Override
-        int read(ByteBuf in, Channel channel) {
+        int read(ByteBuf in) {
             int length = in.bytesBefore((byte) '\n');
             if (length < 0) {
                 return INCOMPLETE;
@@ -85,7 +53,7 @@ enum Wire {
     /** A response is all messages up to ReadyForQuery (Z). It is successful unless it has an ErrorResponse (E). */
     POSTGRES {
         @Override
-        int read(ByteBuf in, Channel channel) {
+        int read(ByteBuf in) {
             boolean succeeded = true;
             for (int at = in.readerIndex(); at + Integer.BYTES < in.writerIndex(); ) {
                 byte type = in.getByte(at);
@@ -102,10 +70,8 @@ enum Wire {
 
     /** More bytes are needed. Nothing was consumed. */
     static final int INCOMPLETE = -1;
-    /** The server sent a message that is not a response to a request. */
-    static final int NO_RESPONSE = -2;
     /** The response has the status 503, with which a node sheds load. */
-    static final int UNAVAILABLE = -3;
+    static final int UNAVAILABLE = -2;
 
     private static final String LENGTH = "content-length: ";
     private static final String ACCEPTED = "{\"accepted\":";
@@ -114,10 +80,9 @@ enum Wire {
      * Consumes one message.
      *
      * @param in has at least one byte
-     * @return how many operations the message acknowledges, or {@link #INCOMPLETE}, {@link #NO_RESPONSE} or
-     *     {@link #UNAVAILABLE}
+     * @return how many operations the message acknowledges, or {@link #INCOMPLETE} or {@link #UNAVAILABLE}
      */
-    abstract int read(ByteBuf in, Channel channel);
+    abstract int read(ByteBuf in);
 
     /** Consumes a response, and returns the index of its body. */
     private static int skipHttp(ByteBuf in) {

@@ -15,7 +15,6 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -43,11 +42,12 @@ class BenchCommandTest {
         List<String> command = new ArrayList<>(List.of("env", "LIKEWISE_JAVA_OPTS=-XX:TieredStopAtLevel=1"));
         command.addAll(Jvm.command("dev.likewise.cli.Main", "-Dlikewise.root=" + ROOT));
         command.addAll(List.of("bench", "--dir=" + data));
-        command.addAll(List.of(
-                "scattered-pipelined batch socket skewed ramp --json --turn=300ms --rounds=1 --warm-up=1s".split(" ")));
+        command.addAll(
+                List.of("scattered-pipelined hot-post batch skewed overload --json --turn=300ms --rounds=1 --warm-up=1s"
+                        .split(" ")));
         List<ProcessHandle> nodes;
         try (ChildProcess bench = ChildProcess.start(log, command)) {
-            bench.awaitText("running ramp");
+            bench.awaitText("running overload");
             nodes = ProcessHandle.of(bench.pid()).orElseThrow().children().toList();
             assertThat(data).isNotEmptyDirectory();
         }
@@ -72,39 +72,16 @@ class BenchCommandTest {
     }
 
     @Test
-    void commentWorkloadsSucceedAndDetectAMissingComment() throws IOException {
-        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
-        String sizes = " --turn=100ms --rounds=1 --warm-up=0s --connections=2 --comments=100 --commented-posts=100";
-        BenchOptions options = CommandLine.populateCommand(new BenchOptions(), ("--dir=" + data + sizes).split(" "));
-        try (Testbed testbed = new Testbed(options, note -> {})) {
-            for (Workload workload : EnumSet.range(Workload.COMMENT_PAGES, Workload.COMMENT_FEED)) {
-                Result result = Workloads.run(workload, testbed, options);
-                JsonNode contenders = mapper.valueToTree(result.json().get("contenders"));
-
-                assertThat(result.countsAreCorrect()).isTrue();
-                assertThat(contenders).hasSizeGreaterThan(1).allSatisfy(figures -> {
-                    assertThat(figures.at("/per_second/median").asDouble()).isPositive();
-                    assertThat(figures.at("/errors/max").asDouble(-1)).isZero();
-                });
-            }
-            Traffic unsent = Traffic.comments(1);
-            unsent.draw(new Traffic.Tap());
-            assertThat(testbed.nodes().get(0).countsMatch(unsent)).isFalse();
-        }
-    }
-
-    @Test
     void preloadedStoreGrowsFromASmallerOneAndRunsLeaveItUnchanged() throws IOException {
         assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
         List<String> notes = new ArrayList<>();
 
         // The counts would be wrong if the second store had inherited the taps of the first run.
         Result soak = runBriefly(Workload.SOAK, 1_000, notes);
-        Result restart = runBriefly(Workload.RESTART, 2_000, notes);
+        Result larger = runBriefly(Workload.SOAK, 2_000, notes);
 
-        assertThat(List.of(soak, restart)).allMatch(Result::countsAreCorrect);
+        assertThat(List.of(soak, larger)).allMatch(Result::countsAreCorrect);
         assertThat(soak.rounds(Result.RATE, "likewise")).singleElement().matches(rate -> rate > 0);
-        assertThat(restart.outcomes()).extracting(Target.Outcome::figure).containsExactly(Result.FIRST_LIKE);
         assertThat(notes)
                 .filteredOn(note -> note.startsWith("filling"))
                 .last()
@@ -119,39 +96,14 @@ class BenchCommandTest {
         Result result = runBriefly(Workload.LARGE_STORE, 1_000, new ArrayList<>(), "--upkeep");
 
         assertThat(result.countsAreCorrect()).isTrue();
-        assertThat(result.outcomes())
-                .extracting(Target.Outcome::figure)
-                .contains("p99_ms, likewise-upkeep / likewise-no-upkeep", "audit_rows, likewise-upkeep");
-    }
-
-    @Test
-    void failoverMeasuresAHangAndACrash() throws IOException {
-        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
-
-        Result result = runBriefly(Workload.FAILOVER, 1_000, new ArrayList<>());
-
-        assertThat(result.countsAreCorrect()).isTrue();
-        assertThat(result.outcomes())
-                .extracting(Target.Outcome::figure)
-                .contains("max_ms, likewise hang", "max_ms, likewise crash");
-    }
-
-    @Test
-    void splitEndsWithCorrectCountsAndRemovesItsServers() throws IOException {
-        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
-
-        Result result = runBriefly(Workload.SPLIT, 2_000, new ArrayList<>());
-
-        assertThat(result.countsAreCorrect()).isTrue();
-        assertThat(result.rounds(Result.RATE, "likewise")).singleElement().matches(rate -> rate > 0);
-        assertThat(data).isEmptyDirectory();
+        assertThat(result.rounds(Result.P99, "likewise-upkeep")).hasSize(1);
+        assertThat(result.rounds(Result.P99, "likewise-no-upkeep")).hasSize(1);
+        assertThat(result.rounds("audit_rows", "likewise-upkeep")).hasSize(1);
     }
 
     /** The excluded workloads have tests of their own. */
     @ParameterizedTest
-    @EnumSource(
-            mode = EnumSource.Mode.MATCH_NONE,
-            names = {"SCATTERED_PIPELINED|BATCH|SOCKET|SKEWED", "COMMENT_.*", "SOAK|RESTART|FAILOVER|SPLIT"})
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "SCATTERED_PIPELINED|HOT_POST|BATCH|SKEWED|SOAK")
     void workloadEndsWithCorrectCounts(Workload workload) throws IOException {
         assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
 
@@ -164,7 +116,7 @@ class BenchCommandTest {
 
     private Result runBriefly(Workload workload, int likes, List<String> notes, String... more) throws IOException {
         String arguments = "--dir=" + data + " --stores=" + home + " --likes=" + likes
-                + " --posts=1000 --heal-taps=10000 --turn=100ms --soak=100ms --rounds=1 --warm-up=0s --connections=2 "
+                + " --posts=1000 --turn=100ms --soak=100ms --rounds=1 --warm-up=0s --connections=2 "
                 + String.join(" ", more);
         BenchOptions options = CommandLine.populateCommand(new BenchOptions(), arguments.split(" "));
         try (Testbed testbed = new Testbed(options, notes::add)) {
@@ -177,7 +129,7 @@ class BenchCommandTest {
         Prerequisites.program("redis-server", "redis-server");
         BenchOptions options = CommandLine.populateCommand(
                 new BenchOptions(), "--dir=" + data, "--turn=100ms", "--rounds=1", "--warm-up=0s");
-        Result result = new Result(Workload.MIXED);
+        Result result = new Result(Workload.SOAK);
         try (Testbed testbed = new Testbed(options, note -> {})) {
             Redis redis = Redis.redis(testbed);
             Traffic traffic = Traffic.mixed(10);
@@ -230,12 +182,5 @@ class BenchCommandTest {
                     assertThat(line.execute(arguments.split(" "))).isEqualTo(2);
                     assertThat(err.toString()).contains(sentence);
                 });
-    }
-
-    @Test
-    void documentationListsEachWorkload() throws IOException {
-        String document = Files.readString(ROOT.resolve("docs/internals/benchmarks.md"));
-
-        assertThat(Workload.values()).allMatch(workload -> document.contains("| `" + workload.label() + "` |"));
     }
 }

@@ -55,8 +55,8 @@ class GeneratorTest {
         assertThat(sample.unavailable()).isEqualTo(10);
         assertThat(sample.latencyNanos().getTotalCount()).isEqualTo(75);
         assertThat(logged).singleElement().asString().contains("503 Busy");
-        assertThat(load.traffic().matches(0, List.of(75L))).isTrue();
-        assertThat(load.traffic().matches(0, List.of(74L))).isFalse();
+        assertThat(load.traffic().matches(List.of(75L))).isTrue();
+        assertThat(load.traffic().matches(List.of(74L))).isFalse();
     }
 
     @Test
@@ -96,9 +96,6 @@ class GeneratorTest {
         assertReads(Wire.BATCH, BROKEN, 0);
         assertReads(Wire.RESP, ":0\r\n", 1);
         assertReads(Wire.RESP, "-ERR busy\r\n", 0);
-        assertReads(Wire.WEB_SOCKET, "\201\176\0\200{\"type\":\"ack\"}" + " ".repeat(114), 1);
-        assertReads(Wire.WEB_SOCKET, "\201\20{\"type\":\"error\"}", 0);
-        assertReads(Wire.WEB_SOCKET, "\201\20{\"type\":\"hello\"}", Wire.NO_RESPONSE);
         assertReads(Wire.POSTGRES, "2\0\0\0\4Z\0\0\0\5I", 1);
         assertReads(Wire.POSTGRES, "E\0\0\0\5\0Z\0\0\0\5I", 0);
     }
@@ -130,22 +127,11 @@ class GeneratorTest {
                 .allMatch(value -> value.matches("Bearer token-of-u\\d{12}"));
     }
 
-    @Test
-    void webSocketRespondsToAPing() {
-        EmbeddedChannel channel = new EmbeddedChannel();
-
-        Wire.WEB_SOCKET.read(bytes("\211\2hi"), channel);
-
-        ByteBuf pong = channel.readOutbound();
-        assertThat(pong).isEqualTo(bytes("\212\202\0\0\0\0hi"));
-        pong.release();
-    }
-
     private static void assertReads(Wire wire, String response, int good) {
         for (int length = 1; length <= response.length(); length++) {
             boolean complete = length == response.length();
             ByteBuf in = bytes(response.substring(0, length));
-            assertThat(wire.read(in, null)).as(response).isEqualTo(complete ? good : Wire.INCOMPLETE);
+            assertThat(wire.read(in)).as(response).isEqualTo(complete ? good : Wire.INCOMPLETE);
             assertThat(in.readerIndex()).isEqualTo(complete ? length : 0);
         }
     }

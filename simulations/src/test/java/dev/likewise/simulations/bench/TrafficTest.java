@@ -42,9 +42,8 @@ class TrafficTest {
     }
 
     @Test
-    void eachTapOfFeedScrollingAndSessionsChangesALike() {
+    void eachTapOfFeedAndSessionsChangesALike() {
         play(Traffic.feedLikes(1_000));
-        play(Traffic.scrolling(3_000));
         play(Traffic.sessions(100));
 
         assertThat(repeats).isZero();
@@ -76,8 +75,8 @@ class TrafficTest {
         List<Long> counts = traffic.posts().stream()
                 .map(post -> (long) likers.get(post).size())
                 .toList();
-        assertThat(traffic.matches(0, counts)).isTrue();
-        assertThat(traffic.matches(1, List.of(counts.get(1) - 1))).isFalse();
+        assertThat(traffic.matches(counts)).isTrue();
+        assertThat(traffic.matches(List.of(counts.get(0), counts.get(1) - 1))).isFalse();
         return counts;
     }
 }

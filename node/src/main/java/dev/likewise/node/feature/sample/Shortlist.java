@@ -14,7 +14,7 @@ import java.util.List;
  * may take, so it tracks how many of its leading entries are certain. Not thread-safe.
  *
  * <p>The entries are rows of one primitive array. As objects, they would make the garbage collector track and copy
- * something for each like, which the benchmark {@code sample-likes} shows.
+ * something for each like.
  */
 final class Shortlist {
     // The offsets within a row.

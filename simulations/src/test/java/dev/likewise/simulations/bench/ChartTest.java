@@ -17,45 +17,17 @@ import org.junit.jupiter.params.provider.NullAndEmptySource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** Tests the floors, the goals and the chart. */
-class ReportTest {
-    @Test
-    void throughputIsPrintedNextToItsFloorAndGoal() {
-        Result result = result(Workload.SCATTERED, Result.RATE, Map.of("likewise", 70, "redis", 100, "kvrocks", 50));
-
-        assertThat(String.join("\n", result.lines()))
-                .containsPattern("likewise / redis +0.70 +>= 0.6 +>= 0.9 +floor met")
-                .containsPattern("likewise / kvrocks +1.40 +>= 2 +>= 3 +MISSED");
-    }
-
-    @Test
-    void targetOfAnAbsentPeerIsOmitted() {
-        Result result = result(Workload.SCATTERED, Result.RATE, Map.of("likewise", 90, "redis", 100));
-
-        assertThat(result.outcomes()).extracting(Target.Outcome::verdict).containsExactly("goal met");
-    }
-
-    @Test
-    void cpuTimeMustStayBelowItsFloor() {
-        Result result = result(
-                Workload.COLD_PAGE,
-                Result.CPU,
-                Map.of("likewise", 100, "one-cell", 400, "two-cells", 470, "three-cells", 500));
-
-        assertThat(String.join("\n", result.lines()))
-                .containsPattern("one-cell / likewise +4.00 +<= 3 +<= 2 +MISSED")
-                .containsPattern("each further cell / likewise +0.50 +<= 0.7 +<= 0.4 +floor met");
-    }
+class ChartTest {
 
     @Test
     void chartOfSavedResultsHasProportionalBarsAndSkipsWorkloadsWithoutThroughput(@TempDir Path home)
             throws IOException {
         ObjectMapper mapper = new ObjectMapper();
         Result likes = result(Workload.SCATTERED, Result.RATE, Map.of("likewise", 12_000, "redis", 24_000));
-        Result idle = result(Workload.IDLE, Result.CPU_PERCENT, Map.of("likewise", 1));
+        Result soak = result(Workload.SOAK, Result.CPU, Map.of("likewise", 1));
         Path saved = Files.write(
                 home.resolve("saved.jsonl"),
-                List.of(mapper.writeValueAsString(idle.json()), mapper.writeValueAsString(likes.json())));
+                List.of(mapper.writeValueAsString(soak.json()), mapper.writeValueAsString(likes.json())));
         Path chart = home.resolve("chart.svg");
 
         int status = new CommandLine(new BenchCommand()).execute("--results=" + saved, "--chart=" + chart);
@@ -64,7 +36,7 @@ class ReportTest {
         assertThat(Files.readString(chart))
                 .containsPattern("Likewise</text>\n<rect [^>]*width=\"125\".*\n.*>12,000<")
                 .containsPattern("Redis</text>\n<rect [^>]*width=\"250\".*\n.*>24,000<")
-                .doesNotContain("idle");
+                .doesNotContain("soak");
     }
 
     /** @param content the content of the file, or {@code null} if it is missing */

@@ -40,8 +40,7 @@ tags:
     description: Receive counts as they change, over server-sent events or a WebSocket.
   - name: Reactions
     description: >-
-      Most posts allow one reaction per user, which is sent with the like. These operations support posts that allow
-      several.
+      A user has one reaction to a post, which is sent with the like.
   - name: Relations
     description: Shares, saves, and the relations that the operator declares, such as follows.
   - name: Comments
@@ -917,7 +916,7 @@ paths:
       tags: [Visitors]
       summary: Move a visitor's likes to the user's account
       description: >-
-        Also moves the visitor's reactions, relations and settings.
+        Also moves the visitor's relations and settings.
         Repeat the request while `more` is true and after a 503; repeating it is safe. If another account has already
         adopted the visitor, `adopted` is 0. Whatever the filter hook refuses or holds stays with the visitor. The
         response is 404 unless the setting `auth` includes `visitor`.
@@ -1339,51 +1338,6 @@ paths:
                 $ref: "#/components/schemas/ReactionNames"
         "429":
           $ref: "#/components/responses/SlowDown"
-        default:
-          $ref: "#/components/responses/Problem"
-  /v1/posts/{post}/reactions/{reaction}:
-    parameters:
-      - $ref: "#/components/parameters/post"
-      - name: reaction
-        in: path
-        required: true
-        description: A name from `GET /v1/reactions`, percent-encoded.
-        schema:
-          type: string
-      - $ref: "#/components/parameters/user"
-      - $ref: "#/components/parameters/userQuery"
-    put:
-      operationId: addReaction
-      tags: [Reactions]
-      summary: Add a reaction
-      description: Only for posts with `several_reactions`. On other posts, send `reaction` with the like.
-      responses:
-        "200":
-          $ref: "#/components/responses/PostReactions"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Filtered"
-        "409":
-          $ref: "#/components/responses/Conflict"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-    delete:
-      operationId: removeReaction
-      tags: [Reactions]
-      summary: Remove a reaction
-      description: Only for posts with `several_reactions`. On other posts, unlike the post.
-      responses:
-        "200":
-          $ref: "#/components/responses/PostReactions"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "409":
-          $ref: "#/components/responses/Conflict"
-        "503":
-          $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
   /v1/relations:
@@ -2070,7 +2024,7 @@ paths:
     get:
       operationId: commentSettings
       tags: [Settings]
-      summary: Get the comment and reaction settings of a post
+      summary: Get the comment settings of a post
       responses:
         "200":
           description: This node's copy of the settings.
@@ -2087,7 +2041,7 @@ paths:
     put:
       operationId: putCommentSettings
       tags: [Settings]
-      summary: Replace the comment and reaction settings of a post
+      summary: Replace the comment settings of a post
       description: >-
         Concurrent updates in different regions are resolved by last writer wins. Allowed for the post's author and for
         tokens with the scope `posts:write`.
@@ -3734,7 +3688,7 @@ components:
       name: with
       in: query
       description: >-
-        Additional fields for each post. `reactions` adds `reactions`, `mine` and `several_reactions`. `comments` adds
+        Additional fields for each post. `reactions` adds `reactions` and `mine`. `comments` adds
         `comment_count` and `comments`, and limits the request to 50 posts. `relations` adds `relations`.
         `viewers` adds `viewers_approx`.
         `sample` adds `sample`, and also limits the request to 50 posts.
@@ -4041,8 +3995,7 @@ components:
             $ref: "#/components/schemas/Problem"
     TapRefused:
       description: >-
-        `not-liked` for a strict unlike without a like, `tap-in-flight` if the request should be retried, or `conflict`
-        for a like with `reaction` on a post with `several_reactions`.
+        `not-liked` for a strict unlike without a like, or `tap-in-flight` if the request should be retried.
       headers:
         Preference-Applied:
           $ref: "#/components/headers/PreferenceApplied"
@@ -4062,12 +4015,6 @@ components:
         application/problem+json:
           schema:
             $ref: "#/components/schemas/Problem"
-    PostReactions:
-      description: The change is durable.
-      content:
-        application/json:
-          schema:
-            $ref: "#/components/schemas/PostReactions"
     RelationWrite:
       description: The write is durable.
       headers:
@@ -4534,8 +4481,6 @@ components:
           $ref: "#/components/schemas/ReactionCounts"
         mine:
           $ref: "#/components/schemas/OwnReactions"
-        several_reactions:
-          $ref: "#/components/schemas/SeveralReactions"
         comment_count:
           $ref: "#/components/schemas/CommentCount"
         comments:
@@ -4605,26 +4550,11 @@ components:
         format: int64
         minimum: 1
     OwnReactions:
-      description: The user's reactions; at most one, unless the post has `several_reactions`. Only for a user.
+      description: The user's reaction, or nothing if the user does not like the post. Only for a user.
       type: array
+      maxItems: 1
       items:
         type: string
-    SeveralReactions:
-      description: Present and true if a user may have several reactions to this post.
-      type: boolean
-      not: {const: false}
-    PostReactions:
-      type: object
-      required: [post, mine]
-      properties:
-        post:
-          type: string
-        reactions:
-          $ref: "#/components/schemas/ReactionCounts"
-        mine:
-          $ref: "#/components/schemas/OwnReactions"
-        several_reactions:
-          $ref: "#/components/schemas/SeveralReactions"
     Relations:
       type: object
       required: [relations]
@@ -4982,7 +4912,7 @@ components:
       enum: [marker, hide]
     CommentSettings:
       type: object
-      required: [comments, approve_first, deleted, several_reactions]
+      required: [comments, approve_first, deleted]
       properties:
         comments:
           $ref: "#/components/schemas/Commenters"
@@ -4991,12 +4921,8 @@ components:
           type: boolean
         deleted:
           $ref: "#/components/schemas/DeletedThreads"
-        several_reactions:
-          description: >-
-            Whether a user may have several reactions; a post shows only the reactions of its current setting.
-          type: boolean
     CommentSettingsGiven:
-      description: "Omitted fields have their defaults: `on`, false, `marker` and false."
+      description: "Omitted fields have their defaults: `on`, false and `marker`."
       type: object
       additionalProperties: false
       properties:
@@ -5006,8 +4932,6 @@ components:
           type: boolean
         deleted:
           $ref: "#/components/schemas/DeletedThreads"
-        several_reactions:
-          type: boolean
     UsersPage:
       type: object
       required: [users, next_cursor]
@@ -5093,8 +5017,6 @@ components:
           $ref: "#/components/schemas/ReactionCounts"
         mine:
           $ref: "#/components/schemas/OwnReactions"
-        several_reactions:
-          $ref: "#/components/schemas/SeveralReactions"
         comment_count:
           $ref: "#/components/schemas/CommentCount"
         comments:
@@ -5895,7 +5817,7 @@ components:
       required: [adopted, more]
       properties:
         adopted:
-          description: How many likes, reactions, relations and settings were moved, even if the account had them.
+          description: How many likes, relations and settings were moved, even if the account had them.
           type: integer
         more:
           description: Whether the visitor has more to move.
@@ -6350,7 +6272,7 @@ components:
           type: string
           description: >-
             Absent for likes and base counts. `docs/reference/formats.md` lists the fields of each record type.
-          pattern: "^(unlike|author|hide_count|hide_counts|reaction|comment|comment_like|pin|report|reported_text|comment_settings|hidden_words|block|restrict|adopted|viewers|erased|erase_user|erase_post|relation:[a-z]{1,32})$"
+          pattern: "^(unlike|author|hide_count|hide_counts|comment|comment_like|pin|report|reported_text|comment_settings|hidden_words|block|restrict|adopted|viewers|erased|erase_user|erase_post|relation:[a-z]{1,32})$"
         record_key:
           $ref: "#/components/schemas/Id"
         record_value:

@@ -154,7 +154,7 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
       if (likers && !options.nameOf && !options.likedBy) console.warn('likewise: the attribute `likers` needs the option `nameOf`');
       const stops = [client.watch(post, show, { likers }), client.observe(element, post), () => { current = null; }];
       if (element.hasAttribute('reactions')) {
-        stops.push(attach(import('./reactions.js'), element, post, client, options, textOf));
+        stops.push(attach(import('./reactions.js'), element, post, client, options));
       }
       return stops;
     };

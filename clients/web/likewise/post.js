@@ -9,7 +9,7 @@ const PERCEPTION_MS = 300; // how long a user needs to notice that a heart has c
 class Post {
   serverCount = null; // the count without the pending tap
   serverLiked = undefined; // whether the user likes the post, without the pending tap
-  ownReactions = [];
+  ownReaction;
   hidden = false; // the count is hidden from this user
   hiddenFromOthers = false;
   likers = null; // a few other users who like the post; null until they are requested

@@ -3,7 +3,7 @@
 
 import { displayForm } from './display.js';
 import { isTransient } from './protocol.js';
-import { arrange, fire, h, icon, internalsOf, pause, sheetOf, Toggle, write } from './shared.js';
+import { arrange, fire, h, icon, internalsOf, pause, sheetOf, write } from './shared.js';
 
 const WORDS = {
   group: () => 'Reactions',
@@ -63,115 +63,60 @@ function namesOf(client) {
 
 /** The reactions of one post as the user sees them: the node's last response plus the taps in flight. */
 class Reactions {
-  static #byPost = new WeakMap();
   #client;
   #post;
   #names;
-  #toggles = new Map(); // by name, if a user may have several
-  /** Why the last tap was rolled back, if a user may have several reactions. */
-  error = null;
 
-  constructor(client, post, names) {
+  constructor(client, id, names) {
     this.#client = client;
-    this.#post = post;
+    this.#post = internalsOf(client).addExtra(id, 'reactions');
     this.#names = names;
-  }
-
-  /** All buttons of a post share one instance, so that they agree. */
-  static of(client, id, names) {
-    const post = internalsOf(client).addExtra(id, 'reactions');
-    if (!Reactions.#byPost.has(post)) Reactions.#byPost.set(post, new Reactions(client, post, names));
-    return Reactions.#byPost.get(post);
   }
 
   get isKnown() {
     return this.#post.hidden || this.#post.details.reactions !== undefined;
   }
 
-  get isSeveral() {
-    return this.#post.details.several_reactions === true;
-  }
-
-  get isDelayed() {
-    return [...this.#toggles.values()].some(({ tap }) => tap?.attempts > 0);
-  }
-
   // The response to a tap omits the reactions if all are plain likes, so the first reaction is derived from the likes.
 
-  /** The user's reactions according to the node. */
-  get #serverReactions() {
-    const { serverLiked, ownReactions: mine } = this.#post;
-    if (this.isSeveral) return mine;
-    return serverLiked ? [mine[0] ?? this.#names[0]] : [];
+  /** The user's reaction according to the node, or null. */
+  get #serverReaction() {
+    const { serverLiked, ownReaction } = this.#post;
+    return serverLiked ? ownReaction ?? this.#names[0] : null;
   }
 
   /** Returns a reaction's count according to the node. */
   #serverCount(name) {
     const { serverCount, details } = this.#post;
-    // While a toggle is in flight, a new count may or may not include it, so the earlier count is used.
-    const single = this.#toggles.get(name);
-    const counts = new Map(Object.entries((single?.tap ? single.before : details.reactions) ?? {}));
-    if (this.isSeveral || name !== this.#names[0]) return counts.get(name) ?? 0;
+    const counts = new Map(Object.entries(details.reactions ?? {}));
+    if (name !== this.#names[0]) return counts.get(name) ?? 0;
     counts.delete(name);
     return [...counts.values()].reduce((rest, count) => rest - count, serverCount);
   }
 
   isMine(name) {
-    const [{ tap }, mine] = [this.#post, this.#serverReactions];
-    if (this.isSeveral) return this.#toggles.get(name)?.tap?.liked ?? mine.includes(name);
-    return tap ? tap.liked && name === (tap.reaction ?? mine[0] ?? this.#names[0]) : mine.includes(name);
+    const { tap } = this.#post;
+    return tap ? tap.liked && name === (tap.reaction ?? this.#serverReaction ?? this.#names[0]) : name === this.#serverReaction;
   }
 
   /** Null if the counts are hidden. */
   count(name) {
     if (this.#post.hidden) return null;
     const own = Number(this.isMine(name));
-    return Math.max(own, this.#serverCount(name) + own - Number(this.#serverReactions.includes(name)));
+    return Math.max(own, this.#serverCount(name) + own - Number(name === this.#serverReaction));
   }
 
   /** Calls `refused` with the problem if the tap is rolled back. */
   async toggle(name, refused) {
-    const on = !this.isMine(name);
-    const { id, details } = this.#post;
-    this.error = null;
-    if (this.isSeveral) {
-      if (!this.#toggles.has(name)) this.#toggles.set(name, this.#toggleOf(name));
-      const single = this.#toggles.get(name);
-      if (!single.tap) single.before = details.reactions;
-      single.refused = refused;
-      single.set(on);
-      return;
-    }
-    const { error } = await (on ? this.#client.like(id, name) : this.#client.unlike(id));
+    const { id } = this.#post;
+    const { error } = await (this.isMine(name) ? this.#client.unlike(id) : this.#client.like(id, name));
     if (error) refused(error);
-  }
-
-  #toggleOf(name) {
-    const post = this.#post;
-    const path = `/v1/posts/${encodeURIComponent(post.id)}/reactions/${encodeURIComponent(name)}`;
-    const single = new Toggle(internalsOf(this.#client), post.id, path, {
-      isValid: ({ mine }) => Array.isArray(mine),
-      accepted: ({ reactions, mine }) => {
-        // Reads that started before this response are stale.
-        post.tapResponses += 1;
-        post.countVersion += 1;
-        // Responses for other reactions may overtake this one, so apply only the part for its own reaction.
-        post.ownReactions = [...post.ownReactions.filter((other) => other !== name), ...mine.filter((own) => own === name)];
-        single.before = post.details.reactions = { ...post.details.reactions, [name]: reactions?.[name] ?? 0 };
-      },
-      refused: (problem) => {
-        this.error = problem;
-        single.refused(problem);
-      },
-      changed: () => post.emit(),
-    });
-    return single;
   }
 }
 
 /** Creates a menu of all reactions, and its button. The menu is a popover, so that no ancestor clips it. */
 function makeMenu(names, label, pick) {
-  const items = names.map((name) => h('button', { type: 'button', tabindex: -1, onclick: () => { close(); pick(name); } }, emojiOf(name)));
+  const items = names.map((name) => h('button', { type: 'button', role: 'menuitemradio', tabindex: -1, onclick: () => { close(); pick(name); } }, emojiOf(name)));
   const menu = h('div', { part: 'menu', role: 'menu', popover: 'auto', 'aria-label': label }, ...items);
   const opener = h('button', { part: 'choose', type: 'button', 'aria-haspopup': 'menu', 'aria-expanded': false, 'aria-label': label, title: label }, icon(SMILE));
   const isOpen = () => menu.matches(':popover-open');
@@ -213,24 +158,22 @@ function makeMenu(names, label, pick) {
   return { opener, menu, items };
 }
 
-function show(element, id, client, options, textOf, names) {
+function show(element, id, client, options, names) {
   const root = element.shadowRoot;
   const words = { ...WORDS, ...options.reactionWords };
-  const reactions = Reactions.of(client, id, names);
+  const reactions = new Reactions(client, id, names);
   const heart = root.querySelector('[part=button]');
   const toggle = (name) => reactions.toggle(name, (problem) => fire(element, 'likewise-refused', problem));
   const chips = names.map((name) => h('button', { type: 'button', onclick: () => toggle(name) }, emojiOf(name), h('span')));
   const { opener, menu, items } = makeMenu(names, words.choose(), toggle);
   const row = h('span', { class: 'chips' });
   const group = h('span', { part: 'reactions', role: 'group', 'aria-label': element.getAttribute('label') ?? words.group() }, row, opener, menu);
-  const note = h('span', { part: 'note', role: 'status' });
   sheet ??= sheetOf(STYLE);
   if (!root.adoptedStyleSheets.includes(sheet)) root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
   heart.after(group);
-  root.append(note);
 
-  const render = (state) => {
-    const { isKnown, isSeveral, error, isDelayed } = reactions;
+  const render = () => {
+    const { isKnown } = reactions;
     names.forEach((name, i) => {
       const [count, isMine] = [reactions.count(name), reactions.isMine(name)];
       const display = count === null ? '' : displayForm(count);
@@ -238,35 +181,31 @@ function show(element, id, client, options, textOf, names) {
       chips[i].setAttribute('aria-pressed', isMine);
       chips[i].setAttribute('aria-label', words.reaction(name, count, display));
       write(chips[i].lastChild, count ? display : '');
-      items[i].setAttribute('role', isSeveral ? 'menuitemcheckbox' : 'menuitemradio');
       items[i].setAttribute('aria-checked', isMine);
     });
     // The first reaction is the plain like, so it replaces the heart. A focused button is never removed.
-    const isShown = (name, i) => (i === 0 && !isSeveral) || reactions.count(name) > 0 || reactions.isMine(name) || chips[i] === root.activeElement;
+    const isShown = (name, i) => i === 0 || reactions.count(name) > 0 || reactions.isMine(name) || chips[i] === root.activeElement;
     arrange(row, chips.filter((_, i) => isShown(names[i], i)));
     group.hidden = !isKnown;
-    const isReplaced = isKnown && !isSeveral;
-    if (isReplaced && root.activeElement === heart) chips[0].focus();
-    heart.hidden = isReplaced;
-    write(note, textOf('note', { ...state, error, delayed: isDelayed }));
+    if (isKnown && root.activeElement === heart) chips[0].focus();
+    heart.hidden = isKnown;
   };
   // Deferred, because no element has the focus during this event.
-  row.addEventListener('focusout', () => setTimeout(() => group.isConnected && render(client.state(id))));
+  row.addEventListener('focusout', () => setTimeout(() => group.isConnected && render()));
   const stop = client.watch(id, render);
   return () => {
     stop();
     group.remove();
-    note.remove();
     heart.hidden = false;
   };
 }
 
-/** Adds the reactions to a like button, until the returned function is called. `textOf` provides its strings. */
-export function attach(element, post, client, options, textOf) {
+/** Adds the reactions to a like button, until the returned function is called. */
+export function attach(element, post, client, options) {
   let stop = null;
   let isOn = true;
   namesOf(client).then((names) => {
-    if (isOn && names?.length > 0) stop = show(element, post, client, options, textOf, names);
+    if (isOn && names?.length > 0) stop = show(element, post, client, options, names);
   });
   return () => {
     isOn = false;

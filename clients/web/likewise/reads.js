@@ -109,9 +109,8 @@ export class Reader {
       const isAfterTaps = post.tapResponses === before.tapResponses;
       if (isAfterTaps && !post.sending && !post.outcomeUnknown) {
         post.serverLiked = hasLiked ? entry.liked : retries > 0 && post.serverLiked === true;
-        post.ownReactions = entry.mine ?? [];
+        post.ownReaction = entry.mine?.[0];
       }
-      post.details.several_reactions = entry.several_reactions;
       if (post.likers && Array.isArray(entry.sample)) post.likers = entry.sample.filter(isObject);
       const isLatest = post.countVersion === before.countVersion;
       const isAhead = entry.by_session === true;

@@ -54,7 +54,7 @@ export function fire(element, type, detail) {
 export const pause = (internals, ms) => new Promise((resolve) => internals.options().setTimeout(resolve, ms));
 
 /**
- * A state that a user toggles at a URL of its own: the like of a comment, a reaction or a relation. Its taps follow
+ * A state that a user toggles at a URL of its own: the like of a comment, or a relation. Its taps follow
  * the rules in docs/how-to/integrate/other-languages.md: one at a time, each with its own idempotency key, and
  * retries carry their age.
  */

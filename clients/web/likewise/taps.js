@@ -117,9 +117,7 @@ export class TapSender {
     post.tapResponses += 1;
     const wasLiked = post.serverLiked === true;
     post.serverLiked = body.current ?? body.liked; // the result of this tap, or of a later one
-    // If a user may have several reactions, they are independent of the like, so this response does not cover them.
-    if (post.details.several_reactions) delete body.reactions;
-    else post.ownReactions = body.mine ?? [];
+    post.ownReaction = body.mine?.[0];
     post.isAheadOfRegion = body.superseded === true; // this region may not have the newer tap yet
     if (isCount(body)) post.applyCount(body);
     else if (post.serverCount !== null) post.serverCount += Number(post.serverLiked) - Number(wasLiked);

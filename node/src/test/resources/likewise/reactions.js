@@ -3,7 +3,6 @@
 import { defineLikeButton } from 'likewise';
 import { response, networkError, equal, eventually, isRead, isTap, ok, placed, problem, sockets, storage, world } from './fakes.js';
 
-const isSingle = ({ path }) => path.includes('/reactions/');
 
 /** A button for p1, which others have given 👍 twice and ❤️ once. */
 async function reacting(entry = {}, options = {}) {
@@ -80,27 +79,6 @@ export const tests = {
     const { all, shown } = await reacting({ count: undefined, reactions: undefined, hidden: true, liked: true, mine: ['😂'] });
     equal(shown(), '👍 😂*');
     equal(all('[part~=mine]')[0].ariaLabel, '😂');
-  },
-
-  async 'several reactions are toggled independently, one tap at a time, beside the heart'() {
-    const { clock, net, all, shown, pick } = await reacting({ several_reactions: true, mine: ['👍'] });
-    equal(all('[part=button]')[0].hidden, false);
-    let release;
-    net.once(isSingle, () => new Promise((resolve) => { release = resolve; }));
-    net.once(isSingle, networkError);
-    net.once(isSingle, () => response(200, { reactions: { '👍': 2, '❤️': 1 }, mine: ['👍'] }));
-    pick('❤️');
-    equal(shown(), '👍2* ❤️2*');
-    pick('❤️');
-    await clock.advance(1_000);
-    equal([shown(), net.requests.filter(isSingle).length], ['👍2* ❤️1', 1]);
-    release(response(200, { reactions: { '👍': 2, '❤️': 2 }, mine: ['👍', '❤️'] }));
-    await clock.advance(2_000);
-    const sent = net.requests.filter(isSingle);
-    equal(sent.map(({ method }) => method), ['PUT', 'DELETE', 'DELETE']);
-    equal(sent[2].headers['Idempotency-Key'], sent[1].headers['Idempotency-Key']);
-    ok('Likewise-Tap-Age' in sent[2].headers, 'a retry has its age');
-    equal(shown(), '👍2* ❤️1');
   },
 
   async 'the socket is asked for reactions, and its counts are shown'() {

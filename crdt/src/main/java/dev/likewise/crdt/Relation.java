@@ -32,7 +32,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /**
  * The schema of the data: one row for each kind of (subject, element) pair, such as "post is liked by user".
@@ -76,7 +75,6 @@ public final class Relation implements Comparable<Relation> {
     private static final Map<String, WeakReference<Relation>> NAMED = new WeakHashMap<>();
 
     private static final String NOT_EXPORTED = "";
-    private static final int FIRST_REACTION = 64;
     private static final Relation[] BY_ID = new Relation[MAX + 1];
 
     // The columns: id, subject, element, payload, placement, density, access, erasure, record type in exports, label.
@@ -124,7 +122,7 @@ public final class Relation implements Comparable<Relation> {
     public static final Relation PINNED =
             row(11, POST, COMMENT_ID, NONE, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "pin", "pins");
 
-    /** The body holds the post's settings for comments and reactions. */
+    /** The body holds the post's settings for comments. */
     public static final Relation COMMENT_SETTINGS = row(
             12, POST, SINGLETON, BODY, FIRST_CELL, SPARSE, AUTHORIZED, BY_KEY, "comment_settings", "comment settings");
 
@@ -165,21 +163,6 @@ public final class Relation implements Comparable<Relation> {
     /** The user likes the comment or reply. */
     public static final Relation COMMENT_LIKE =
             row(23, COMMENT_ID, USER, KIND, FIRST_CELL, DENSE, END_USER, BY_KEY, "comment_like", "comment likes");
-
-    /** For posts that allow several reactions per user: one relation for each reaction. */
-    private static final List<Relation> REACTIONS = IntStream.range(0, LwwRegister.KINDS)
-            .mapToObj(kind -> row(
-                    FIRST_REACTION + kind,
-                    POST,
-                    USER,
-                    NONE,
-                    BY_ELEMENT,
-                    DENSE,
-                    END_USER,
-                    BY_KEY,
-                    "reaction",
-                    "reaction " + kind + " of several"))
-            .toList();
 
     private static final List<Relation> KNOWN =
             Arrays.stream(BY_ID).filter(Objects::nonNull).toList();
@@ -411,11 +394,6 @@ public final class Relation implements Comparable<Relation> {
         return this == ERASURE || this == VIEWERS;
     }
 
-    /** Returns the relation for one of several reactions, for a kind from 0 to below {@link LwwRegister#KINDS}. */
-    public static Relation reaction(int kind) {
-        return REACTIONS.get(kind);
-    }
-
     /** The number that represents this relation on disk and on the wire. */
     public int id() {
         return id;
@@ -495,16 +473,6 @@ public final class Relation implements Comparable<Relation> {
     /** Whether the registers are {@linkplain Comment comments}. */
     public boolean holdsComments() {
         return this == COMMENT || this == REPLY;
-    }
-
-    /** Whether {@link #reaction} returns this relation. */
-    public boolean isReaction() {
-        return id >= FIRST_REACTION && id < FIRST_REACTION + LwwRegister.KINDS;
-    }
-
-    /** The inverse of {@link #reaction}; only defined if {@link #isReaction}. */
-    public int reactionKind() {
-        return id - FIRST_REACTION;
     }
 
     @Override

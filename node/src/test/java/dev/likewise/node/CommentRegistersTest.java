@@ -52,8 +52,6 @@ class CommentRegistersTest {
 
     @Test
     void streamReceivesRemoteCommentsAndReactionsUnlessTheCountIsHidden() throws Exception {
-        // With this in place, the later change of these settings modifies no counter entry.
-        send(us, "PUT", "/v1/posts/seen/comment-settings", "ann", "{'deleted':'hide'}");
         try (Stream<JsonNode> plainStream = watch("posts=seen");
                 Stream<JsonNode> richStream = watch("posts=seen,last&with=comments,reactions")) {
             Iterator<JsonNode> plain = plainStream.iterator();
@@ -70,12 +68,6 @@ class CommentRegistersTest {
                     .isEqualTo(json("{\"post\":\"seen\",\"count\":1,\"display\":\"1\",\"approx\":false}"));
             send(us, "PUT", "/v1/me/likes/seen", "ann", "{'reaction':'❤️'}");
             assertThat(rich.next().get("reactions")).isEqualTo(json("{\"❤️\":1}"));
-
-            send(us, "PUT", "/v1/posts/seen/comment-settings", "ann", "{'several_reactions':true}");
-            assertThat(rich.next().get("reactions")).isEmpty();
-            send(us, "PUT", "/v1/posts/seen/reactions/%F0%9F%91%8D", "bob", "");
-            send(us, "PUT", "/v1/posts/seen/reactions/%F0%9F%91%8D", "cy", "");
-            assertThat(rich.next().get("reactions")).isEqualTo(json("{\"👍\":2}"));
 
             send(us, "PUT", "/v1/posts/seen/settings", "ann", "{'author':'ann','hide_count':true}");
             cluster.awaitConverged();

@@ -409,10 +409,7 @@ class ErasureAcrossRegionsTest {
             rows.addAll(List.of(key(relation, USER, "u1"), key(relation, "u1", USER)));
         }
         for (Relation relation : List.of(
-                Relation.named("shares", Relation.IdType.POST),
-                Relation.named("saves", Relation.IdType.POST),
-                Relation.reaction(0),
-                Relation.reaction(31))) {
+                Relation.named("shares", Relation.IdType.POST), Relation.named("saves", Relation.IdType.POST))) {
             rows.addAll(List.of(key(relation, POST, "u1"), key(relation, "p1", USER)));
         }
         return rows;

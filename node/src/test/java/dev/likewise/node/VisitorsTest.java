@@ -43,6 +43,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -224,7 +225,8 @@ class VisitorsTest {
     void adoptionMovesEveryRelationThatAVisitorCanAddToAPost() throws Exception {
         String token = visitor(us);
         String id = idOf(token);
-        List<Subject> subjects = Relation.all().stream()
+        List<Subject> subjects = Stream.concat(
+                        Relation.all().stream(), Stream.of(Relation.named("saves", Relation.IdType.POST)))
                 .filter(relation -> relation.placement() == Relation.Placement.BY_ELEMENT)
                 .map(relation -> new Subject(relation, "everything"))
                 .toList();

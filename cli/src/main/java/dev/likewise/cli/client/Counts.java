@@ -32,7 +32,7 @@ public record Counts(Map<String, PostCountView> posts, Optional<Instant> asOf, L
     }
 
     /** Returns the number of users with each reaction, or an empty map if the response omits them. */
-    static Map<String, Long> reactionsIn(JsonObject json) {
+    private static Map<String, Long> reactionsIn(JsonObject json) {
         Map<String, Long> reactions = new LinkedHashMap<>();
         if (json.has("reactions")) {
             JsonObject given = json.object("reactions");

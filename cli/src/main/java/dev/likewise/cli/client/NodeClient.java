@@ -85,17 +85,6 @@ public final class NodeClient implements AutoCloseable {
         return caller.send(call.withJson(JsonText.of(Map.of("reaction", reaction))), TapReceived::of);
     }
 
-    /**
-     * Sets one reaction on a post that allows several, and returns the counts of all.
-     *
-     * @param present false removes the reaction
-     */
-    public NodeResponse<Map<String, Long>> oneOfSeveralReactions(
-            CallerIdentity who, String post, String reaction, boolean present) {
-        return caller.send(
-                who.call(present ? "PUT" : "DELETE", "v1", "posts", post, "reactions", reaction), Counts::reactionsIn);
-    }
-
     /** Returns a client for the comments of a post. */
     public CommentClient comments(CallerIdentity who, String post) {
         return new CommentClient(caller, who, post);

@@ -7,9 +7,7 @@ import dev.likewise.cli.client.CallerIdentity;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.NodeClient.TapReceived;
 import dev.likewise.cli.client.NodeResponse;
-import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.shell.ExitCode;
-import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
@@ -21,8 +19,6 @@ import picocli.CommandLine.Parameters;
 
 /** {@code like} and {@code unlike}. */
 public abstract class TapCommand extends ClientCommand {
-    /** The status for a reaction that does not fit the post's setting {@code several_reactions}. */
-    private static final int OTHER_SETTING = 409;
 
     @Parameters(paramLabel = "POST", description = "The post.")
     String post;
@@ -56,8 +52,7 @@ public abstract class TapCommand extends ClientCommand {
         @Option(
                 names = "--reaction",
                 paramLabel = "REACTION",
-                description = "One of the nodes' reactions. It replaces the user's earlier one, unless the post"
-                        + " allows several.")
+                description = "One of the nodes' reactions. It replaces the user's earlier one.")
         String reaction;
 
         public Like(Shell shell) {
@@ -70,20 +65,14 @@ public abstract class TapCommand extends ClientCommand {
                 print(output, who, node.tap(who, post, true, false));
                 return;
             }
-            NodeResponse<TapReceived> response;
-            try {
-                response = node.react(who, post, reaction);
-            } catch (Refused e) {
-                if (e.status() != OTHER_SETTING) {
-                    throw e;
-                }
-                tapOneOfSeveral(output, node, who, reaction);
-                return;
-            }
+            NodeResponse<TapReceived> response = node.react(who, post, reaction);
             if (response.value().superseded()) {
                 print(output, who, response);
             } else {
-                print(output, who, reaction, response.map(tap -> tap.counted().reactions()), where(response));
+                Map<String, Long> counts = response.value().counted().reactions();
+                String sentence = post + " has " + reaction + " from "
+                        + who.user().orElse("you") + (counts.isEmpty() ? "" : ": " + CountCommand.reactions(counts));
+                output.result(response.bodyWithNode(), Text.printable(sentence + where(response)));
             }
         }
     }
@@ -97,32 +86,13 @@ public abstract class TapCommand extends ClientCommand {
         @Option(names = "--strict", description = "Exit with status 4 if the user does not like the post.")
         boolean strict;
 
-        @Option(
-                names = "--reaction",
-                paramLabel = "REACTION",
-                description = "Remove only this reaction, on a post that allows several.")
-        String reaction;
-
         public Unlike(Shell shell) {
             super(shell, false);
         }
 
         @Override
         void tap(Output output, NodeClient node, CallerIdentity who) {
-            if (reaction == null) {
-                print(output, who, node.tap(who, post, false, strict));
-                return;
-            }
-            if (strict) {
-                throw Failure.usage("--strict is for likes: use either --strict or --reaction");
-            }
-            try {
-                tapOneOfSeveral(output, node, who, reaction);
-            } catch (Refused e) {
-                throw e.status() == OTHER_SETTING
-                        ? Failure.refused("a user has only one reaction to " + post + ": omit --reaction")
-                        : e;
-            }
+            print(output, who, node.tap(who, post, false, strict));
         }
     }
 
@@ -139,25 +109,8 @@ public abstract class TapCommand extends ClientCommand {
         });
     }
 
-    final void tapOneOfSeveral(Output output, NodeClient node, CallerIdentity who, String reaction) {
-        NodeResponse<Map<String, Long>> response = node.oneOfSeveralReactions(who, post, reaction, like);
-        print(output, who, reaction, response, " (" + response.label() + ")");
-    }
-
     final void print(Output output, CallerIdentity who, NodeResponse<TapReceived> response) {
         output.result(response.bodyWithNode(), sentence(post, like, who, response));
-    }
-
-    final void print(
-            Output output,
-            CallerIdentity who,
-            String reaction,
-            NodeResponse<Map<String, Long>> response,
-            String where) {
-        String all = response.value().isEmpty() ? "" : ": " + CountCommand.reactions(response.value());
-        String sentence = post + (like ? " has " : " has no ") + reaction + " from "
-                + who.user().orElse("you");
-        output.result(response.bodyWithNode(), Text.printable(sentence + all + where));
     }
 
     /** @param liked the post or the comment */

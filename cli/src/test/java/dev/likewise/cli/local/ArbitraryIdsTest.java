@@ -304,9 +304,8 @@ class ArbitraryIdsTest {
             call(
                     "app",
                     "PUT " + post + "/comment-settings",
-                    "{\"several_reactions\":true}",
+                    "{\"comments\":\"on\"}",
                     new Row("comment_settings", id, ""));
-            call(id, "PUT " + post + "/reactions/wow", "", new Row("reaction", id, id));
             call(id, "POST /v1/posts/" + plain + "/comments", "{\"text\":\"hi\"}", new Row("comment", plain, id));
             discuss(post + "/comments");
         }

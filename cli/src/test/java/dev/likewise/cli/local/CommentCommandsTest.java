@@ -347,19 +347,6 @@ class CommentCommandsTest {
     }
 
     @Test
-    void multipleReactionsToAPostAreIndependent() {
-        put("/v1/posts/chat/comment-settings", "{\"several_reactions\":true}");
-        as("ann", "like", "chat", "--reaction", "😂");
-
-        assertThat(as("ann", "like", "chat", "--reaction", "❤️").out())
-                .isEqualTo("chat has ❤️ from ann: ❤️ 1, 😂 1 (us/us-1)\n");
-        assertThat(as("ann", "unlike", "chat", "--reaction", "😂").out())
-                .isEqualTo("chat has no 😂 from ann: ❤️ 1 (us/us-1)\n");
-        assertThat(as("ann", "count", "chat").out()).contains("REACTIONS", "❤️ 1");
-        assertThat(run("ann", "unlike", "single", "--reaction", "😂").err()).contains("omit --reaction");
-    }
-
-    @Test
     void aRefusalSaysWhy() {
         String id = add("ann", "refusing", "Mine");
         put("/v1/posts/closed/comment-settings", "{\"comments\":\"off\"}");

@@ -192,26 +192,6 @@ class CommentsPageTest {
     }
 
     @Test
-    void aPostWithSeveralReactionsKeepsThemAllAndItsHeart() {
-        given("await call('al', 'PUT', '/v1/posts/chat/comment-settings', { several_reactions: true })");
-        openAs("al", "<like-button post=chat reactions></like-button>");
-        for (String reaction : List.of("👍", "❤️")) {
-            click("all('[part=choose]')[0]");
-            click("all('[role=menuitemcheckbox]').find((item) => item.textContent === '" + reaction + "')");
-        }
-        click("all('[part=button]')[0]");
-        awaitValue(
-                "call('al', 'GET', '/v1/posts/chat/likes?with=reactions').then(({ mine, count }) => `${mine} ${count}`)",
-                "👍,❤️ 1");
-        awaitTexts("[part~=mine], [part=count]", "1|👍1|❤️1");
-
-        openAs("al", "<like-button post=chat reactions></like-button>");
-        awaitTexts("[part~=mine], [part=count]", "1|👍1|❤️1");
-        browser.script("return call('bo', 'PUT', '/v1/posts/chat/reactions/❤️')");
-        awaitTexts("[part~=mine]", "👍1|❤️2");
-    }
-
-    @Test
     void commentIsWrittenEditedRepliedToAndDeletedByKeyboard() {
         openAs("cy", "<comment-list post=own></comment-list>");
         browser.awaitTrue("all('textarea').length === 1 && texts('[part=hint]') === 'No comments yet.'");

@@ -150,12 +150,10 @@ public final class Forum implements AutoCloseable {
     public void discuss() {
         String comments = "/v1/posts/talk/comments/";
         call("olga", "PUT /v1/posts/talk/settings", "{\"author\":\"olga\",\"hide_count\":false}");
-        call("olga", "PUT /v1/posts/talk/comment-settings", "{\"several_reactions\":true}");
         call("olga", "PUT /v1/me/hidden-words", "{\"words\":[\"spam\",\"böse\"]}");
         call("olga", "PUT /v1/me/blocked/troll");
         call("olga", "PUT /v1/me/restricted/rex");
-        call("ann", "PUT /v1/posts/talk/reactions/love");
-        call("ann", "PUT /v1/posts/talk/reactions/wow");
+        call("ann", "PUT /v1/me/likes/talk", "{\"reaction\":\"wow\"}");
         call("bob", "PUT /v1/me/relations/saves/talk");
         String first = comment("ann", "talk", "Ann says \"yes\",\r\n\tand \\ 😀", "");
         String reply = comment("bob", "talk", "Bob answers", first);
@@ -177,6 +175,7 @@ public final class Forum implements AutoCloseable {
                 "mod",
                 "PUT " + comments + moderated + "/status",
                 JsonText.of(Map.of("status", "restricted", "version", Comment.versionOf("Cy is rude"))));
+        call("olga", "PUT /v1/posts/talk/comment-settings", "{\"approve_first\":true}");
     }
 
     /** Returns the responses that the users of {@link #discuss} get. */

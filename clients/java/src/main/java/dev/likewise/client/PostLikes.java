@@ -19,7 +19,7 @@ import java.util.OptionalLong;
  * @param asOf the count includes the taps of all regions up to this time
  * @param behind the regions whose writes are more than five seconds late
  * @param reactions the number of users for each reaction
- * @param ownReactions the user's reactions
+ * @param ownReactions the user's reaction, or nothing if the user does not like the post
  * @param commentCount the number of visible top-level comments
  * @param comments the two highest-ranked comments
  * @param relations the state of the post in each relation whose targets are posts

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * Reads and writes as one user; see {@link Likewise#as(String)}.
  *
  * <p>A user's writes are sent one at a time, in the order of the calls. Likes and relations keep that order even if a
- * failed attempt reaches its node late, which can overwrite a newer edit, block, pin or one of several reactions.
+ * failed attempt reaches its node late, which can overwrite a newer edit, block or pin.
  *
  * <p>A read that starts after a like, a change of a relation or a new comment has completed reflects it in every region,
  * if it is among the user's last 16. This covers the user's own state and counts, but lists of likers and targets
@@ -67,22 +67,6 @@ public final class UserClient {
                 .keyed(tap.keyOrRandom(), tap.age());
         tap.reaction().ifPresent(reaction -> request.json(Map.of("reaction", reaction)));
         return transport.send(request, TapResult::of);
-    }
-
-    /**
-     * Adds or removes one reaction on a post that allows several for each user. For other posts, use
-     * {@link Tap#withReaction}.
-     *
-     * @return the user's reactions to the post
-     */
-    public List<String> setReaction(String post, String reaction, boolean present) {
-        return await(setReactionAsync(post, reaction, present));
-    }
-
-    /** The asynchronous form of {@link #setReaction}. */
-    public CompletableFuture<List<String>> setReactionAsync(String post, String reaction, boolean present) {
-        Request request = Request.write(present ? "PUT" : "DELETE", "/v1/posts/{}/reactions/{}", post, reaction);
-        return transport.send(request.as(user), json -> Json.list(json.required("mine"), String.class));
     }
 
     /** Returns the count of a post, and whether the user likes it. The count of an unknown post is 0. */

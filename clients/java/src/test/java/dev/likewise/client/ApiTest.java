@@ -212,8 +212,6 @@ class ApiTest {
         assertThat(post.relations().get("shares").count()).hasValue(1);
         assertThat(post.viewers()).hasValue(0);
         assertThat(post.sample()).containsExactly(new PostLikes.Liker("fan", "😂", true));
-        assertThatThrownBy(() -> likes.as("reader").setReaction("feed", "😂", true))
-                .satisfies(refusal("conflict"));
     }
 
     @Test

@@ -342,8 +342,7 @@ final class CommentCases {
                 read.by("PUT")
                         .to(SETTINGS + "?user=u1")
                         .with("X-User-Id", "u1")
-                        .sendingJson("{\"comments\":\"followers\",\"approve_first\":true,\"deleted\":\"hide\","
-                                + "\"several_reactions\":true}"));
+                        .sendingJson("{\"comments\":\"followers\",\"approve_first\":true,\"deleted\":\"hide\"}"));
     }
 
     private static List<ApiCase> list(String path) {

@@ -77,10 +77,6 @@ final class NodeFixtures {
                 "application/json");
     }
 
-    static void severalReactions(RunningNode running) {
-        running.send("PUT", "/v1/posts/p1/comment-settings", "ann", "{\"several_reactions\":true}");
-    }
-
     /** u1 reacts to, comments on and shares p1, which covers everything that a feed shows. */
     static void discussed(RunningNode running) {
         running.send("PUT", "/v1/me/likes/p1", "u1", "{\"reaction\":\"❤️\"}");

@@ -43,7 +43,6 @@ final class ReadCases {
         ApiCase feed = mine.named("a count with all extras").to("/v1/posts/p1/likes?user=u1&" + WITH_ALL);
         return List.of(
                 feed.after(NodeFixtures::discussed),
-                feed.named("a count with several reactions").after(NodeFixtures::severalReactions),
                 feed.named("a hidden count with all extras")
                         .after(NodeFixtures::discussed)
                         .after(NodeFixtures::hidden),
@@ -74,7 +73,7 @@ final class ReadCases {
         return List.of(
                 mine.named("counts with reactions and shares")
                         .to("/v1/likes?posts=p1,p2&user=u1&with=reactions,relations")
-                        .after(NodeFixtures::severalReactions),
+                        .after(NodeFixtures::liked),
                 mine.named("a feed").to("/v1/likes?posts=p1,p2&" + WITH_ALL).after(NodeFixtures::discussed),
                 counts.named("a feed of too many posts")
                         .to("/v1/likes?with=comments&posts="

@@ -3,30 +3,16 @@ package dev.likewise.node.http;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Success cases and route-specific failures of multiple reactions, and of named relations. */
+/** Success cases and route-specific failures of the names of reactions, and of named relations. */
 final class RelationCases {
-    private static final String HEART = "/v1/posts/p1/reactions/%E2%9D%A4%EF%B8%8F?user=u1";
-
     private RelationCases() {}
 
     static Stream<ApiCase> all() {
         return Stream.of(
                         List.of(ApiCase.of("the names of reactions", "GET", "/v1/reactions", "/v1/reactions")),
-                        reactions("PUT"),
-                        reactions("DELETE"),
                         namedWrites(),
                         namedReads())
                 .flatMap(List::stream);
-    }
-
-    private static List<ApiCase> reactions(String method) {
-        ApiCase call = ApiCase.of("one of several reactions", method, "/v1/posts/{post}/reactions/{reaction}", HEART)
-                .with("X-User-Id", "u1");
-        ApiCase several = call.after(NodeFixtures::severalReactions);
-        return List.of(
-                several,
-                several.named("a reaction without counts").after(NodeFixtures::hidden),
-                call.named("a reaction by the wrong route").refused(409, "conflict"));
     }
 
     private static ApiCase ofShares(String method, String template, String query) {

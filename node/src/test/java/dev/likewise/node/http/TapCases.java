@@ -55,9 +55,6 @@ final class TapCases {
                 like,
                 reaction.named("another reaction").after(NodeFixtures::liked).gives(200),
                 reaction.named("a reaction without counts").after(NodeFixtures::hidden),
-                reaction.named("a reaction on a post that allows several")
-                        .after(NodeFixtures::severalReactions)
-                        .refused(409, "conflict", "reaction"),
                 like.named("an unknown reaction")
                         .sendingJson("{\"reaction\":\"meh\"}")
                         .refusedFor("reaction"),

@@ -228,7 +228,7 @@ final class FeedReader {
         if (relation.holdsComments() || relation == Relation.COMMENT_LIKE) {
             return included.contains(ConnectorSettings.COMMENTS);
         }
-        if (relation.isNamed() || relation.isReaction()) {
+        if (relation.isNamed()) {
             return included.contains(ConnectorSettings.RELATIONS);
         }
         return relation == Relation.LIKE

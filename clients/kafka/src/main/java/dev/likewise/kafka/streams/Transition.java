@@ -124,11 +124,7 @@ record Transition(Register before, Register after, String cause) {
             // The name of a declared relation has no underscore.
             ids.put(
                     "relation",
-                    relation.isNamed()
-                            ? relation.name()
-                            : relation.isReaction()
-                                    ? "reaction_" + relation.reactionKind()
-                                    : relation.recordType().orElse("id_" + relation.id()));
+                    relation.isNamed() ? relation.name() : relation.recordType().orElse("id_" + relation.id()));
             ids.put(
                     "target_type",
                     relation.subject().name().toLowerCase(Locale.ROOT).replace("_id", ""));

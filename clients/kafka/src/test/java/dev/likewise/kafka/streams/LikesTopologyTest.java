@@ -234,14 +234,13 @@ class LikesTopologyTest {
                 comment(new Comment(Comment.CommentStatus.VISIBLE, "ann", "A concurrent edit"), 2, 3),
                 comment(Comment.DELETED, 0, 2),
                 register(Relation.named("follows", Relation.IdType.USER), "bob", "ann", 1, 1),
-                register(Relation.COMMENT_LIKE, "c1", "bob", 1, 1),
-                register(Relation.reaction(3), "p", "cy", 1, 1));
+                register(Relation.COMMENT_LIKE, "c1", "bob", 1, 1));
 
         assertThat(readers.fields(Topic.COMMENT_EVENTS, "type", "delta", "status", "text"))
                 .containsExactly("comment_created 1 visible Hi", "comment_updated 0 filtered Hi", "comment_removed -1");
         assertThat(readers.table(Topic.COMMENT_STATE)).isEmpty();
         assertThat(readers.fields(Topic.RELATION_EVENTS, "user", "relation", "target_type", "target"))
-                .containsExactly("ann follows user bob", "bob comment_like comment c1", "cy reaction_3 post p");
+                .containsExactly("ann follows user bob", "bob comment_like comment c1");
         readers.assertLikes(Set.of());
     }
 

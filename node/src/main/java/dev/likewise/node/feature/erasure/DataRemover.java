@@ -110,12 +110,7 @@ final class DataRemover {
     }
 
     private void removeUser(String user) {
-        boolean hasReactions = store.hasReactions(user);
-        for (Relation relation : WITH_USER) {
-            if (hasReactions || !relation.isReaction()) {
-                store.forEachRow(user, relation, this::remove);
-            }
-        }
+        WITH_USER.forEach(relation -> store.forEachRow(user, relation, this::remove));
         OF_USER.forEach(relation -> store.forEachKey(new Subject(relation, user), this::remove));
         store.forEachRow(user, Relation.WROTE, key -> removeText(key, user));
     }

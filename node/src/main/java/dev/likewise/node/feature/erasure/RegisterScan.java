@@ -1,7 +1,6 @@
 package dev.likewise.node.feature.erasure;
 
 import dev.likewise.crdt.DerivedEntry;
-import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -51,13 +50,6 @@ record RegisterScan(NodeStore store, ShardPlacement placement, UserRange range) 
                 .flatMap(shard -> shard.namedRelations().stream())
                 .distinct()
                 .toList();
-    }
-
-    /** Checks all 32 reaction relations with a single seek, because they sort last. Most users have no rows in them. */
-    boolean hasReactions(String user) {
-        Subject before = new Subject(Relation.of(Relation.reaction(0).id() - 1), user);
-        return store.elementRows(Optional.of(new ElementRow(user, HybridTimestamp.ZERO, before)), 1).stream()
-                .anyMatch(row -> row.element().equals(user));
     }
 
     /** Visits the keys that have this element in a relation, or from which such an entry is derived. */

@@ -2,7 +2,6 @@ package dev.likewise.node.feature.likes;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
-import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest;
@@ -22,7 +21,7 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Decides whether an end user may write, based on the post's policy, the limits on {@linkplain NewPosts new posts} and
+ * Decides whether an end user may write, based on the limits on {@linkplain NewPosts new posts} and
  * the {@linkplain FilterHook filter hook}.
  *
  * <p>{@link TapService} and {@link RegisterWriter} call this class, and the checks follow from the
@@ -40,7 +39,6 @@ public final class Admission {
     /** The scope that allows batches and the Redis protocol, whose taps skip admission. */
     public static final String BATCH_SCOPE = "likes:batch";
 
-    private final LikeReader reader;
     private final NewPosts newPosts;
     private final FilterHook filter;
     private final Reactions reactions;
@@ -51,7 +49,6 @@ public final class Admission {
     /** @throws IOException if the token file of the filter hook cannot be used */
     Admission(Services services, LikeReader reader, Reactions reactions, Relations relations) throws IOException {
         ApiSettings settings = services.settings();
-        this.reader = reader;
         this.reactions = reactions;
         this.relations = relations;
         this.newPosts =
@@ -121,17 +118,8 @@ public final class Admission {
 
     /** Admits a like or an unlike of a post or a comment. Never blocks. */
     public void admitTap(Request request, TapRequest tap, Requester requester, Runnable admitted) {
-        if (tap.reaction() == TapRequest.NO_REACTION) {
-            admitUserWrite(request, tap.key(), tap.like(), reactionInSession(tap), requester, admitted);
-        } else {
-            reader.run(requester, from -> {
-                if (tap.key().subject().isLikesOfPost()) {
-                    requireSingleReactionPolicy(
-                            PostPolicy.of(from, tap.key().subject().id()));
-                }
-                admitUserWrite(request, tap.key(), tap.like(), tap.reaction(), requester, admitted);
-            });
-        }
+        int reaction = tap.reaction() == TapRequest.NO_REACTION ? reactionInSession(tap) : tap.reaction();
+        admitUserWrite(request, tap.key(), tap.like(), reaction, requester, admitted);
     }
 
     /**
@@ -146,13 +134,12 @@ public final class Admission {
 
     /**
      * Admits an account's copy of a visitor's stored register, other than a like. Only the filter hook decides, because
-     * the post and its policy were checked when the visitor wrote the register. Never blocks.
+     * the post was checked when the visitor wrote the register. Never blocks.
      */
     public void admitAdopted(RegisterKey key, Requester requester, Runnable admitted) {
         Relation relation = key.subject().relation();
         if (relation.access() == Relation.Access.END_USER && filter.checksTaps()) {
-            int reaction = relation.isReaction() ? relation.reactionKind() : TapRequest.NO_REACTION;
-            filter.checkTap(describeTap(key, reaction), requester, admitted);
+            filter.checkTap(describeTap(key, TapRequest.NO_REACTION), requester, admitted);
         } else {
             admitted.run();
         }
@@ -179,11 +166,6 @@ public final class Admission {
         }
         if (relation.access() == Relation.Access.AUTHORIZED) {
             admitted.run();
-        } else if (relation.isReaction()) {
-            reader.run(requester, from -> {
-                requireSeveralReactionsPolicy(PostPolicy.of(from, key.subject().id()));
-                admitUserWrite(request, key, write.present(), relation.reactionKind(), requester, admitted);
-            });
         } else if (relation.element() == Relation.IdType.USER) {
             admitUserWrite(request, key, write.present(), TapRequest.NO_REACTION, requester, admitted);
         } else if (relation.subject() == Relation.IdType.POST) {
@@ -240,33 +222,12 @@ public final class Admission {
         }
         boolean isPost = relation.subject() == Relation.IdType.POST;
         return new FilterRequest(
-                relation.isLike() || relation.isReaction()
-                        ? "tap"
-                        : relation.recordType().orElse(relation.label()),
+                relation.isLike() ? "tap" : relation.recordType().orElse(relation.label()),
                 isPost ? id : "",
                 isPost ? "" : id,
                 "",
                 "",
                 key.element(),
                 reaction == TapRequest.NO_REACTION ? "" : reactions.name(reaction));
-    }
-
-    /** Rejects a like with a reaction if the post allows several reactions per user, because it would not be shown. */
-    private static void requireSingleReactionPolicy(PostPolicy policy) {
-        if (policy.severalReactions()) {
-            throw ServiceException.field(
-                    ErrorCode.CONFLICT,
-                    Reactions.FIELD,
-                    "reaction: this post allows several reactions per user (expected: PUT /v1/posts/{post}/reactions/{reaction})");
-        }
-    }
-
-    private static void requireSeveralReactionsPolicy(PostPolicy policy) {
-        if (!policy.severalReactions()) {
-            throw new ServiceException(
-                    ErrorCode.CONFLICT,
-                    "this post allows one reaction per user (expected: a like with {\"reaction\":…}, or several_reactions"
-                            + " in the post's comment-settings)");
-        }
     }
 }

@@ -19,7 +19,7 @@ public final class LikesFeature implements Feature {
 
     private final LikeServices likes;
     private final Services services;
-    private final ReactionRoutes reactions;
+    private final ReactionsExtra reactions;
     private final CountRoutes counts;
     private final BatchRoute batches;
     private final SettingsRoutes settings;
@@ -37,7 +37,7 @@ public final class LikesFeature implements Feature {
             Function<WarmRoute.WarmRequest, WarmRoute.Warmed> warmNodes) {
         this.likes = likes;
         this.services = likes.services();
-        reactions = new ReactionRoutes(likes);
+        reactions = new ReactionsExtra(likes);
         counts = new CountRoutes(
                 likes,
                 Stream.concat(Stream.of(reactions, sample), extras.stream()).toList());
@@ -68,10 +68,6 @@ public final class LikesFeature implements Feature {
                 TapRoute.spec(HttpMethod.PUT, "/v1/me/likes/{post}", likes),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes/{post}", likes),
                 RouteSpec.get("/v1/reactions", reactions::reactionNames).exemptFromPrivateReads(),
-                services.afterInitialSync(
-                        RouteSpec.change(HttpMethod.PUT, "/v1/posts/{post}/reactions/{reaction}", reactions::react)),
-                services.afterInitialSync(
-                        RouteSpec.change(HttpMethod.DELETE, "/v1/posts/{post}/reactions/{reaction}", reactions::react)),
                 RouteSpec.get("/v1/posts/{post}/vector", inspect::vector),
                 RouteSpec.get("/v1/posts/{post}/likers/{user}", inspect::register),
                 services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/settings", settings::getPostSettings)),

@@ -11,20 +11,19 @@ import dev.likewise.node.json.JsonText;
 import java.util.Set;
 
 /**
- * A post's settings for comments and reactions. They are stored as JSON in the body of one register, so the last write
+ * A post's settings for comments. They are stored as JSON in the body of one register, so the last write
  * replaces all of them.
  *
  * @param comments who may comment: {@code on}, {@code off} or {@code followers}
  * @param approveFirst whether each comment needs the approval of the post's author
  * @param deleted what remains of a deleted comment that has replies: a {@code marker}, or nothing ({@code hide})
- * @param severalReactions whether a user may have more than one reaction
  */
-public record PostPolicy(String comments, boolean approveFirst, String deleted, boolean severalReactions) {
+public record PostPolicy(String comments, boolean approveFirst, String deleted) {
     /** The scope that lets the application act on behalf of any post's author. */
     public static final String WRITE_SCOPE = "posts:write";
 
-    private static final PostPolicy DEFAULT = new PostPolicy("on", false, "marker", false);
-    private static final Set<String> FIELDS = Set.of("comments", "approve_first", "deleted", "several_reactions");
+    private static final PostPolicy DEFAULT = new PostPolicy("on", false, "marker");
+    private static final Set<String> FIELDS = Set.of("comments", "approve_first", "deleted");
 
     /** Returns the key of the register that holds a post's policy. */
     public static RegisterKey key(String post) {
@@ -52,8 +51,7 @@ public record PostPolicy(String comments, boolean approveFirst, String deleted, 
         return new PostPolicy(
                 fields.oneOf("comments", DEFAULT.comments, "on", "off", "followers"),
                 fields.flag("approve_first", DEFAULT.approveFirst),
-                fields.oneOf("deleted", DEFAULT.deleted, "marker", "hide"),
-                fields.flag("several_reactions", DEFAULT.severalReactions));
+                fields.oneOf("deleted", DEFAULT.deleted, "marker", "hide"));
     }
 
     /** Returns whether the replies to a deleted comment remain visible. */

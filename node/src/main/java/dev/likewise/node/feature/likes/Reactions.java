@@ -3,7 +3,6 @@ package dev.likewise.node.feature.likes;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
@@ -12,7 +11,6 @@ import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.text.UnicodeText;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -81,16 +79,11 @@ public final class Reactions {
         return kind(tap.text(FIELD));
     }
 
-    /** Returns the key of a user's reaction to a post that allows several. */
-    static RegisterKey reactionKey(String post, int kind, String user) {
-        return new RegisterKey(new Subject(Relation.reaction(kind), post), user);
-    }
-
     /**
      * The reactions to a post, as one user sees them.
      *
      * @param counts the non-negative counts, indexed by kind
-     * @param mine the kinds of the user's own reactions
+     * @param mine the kind of the user's reaction, or nothing if the user does not like the post
      */
     public record ReactionTally(List<Long> counts, List<Integer> mine) {}
 
@@ -113,32 +106,16 @@ public final class Reactions {
     }
 
     /**
-     * Reads the reactions to a post according to its policy.
+     * Reads the reactions to a post.
      *
      * @param user {@code null} for an anonymous read
      */
-    public ReactionTally read(LikeReader reader, String post, PostPolicy policy, String user, Session session) {
-        if (!policy.severalReactions()) {
-            LwwRegister like = user == null ? LwwRegister.NEVER : reader.register(RegisterKey.like(post, user));
-            return tally(
-                    reader.counterEntries(Subject.post(post)),
-                    SessionOverlay.of(like, null),
-                    SessionOverlay.of(like, session.tapOn(post)));
-        }
-        for (int kind = 0; kind < names.size(); kind++) {
-            reader.prefetch(List.of(post), Relation.reaction(kind));
-            reader.prefetchRegisters(List.of(post), user, Relation.reaction(kind));
-        }
-        List<Long> counts = new ArrayList<>();
-        List<Integer> mine = new ArrayList<>();
-        for (int kind = 0; kind < names.size(); kind++) {
-            if (user != null && reader.register(reactionKey(post, kind, user)).present()) {
-                mine.add(kind);
-            }
-            counts.add(reader.counterEntries(new Subject(Relation.reaction(kind), post))
-                    .count());
-        }
-        return new ReactionTally(counts, mine);
+    public ReactionTally read(LikeReader reader, String post, String user, Session session) {
+        LwwRegister like = user == null ? LwwRegister.NEVER : reader.register(RegisterKey.like(post, user));
+        return tally(
+                reader.counterEntries(Subject.post(post)),
+                SessionOverlay.of(like, null),
+                SessionOverlay.of(like, session.tapOn(post)));
     }
 
     /** Appends {@code ,"reactions":{…}}, omitting reactions whose count is 0. */

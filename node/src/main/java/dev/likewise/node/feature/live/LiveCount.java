@@ -7,7 +7,6 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.PostPolicy;
 import dev.likewise.node.feature.likes.Reactions;
 import dev.likewise.node.feature.likes.Reactions.ReactionTally;
 import dev.likewise.node.http.server.JsonBytes;
@@ -83,21 +82,16 @@ final class LiveCount {
                 ? reader.counterEntries(Subject.comments(post)).count(CommentStatus.VISIBLE.kind())
                 : 0;
         Reactions names = likes.reactions();
-        ReactionTally reactions = with.contains(REACTIONS)
-                ? names.read(reader, post, PostPolicy.of(reader, post), null, Session.EMPTY)
-                : NO_REACTIONS;
+        ReactionTally reactions =
+                with.contains(REACTIONS) ? names.read(reader, post, null, Session.EMPTY) : NO_REACTIONS;
         return new LiveCount(names, subject, count, reader.isHidden(subject, null), with, comments, reactions);
     }
 
     /** Like {@link #read}, for several subjects, whose values a gateway fetches together. */
     static List<LiveCount> readAll(LikeServices likes, LikeReader reader, List<Subject> subjects, Set<String> with) {
         reader.prefetch(subjects);
-        List<String> posts = subjects.stream().map(Subject::id).toList();
         if (with.contains(COMMENTS)) {
-            reader.prefetch(posts, Relation.COMMENT);
-        }
-        if (with.contains(REACTIONS)) {
-            reader.prefetch(posts, Relation.COMMENT_SETTINGS);
+            reader.prefetch(subjects.stream().map(Subject::id).toList(), Relation.COMMENT);
         }
         return subjects.stream()
                 .map(subject -> read(likes, reader, subject, with))
@@ -202,7 +196,6 @@ final class LiveCount {
         return relation == Relation.LIKE
                 || relation.isNamed()
                 || relation == Relation.HIDES_COUNT
-                || (with.contains(COMMENTS) && relation == Relation.COMMENT)
-                || (with.contains(REACTIONS) && (relation == Relation.COMMENT_SETTINGS || relation.isReaction()));
+                || (with.contains(COMMENTS) && relation == Relation.COMMENT);
     }
 }

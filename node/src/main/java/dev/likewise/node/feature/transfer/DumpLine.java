@@ -139,7 +139,7 @@ public record DumpLine(
                     "reaction_kind: out of range (expected: 0 to " + (LwwRegister.KINDS - 1) + ")");
         }
         if (reactionKind != 0 && (baseCount != NO_BASE || (named != null && !named.hasReactionKind()))) {
-            throw new IllegalArgumentException("reaction_kind: only a like or a reaction has one");
+            throw new IllegalArgumentException("reaction_kind: only a like has one");
         }
         if (!recordValue.isEmpty()
                 && (recordValue.length() > VALUE_CHARS_MAX

@@ -178,7 +178,7 @@ final class RecordType {
     }
 
     boolean hasReactionKind() {
-        return relation.isReaction() || (relation.payload() == Payload.KIND && this != UNLIKE);
+        return relation.payload() == Payload.KIND && this != UNLIKE;
     }
 
     private boolean hasValue() {
@@ -237,7 +237,7 @@ final class RecordType {
             return new BackdatedWrite(RegisterKey.importedSketch(line.post(), body), 1, date, 0, body);
         }
         String id = fieldValue(subject, line, fixedSubject);
-        Subject set = new Subject(relation.isReaction() ? Relation.reaction(line.reactionKind()) : relation, id);
+        Subject set = new Subject(relation, id);
         return new BackdatedWrite(
                 new RegisterKey(set, fieldValue(element, line, Relation.FLAG)),
                 this == UNLIKE ? 0 : 1,
@@ -298,9 +298,7 @@ final class RecordType {
             case NONE, KIND -> change.since().micros();
             case STAMP, BODY -> change.version().time().micros();
         };
-        int kind = relation.isReaction()
-                ? set.relation().reactionKind()
-                : relation.payload() == Payload.KIND ? change.kind() : 0;
+        int kind = relation.payload() == Payload.KIND ? change.kind() : 0;
         return post.isEmpty() || user.equals(Relation.UNKNOWN_LIKERS)
                 ? Optional.empty()
                 : Optional.of(new DumpLine(post.get(), user, date, DumpLine.NO_BASE, label(), kind, key, value));

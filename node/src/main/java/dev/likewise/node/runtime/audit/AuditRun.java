@@ -181,7 +181,7 @@ final class AuditRun {
         }
     }
 
-    /** Checks everything a post has besides its likes: comments, their replies and likes, reactions and relations. */
+    /** Checks everything a post has besides its likes: comments, their replies and likes, and relations. */
     private void restOfPost(String post) {
         SortedSet<Relation> relations = new TreeSet<>(Relation.all());
         for (int shard : node.placement().shardsOf(Subject.post(post))) {

@@ -170,10 +170,6 @@ final class GroupCommit implements Effects {
         LwwRegister before = register.before().register();
         LwwRegister after = register.after().register();
         watch.replaced(register.key(), before, after);
-        if (register.key().subject().relation().isFlag() && !after.body().equals(before.body())) {
-            // A new body changes no counter, but the readers of a flag depend on it.
-            watch.changed(register.key().subject());
-        }
         // A new kind also matters: rankings need a comment's status, and a user's other devices need the reaction.
         if (after.present() != before.present() || after.kind() != before.kind()) {
             watch.changed(register.key(), after.present());

@@ -218,7 +218,6 @@ class ColdPagesTest {
         Gateway gateway = cells.gateway(config().with("count-cache", "1min"));
         Client user = Client.of(gateway, "b", 0);
         user.ok("PUT", "/v1/me/relations/saves/p0-3", "");
-        user.ok("PUT", "/v1/posts/p1-3/comment-settings", "{\"several_reactions\":true}");
 
         assertThat(callsOf(
                         gateway,
@@ -226,9 +225,8 @@ class ColdPagesTest {
                                         .body())
                                 .containsOnlyOnce("\"active\":true")))
                 .isEqualTo(2);
-        // The second round is for the post that allows several reactions.
         assertThat(callsOf(gateway, () -> user.get(page(1) + "&with=reactions")))
-                .isEqualTo(4);
+                .isEqualTo(2);
     }
 
     private static long callsOf(Gateway gateway, Runnable request) {

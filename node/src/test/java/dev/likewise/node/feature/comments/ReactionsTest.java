@@ -70,21 +70,4 @@ class ReactionsTest extends SingleNodeFixture {
         assertThat(read(alice).fieldNames()).toIterable().contains("mine").doesNotContain("reactions");
         assertThat(read(author).get("reactions").toString()).isEqualTo("{\"😂\":1}");
     }
-
-    @Test
-    void postCanAllowSeveralReactions() {
-        String laugh = "/v1/posts/" + post + "/reactions/%F0%9F%98%82";
-        alice.call("PUT", laugh).isProblem(409, "conflict");
-        author.call("PUT", "/v1/posts/" + post + "/comment-settings", Map.of("several_reactions", true))
-                .is(200);
-
-        react(alice, "😂").isProblem(409, "conflict");
-        alice.call("PUT", laugh).is(200);
-        bob.call("PUT", laugh).is(200);
-        JsonNode both = alice.call("PUT", "/v1/posts/" + post + "/reactions/%F0%9F%91%8D")
-                .is(200);
-        assertThat(both.get("reactions").toString()).isEqualTo("{\"👍\":1,\"😂\":2}");
-        assertThat(both.get("mine").toString()).isEqualTo("[\"👍\",\"😂\"]");
-        assertThat(alice.call("DELETE", laugh).is(200).get("mine").toString()).isEqualTo("[\"👍\"]");
-    }
 }

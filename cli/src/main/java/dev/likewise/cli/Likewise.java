@@ -37,7 +37,6 @@ import dev.likewise.cli.consumer.archive.ArchiveCommand;
 import dev.likewise.cli.consumer.notify.NotifyCommand;
 import dev.likewise.cli.local.DemoCommand;
 import dev.likewise.cli.local.DevCommand;
-import dev.likewise.cli.local.DoctorCommand;
 import dev.likewise.cli.local.GatewayCommand;
 import dev.likewise.cli.local.NodeCommand;
 import dev.likewise.cli.local.RestoreCommand;
@@ -143,8 +142,7 @@ public final class Likewise extends CommandGroup {
                         command(new StatusCommand(shell), "Show the health of the cluster and the state of a node"),
                         command(new VectorCommand(shell), "Show the PN-counter vector of a post"),
                         command(new ExplainCommand(shell), "Explain which tap decides whether a user likes a post"),
-                        command(new CompareCommand(shell), "Compare the counters of posts between nodes"),
-                        command(new DoctorCommand(shell), "Check whether this machine can run a node")));
+                        command(new CompareCommand(shell), "Compare the counters of posts between nodes")));
         sections.put(
                 "Stream",
                 List.of(

@@ -70,7 +70,6 @@ class CommandOptionsTest {
             new Use("trending", ADMIN + " " + TOKEN, ""),
             new Use("export", ADMIN + " " + TOKEN, "--scratch DIR"),
             new Use("moderate", ADMIN + " " + USER, ""),
-            new Use("doctor", ADMIN + " " + URL, "--data DIR/node"),
             new Use("cluster wait", ADMIN, "--converged --admin NODE"),
             new Use("fault", ADMIN, "eu --partition"),
             new Use("cluster audit", ADMIN, ""),
@@ -180,7 +179,6 @@ class CommandOptionsTest {
                 "changes --every 1s --url NODE | --every has no effect without --follow",
                 "salvage d --yes | --yes has no effect without --remove",
                 "restore a/b --backup-dir c --data d | --backup-dir has no effect",
-                "doctor --admin-token-file t | --admin-token-file has no effect without --admin",
                 "import f --s3-region r --admin NODE | --s3-region has no effect without an s3:// archive",
                 "archive --to d --s3-path-style --url NODE | --s3-path-style has no effect without an s3:// archive",
                 "notify --data d --webhook-header a:b | --webhook: missing"

@@ -82,10 +82,7 @@ public final class Gateway implements AutoCloseable {
             Clock clock,
             LongSupplier nanos)
             throws IOException {
-        if (config.cells().cellUrls().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "cell-url: is missing (expected: like a=http://a-eu:7080, for each node of each cell)");
-        }
+        config.requireCells();
         Gateway gateway = new Gateway(config, settings);
         try {
             gateway.startComponents(settings, localServers, clock, nanos);

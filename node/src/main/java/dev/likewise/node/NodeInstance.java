@@ -18,7 +18,6 @@ import dev.likewise.node.cells.local.LocalSplit;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.feature.erasure.Eraser;
 import dev.likewise.node.feature.erasure.ErasureRecoveryFilter;
-import dev.likewise.node.feature.likes.FilterHook;
 import dev.likewise.node.feature.transfer.WithheldWrites;
 import dev.likewise.node.feature.trending.TrendCounter;
 import dev.likewise.node.host.FeatureHost;
@@ -390,7 +389,7 @@ final class NodeInstance implements AutoCloseable {
      */
     static NodeInstance start(
             NodeConfig config, Optional<LocalRegions> regions, BiConsumer<NodeInstance, Successor> onRetired) {
-        requireKeys(config);
+        Preflight.requireKeys(config);
         try {
             return start(assemble(config, regions, onRetired, Optional.empty()));
         } catch (StoreDamagedException e) {
@@ -408,17 +407,6 @@ final class NodeInstance implements AutoCloseable {
         } catch (RuntimeException e) {
             node.stopNow();
             throw node.damage.isDone() ? new StoreDamagedException(node.damage.join(), e) : e;
-        }
-    }
-
-    /** Checks the key files first, so that a mistyped file name does not leave a bootstrapped cluster behind. */
-    private static void requireKeys(NodeConfig config) {
-        try {
-            FeatureHost.requireUsableKeyFiles(config.api());
-            FilterHook.validateTokenFile(config.api().comments());
-            PeerLinks.requireUsableTlsFiles(PeerSettings.of(config));
-        } catch (IOException e) {
-            throw new StartException(e.getMessage(), e);
         }
     }
 

@@ -57,11 +57,6 @@ public final class AdminOptions {
         return nodes.get(0);
     }
 
-    /** Returns a client for each address from the option or the environment, ignoring the default. */
-    public List<AdminClient> chosen() {
-        return isChosen() ? clients() : List.of();
-    }
-
     /** Returns a client for an address from another source, such as the cell map. */
     public AdminClient clientOf(URI url) {
         return client(url, false);

@@ -39,11 +39,6 @@ public final class UrlOption {
         return new Nearest(nodes());
     }
 
-    /** Returns the addresses from the option or the environment, ignoring the default. */
-    public List<URI> chosen() {
-        return isChosen() ? resolve() : List.of();
-    }
-
     private List<URI> resolve() {
         return Port.PUBLIC.resolve(urls, ClientCommand.of(mixee).shell.environment());
     }

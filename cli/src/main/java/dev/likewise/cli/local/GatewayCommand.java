@@ -7,6 +7,7 @@ import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.Node.LocalRegions;
+import dev.likewise.node.Preflight;
 import dev.likewise.node.config.GatewayConfig;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Unmatched;
@@ -50,6 +52,12 @@ public final class GatewayCommand extends BaseCommand {
     @Option(names = "--print-config", description = "Print the effective settings, with secrets masked, and exit.")
     boolean printConfig;
 
+    @Option(
+            names = "--check",
+            description =
+                    "Validate the settings, keys and certificates, and exit. Changes nothing, and also works while the gateway is running.")
+    boolean check;
+
     @Unmatched
     List<String> settings = new ArrayList<>();
 
@@ -59,7 +67,13 @@ public final class GatewayCommand extends BaseCommand {
 
     @Override
     protected int run(Output output) {
+        rejectUnless(!check, "with --check", "--print-config");
         GatewayConfig config = config();
+        if (check) {
+            check(config);
+            NodeCommand.printValid(Preflight.warnings(config), output);
+            return ExitCode.OK;
+        }
         if (printConfig) {
             NodeCommand.print(config.effective(), output);
             return ExitCode.OK;
@@ -68,6 +82,7 @@ public final class GatewayCommand extends BaseCommand {
                 Gateway gateway = start(config, Optional.empty())) {
             shell.stop().onStop(logs::report);
             shell.stop().onStop(gateway::close);
+            Preflight.warnings(config).forEach(LoggerFactory.getLogger(Preflight.class)::warn);
             while (!gateway.status().ready() && !Thread.currentThread().isInterrupted()) {
                 shell.time().pause(PAUSE);
             }
@@ -82,6 +97,14 @@ public final class GatewayCommand extends BaseCommand {
             return GatewayConfig.parse(NodeCommand.flags(settings), NodeCommand.environment(shell));
         } catch (IllegalArgumentException e) {
             throw Failure.usage(e.getMessage() + ": see 'likewise gateway --help'", e);
+        }
+    }
+
+    private static void check(GatewayConfig config) {
+        try {
+            Preflight.check(config);
+        } catch (IOException | IllegalArgumentException e) {
+            throw Failure.usage(e.getMessage(), e);
         }
     }
 

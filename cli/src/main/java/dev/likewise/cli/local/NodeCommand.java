@@ -9,6 +9,7 @@ import dev.likewise.cli.shell.Time;
 import dev.likewise.node.Node;
 import dev.likewise.node.Node.LocalRegions;
 import dev.likewise.node.Node.StartException;
+import dev.likewise.node.Preflight;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.store.StoreException;
 import java.net.InetSocketAddress;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Unmatched;
@@ -50,6 +52,7 @@ import picocli.CommandLine.Unmatched;
             "Examples:",
             "  likewise node --cluster demo --region us --name us-1 --data ~/likewise/us --bootstrap",
             "  likewise node --config eu.properties --http 127.0.0.1:8081 --peer 127.0.0.1:9080",
+            "  likewise node --config eu.properties --check",
             "  likewise node --config eu.properties --print-config"
         })
 public final class NodeCommand extends BaseCommand {
@@ -60,6 +63,12 @@ public final class NodeCommand extends BaseCommand {
     @Option(names = "--print-config", description = "Print the effective settings, with secrets masked, and exit.")
     boolean printConfig;
 
+    @Option(
+            names = "--check",
+            description =
+                    "Validate the settings, keys, certificates and data directory, and exit. Changes nothing, and also works while the node is running.")
+    boolean check;
+
     @Unmatched
     List<String> settings = new ArrayList<>();
 
@@ -69,8 +78,12 @@ public final class NodeCommand extends BaseCommand {
 
     @Override
     protected int run(Output output) {
+        rejectUnless(!check, "with --check", "--print-config");
         NodeConfig config = config();
-        if (printConfig) {
+        if (check) {
+            check(config);
+            printValid(Preflight.warnings(config), output);
+        } else if (printConfig) {
             print(config.effective(), output);
         } else {
             run(config, output);
@@ -95,6 +108,21 @@ public final class NodeCommand extends BaseCommand {
         return environment;
     }
 
+    private static void check(NodeConfig config) {
+        try {
+            Preflight.check(config);
+        } catch (StartException e) {
+            throw Failure.usage(e.getMessage(), e);
+        }
+    }
+
+    static void printValid(List<String> warnings, Output output) {
+        if (!output.isJson()) {
+            warnings.forEach(warning -> output.line("warning: " + warning));
+        }
+        output.result(new TreeMap<>(Map.of("valid", true, "warnings", warnings)), "the configuration is valid");
+    }
+
     static void print(Map<String, String> settings, Output output) {
         if (output.isJson()) {
             output.json(settings);
@@ -113,6 +141,7 @@ public final class NodeCommand extends BaseCommand {
                 Node node = start(config, Optional.empty())) {
             shell.stop().onStop(logs::report);
             shell.stop().onStop(node::close);
+            Preflight.warnings(config).forEach(LoggerFactory.getLogger(Preflight.class)::warn);
             awaitReady(node, shell.time());
             output.result(ready(node), "ready");
             shell.stop().await();

@@ -230,7 +230,6 @@ class DevCommandTest {
         try (RunningCommand shrunk = new RunningCommand(command.split(" "))) {
             assertThat(shrunk.err()).contains("also holds us-2");
             String admin = shrunk.json().list("nodes").get(0).text("admin");
-            assertThat(run("doctor --admin " + admin).out()).contains("no other node of us is in sync");
             assertThat(run("status --admin " + admin).out())
                     .contains("us: 1 of 2 nodes serving, 0 siblings in sync; taps are on one disk");
         }

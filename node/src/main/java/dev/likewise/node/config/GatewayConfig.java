@@ -131,6 +131,14 @@ public final class GatewayConfig {
         return new GatewayConfig(values.givenWith(changes));
     }
 
+    /** @throws IllegalArgumentException if no cell is configured, without which a gateway cannot start */
+    public void requireCells() {
+        if (cells().cellUrls().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "cell-url: is missing (expected: like a=http://a-eu:7080, for each node of each cell)");
+        }
+    }
+
     public String region() {
         return sections.identity().region();
     }

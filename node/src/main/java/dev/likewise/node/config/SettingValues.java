@@ -2,6 +2,7 @@ package dev.likewise.node.config;
 
 import dev.likewise.node.config.SettingSources.RawValue;
 import java.lang.reflect.RecordComponent;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -177,7 +178,13 @@ final class SettingValues {
 
     /** Reports a port conflict early, because the error from binding the port would not name the other setting. */
     void requireDifferentPorts(String name, String other) {
-        String address = effective.get(name);
-        require(address.endsWith(":0") || !address.equals(effective.get(other)), name, "another port than " + other);
+        if (has(name)) {
+            InetSocketAddress one = (InetSocketAddress) values.get(name).get(0);
+            InetSocketAddress two = (InetSocketAddress) values.get(other).get(0);
+            boolean hasWildcard =
+                    one.getAddress().isAnyLocalAddress() || two.getAddress().isAnyLocalAddress();
+            boolean overlaps = one.equals(two) || (hasWildcard && one.getPort() == two.getPort());
+            require(one.getPort() == 0 || !overlaps, name, "another port than " + other);
+        }
     }
 }

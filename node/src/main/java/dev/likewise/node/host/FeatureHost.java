@@ -29,7 +29,6 @@ import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Router;
 import dev.likewise.node.http.server.Tls;
 import dev.likewise.node.security.TlsFiles;
-import dev.likewise.node.security.TlsKeyPair;
 import dev.likewise.node.security.TlsKeyPair.CertificateValidity;
 import dev.likewise.node.security.WatchedFiles.FileIssue;
 import dev.likewise.node.telemetry.MetricWriter;
@@ -236,22 +235,6 @@ public final class FeatureHost implements AutoCloseable {
     public void drainFeatures() throws InterruptedException {
         for (Feature feature : features) {
             feature.drain(services.settings().serving().drainMillis());
-        }
-    }
-
-    /**
-     * Checks the configured key and certificate files before anything is started. Blocks.
-     *
-     * @throws IOException if one cannot be used
-     */
-    public static void requireUsableKeyFiles(ApiSettings settings) throws IOException {
-        Auth.requireReadable(settings.auth());
-
-        for (Optional<TlsFiles> tls :
-                List.of(settings.tls().http(), settings.tls().admin())) {
-            if (tls.isPresent()) {
-                TlsKeyPair.read(tls.get());
-            }
         }
     }
 

@@ -54,10 +54,14 @@ public record VisitorKeyFile(Path path) {
         return Optional.empty();
     }
 
+    /** A file of another user is a new key rather than a damaged one. */
+    public boolean isMissingOrDamaged() {
+        return intactKeys(path).isEmpty() && (Files.isReadable(path) || !Files.exists(path));
+    }
+
     /** Replaces a missing or damaged file with its spare copy. If neither exists, it gets a key with this secret. */
     public void repairOrCreate(String secret) throws IOException {
-        // A file of another user is a new key rather than a damaged one.
-        if (intactKeys(path).isEmpty() && (Files.isReadable(path) || !Files.exists(path))) {
+        if (isMissingOrDamaged()) {
             Optional<byte[]> saved = read();
             PrivateFiles.replace(path, saved.orElseGet(() -> encode(List.of(key(secret)))));
             saved.ifPresent(any -> LOG.warn(

@@ -12,7 +12,7 @@ import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.config.AuthSettings.LikersVisibility;
-import dev.likewise.node.host.FeatureHost;
+import dev.likewise.node.http.auth.Auth;
 import dev.likewise.node.http.auth.KeyFileException;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.testkit.Slow;
@@ -443,7 +443,7 @@ class BearerTokenTest {
         ApiSettings settings =
                 TestSettings.with(TestSettings.auth(Optional.empty(), LikersVisibility.USERS, Optional.of(missing)));
 
-        assertThatThrownBy(() -> FeatureHost.requireUsableKeyFiles(settings))
+        assertThatThrownBy(() -> Auth.requireReadable(settings.auth()))
                 .isInstanceOf(KeyFileException.class)
                 .hasMessageStartingWith("admin-token-file: '" + missing + "' cannot be read: no such file");
     }

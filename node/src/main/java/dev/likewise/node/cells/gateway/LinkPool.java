@@ -2,6 +2,7 @@ package dev.likewise.node.cells.gateway;
 
 import dev.likewise.crdt.CellMap;
 import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.config.GatewayConfig.CellSettings;
 import dev.likewise.node.config.HttpUrl;
 import dev.likewise.node.http.auth.AdminTokens;
 import dev.likewise.node.net.Dialer;
@@ -33,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Maintains one {@link CellLink} to each URL, and reconnects when a link closes. Thread-safe. */
-final class LinkPool implements AutoCloseable {
+public final class LinkPool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LinkPool.class);
 
     /** The mean delay between two attempts. It is jittered, so that gateways do not all connect to a node at once. */
@@ -71,13 +72,18 @@ final class LinkPool implements AutoCloseable {
         this.onlyTls =
                 config.urlsByCell().values().stream().flatMap(List::stream).allMatch(url -> url.startsWith("https:"));
         this.listener = listener;
-        handshake();
-        if (settings.cellCaFile().isPresent()) {
-            tls();
-        }
+        requireUsableFiles(settings);
         loops = supervisor.eventLoops("cells", threads, NioIoHandler.newFactory());
         dialWorker = supervisor.worker("dial");
         dialer = new Dialer(supervisor);
+    }
+
+    /** Reads the token and the certificates that the settings name, without connecting. Blocks. */
+    public static void requireUsableFiles(CellSettings settings) throws IOException {
+        handshake(settings);
+        if (settings.cellCaFile().isPresent()) {
+            tls(settings);
+        }
     }
 
     /** Returns the latest link to each URL, in any state. */
@@ -173,9 +179,10 @@ final class LinkPool implements AutoCloseable {
         if (onlyTls && !url.tls()) {
             throw new IOException("the URL has no TLS, but every cell-url uses it (expected: https)");
         }
-        Optional<SslContext> tls = url.tls() ? Optional.of(tls()) : Optional.empty();
+        Optional<SslContext> tls = url.tls() ? Optional.of(tls(settings)) : Optional.empty();
         // Netty would derive this header from URI.getHost, which is null for a name with an underscore.
-        HttpHeaders handshake = handshake().set(HttpHeaderNames.HOST, url.uri().getRawAuthority());
+        HttpHeaders handshake =
+                handshake(settings).set(HttpHeaderNames.HOST, url.uri().getRawAuthority());
         dialer.dial(
                 url.host(),
                 url.port(),
@@ -196,7 +203,7 @@ final class LinkPool implements AutoCloseable {
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(timeoutMillis, Integer.MAX_VALUE));
     }
 
-    private SslContext tls() throws IOException {
+    private static SslContext tls(CellSettings settings) throws IOException {
         SslContextBuilder builder = SslContextBuilder.forClient().endpointIdentificationAlgorithm("HTTPS");
         if (settings.cellCaFile().isPresent()) {
             builder.trustManager(
@@ -205,7 +212,7 @@ final class LinkPool implements AutoCloseable {
         return builder.build();
     }
 
-    private HttpHeaders handshake() throws IOException {
+    private static HttpHeaders handshake(CellSettings settings) throws IOException {
         HttpHeaders headers = new DefaultHttpHeaders();
         if (settings.cellTokenFile().isPresent()) {
             headers.set(

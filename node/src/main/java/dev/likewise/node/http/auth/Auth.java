@@ -87,9 +87,12 @@ public final class Auth implements AutoCloseable {
      * @throws KeyFileException if a file cannot be used
      */
     public static void requireReadable(AuthSettings settings) throws KeyFileException {
-        // A generated key is skipped: it is created later, as a data directory must stay empty until it has a store.
-        var unused =
-                new TokenVerifier(settings.jwt(), settings.visitors().filter(visitors -> !visitors.generatesKey()));
+        if (settings.jwt().isPresent()) {
+            KeySet.read(settings.jwt().get());
+        }
+        if (settings.visitors().isPresent()) {
+            VisitorTokens.requireUsable(settings.visitors().get());
+        }
         if (settings.adminTokenFile().isPresent()) {
             AdminTokens.read(ADMIN_SETTING, settings.adminTokenFile().get());
         }

@@ -68,22 +68,11 @@ public final class VisitorTokens {
     VisitorTokens(VisitorSettings settings) throws KeyFileException {
         this.settings = settings;
         SecretFile file = keyFile(settings.keyFile());
-        List<String> lines = file.lines();
+        List<String> lines = readKeys(settings);
         keys = lines.stream()
                 .map(line -> line.getBytes(StandardCharsets.ISO_8859_1))
                 .toList();
-        if (keys.isEmpty() || keys.size() > KeySet.TRIES_MAX) {
-            throw file.invalid("holds " + keys.size() + " keys", null);
-        }
-        if (keys.stream().anyMatch(key -> key.length < KEY_BYTES)) {
-            throw file.invalid("holds a key that is too short", null);
-        }
-        if (lines.stream().anyMatch(VisitorKeyFile::isDamaged)) {
-            throw file.invalid(
-                    "holds a damaged key: "
-                            + (settings.generatesKey() ? "restart the node to repair it" : "copy it from another node"),
-                    null);
-        }
+
         if (settings.generatesKey()) {
             try {
                 new VisitorKeyFile(file.path()).saveSpare(lines);
@@ -106,6 +95,38 @@ public final class VisitorTokens {
                 path,
                 "1 to " + KeySet.TRIES_MAX + " lines of at least " + KEY_BYTES
                         + " characters; 'openssl rand -base64 32' prints one");
+    }
+
+    private static List<String> readKeys(VisitorSettings settings) throws KeyFileException {
+        SecretFile file = keyFile(settings.keyFile());
+        List<String> keys = file.lines();
+        if (keys.isEmpty() || keys.size() > KeySet.TRIES_MAX) {
+            throw file.invalid("holds " + keys.size() + " keys", null);
+        }
+        if (keys.stream().anyMatch(key -> key.length() < KEY_BYTES)) {
+            throw file.invalid("holds a key that is too short", null);
+        }
+        if (keys.stream().anyMatch(VisitorKeyFile::isDamaged)) {
+            throw file.invalid(
+                    "holds a damaged key: "
+                            + (settings.generatesKey() ? "restart the node to repair it" : "copy it from another node"),
+                    null);
+        }
+        return keys;
+    }
+
+    /** Checks that the key file is usable, or that {@link #generateKeyFile} will make it so. Writes nothing. */
+    static void requireUsable(VisitorSettings settings) throws KeyFileException {
+        VisitorKeyFile file = new VisitorKeyFile(settings.keyFile());
+        if (!settings.generatesKey() || !file.isMissingOrDamaged()) {
+            readKeys(settings);
+            return;
+        }
+        try {
+            file.read();
+        } catch (IOException e) {
+            throw keyFile(file.path()).invalid("cannot be repaired: " + e.getMessage(), e);
+        }
     }
 
     /** Generates a key file that only its owner can read, or repairs it. Blocks until the file is durable. */

@@ -12,6 +12,7 @@ import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -45,6 +46,7 @@ public final class Tls implements AutoCloseable {
     private Tls(TlsFiles files, Supervisor supervisor) throws IOException {
         this.current = new WatchedFiles<>(files.paths(), () -> read(files));
         this.active = context();
+        LOG.info("Serving TLS with {}", active instanceof JdkSslContext ? "the JDK" : OpenSsl.versionString());
         this.watch = supervisor.worker("tls-files");
         watch.repeat(Duration.ofMillis(files.checkMillis()), this::reload);
     }
@@ -56,6 +58,11 @@ public final class Tls implements AutoCloseable {
      */
     public static Tls open(TlsFiles files, Supervisor supervisor) throws IOException {
         return new Tls(files, supervisor);
+    }
+
+    /** Reads the files like {@link #open}, but keeps nothing. */
+    public static void requireUsable(TlsFiles files) throws IOException {
+        ReferenceCountUtil.release(read(files).context());
     }
 
     private void reload() {
@@ -121,7 +128,6 @@ public final class Tls implements AutoCloseable {
      */
     private static SslProvider providerFor(TlsKeyPair pair) {
         boolean isNative = OpenSsl.isAvailable() && !(pair.key() instanceof EdECKey);
-        LOG.info("Serving TLS with {}", isNative ? OpenSsl.versionString() : "the JDK");
         return isNative ? SslProvider.OPENSSL_REFCNT : SslProvider.JDK;
     }
 

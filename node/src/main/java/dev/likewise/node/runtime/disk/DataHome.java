@@ -13,12 +13,15 @@ import dev.likewise.node.runtime.store.StoreDamagedException;
 import dev.likewise.node.runtime.store.StoreIdentity;
 import dev.likewise.node.runtime.store.StoreRefusedException;
 import dev.likewise.node.security.PrivateFiles;
+import dev.likewise.replication.cells.CellIdentity;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -68,17 +71,7 @@ public final class DataHome {
 
     /** @param unusable the damage that has made an earlier start fail, so that the node needs a stand-in */
     public RocksNodeStore open(Optional<String> unusable) {
-        if (files.isRestoring()) {
-            throw DiskException.refused(
-                    "data: '" + config.data()
-                            + "' holds an unfinished restore (expected: a completed one): run 'likewise restore' again, or use another directory");
-        }
-        if (Restore.isSource(config.data())) {
-            throw DiskException.refused("data: '" + config.data()
-                    + "' is a backup or a quarantined store, and would run as a copy of its node"
-                    + " (expected: a data directory): run 'likewise restore "
-                    + config.data().toAbsolutePath() + " --data DIR' first");
-        }
+        requireDataDirectory();
         try {
             if (RocksNodeStore.exists(config.data())) {
                 // Without a store, a directory with this name was not created by this node.
@@ -100,12 +93,86 @@ public final class DataHome {
         } catch (StoreRefusedException e) {
             throw DiskException.refused("data: " + e.getMessage());
         } catch (IOException | UncheckedIOException e) {
-            throw DiskException.failed(
-                    "data: '" + config.data()
-                            + "' cannot be written (expected: a directory owned by this user, on a working disk with free space): "
-                            + (e instanceof UncheckedIOException unchecked ? unchecked.getCause() : e),
-                    e);
+            throw unwritable(e);
         }
+    }
+
+    /**
+     * Checks that the settings fit the directory, which may be in use. Changes nothing, and does not look for damage.
+     *
+     * @throws DiskException if a node would not start here
+     */
+    public void check() {
+        requireDataDirectory();
+        try {
+            if (RocksNodeStore.exists(config.data())) {
+                requireWritable();
+                StoreIdentity identity = DataDirectory.identity(config.data());
+                DataDirectory.requireCluster(config.data(), identity, config.cluster(), config.placement());
+                requireOwn(identity.replica(), "");
+                new CellIdentity(identity.replica(), DataDirectory.members(config.data()))
+                        .checkSetting(config.settings().node().cell());
+            } else if (Rebootstrap.inProgress(files).isEmpty()) {
+                requireCreatable();
+            }
+        } catch (StoreException e) {
+            throw DiskException.refused("data: " + e.getMessage());
+        } catch (IllegalStateException e) {
+            throw DiskException.refused(e.getMessage());
+        } catch (IOException | UncheckedIOException e) {
+            throw unwritable(e);
+        }
+    }
+
+    private void requireDataDirectory() {
+        if (files.isRestoring()) {
+            throw DiskException.refused(
+                    "data: '" + config.data()
+                            + "' holds an unfinished restore (expected: a completed one): run 'likewise restore' again, or use another directory");
+        }
+        if (Restore.isSource(config.data())) {
+            throw DiskException.refused("data: '" + config.data()
+                    + "' is a backup or a quarantined store, and would run as a copy of its node"
+                    + " (expected: a data directory): run 'likewise restore "
+                    + config.data().toAbsolutePath() + " --data DIR' first");
+        }
+    }
+
+    private void requireCreatable() throws IOException {
+        if (!config.bootstrap() && config.peers().isEmpty()) {
+            throw DiskException.refused("data: '" + config.data()
+                    + "' is empty (expected: --bootstrap for the first nodes of a cluster,"
+                    + " --peer HOST:PORT to join one, or the"
+                    + " directory that this node had before)");
+        }
+        if (Files.exists(files.unfinishedBackup())) {
+            throw DiskException.refused("data: '" + files.unfinishedBackup() + "' exists without a store, and a node"
+                    + " would delete it (expected: an empty directory): move it away, or use another directory");
+        }
+        requireWritable();
+        if (config.bootstrap() && Files.exists(config.data())) {
+            requireEmpty();
+        }
+    }
+
+    /** Checks the directory, or the one in which it will be created. */
+    private void requireWritable() throws IOException {
+        Path dir = config.data().toAbsolutePath();
+        while (!Files.exists(dir)) {
+            dir = dir.getParent();
+        }
+        if (!Files.isDirectory(dir)) {
+            throw new NotDirectoryException(dir.toString());
+        }
+        dir.getFileSystem().provider().checkAccess(dir, AccessMode.WRITE);
+    }
+
+    private DiskException unwritable(Exception e) {
+        return DiskException.failed(
+                "data: '" + config.data()
+                        + "' cannot be written (expected: a directory owned by this user, on a working disk with free space): "
+                        + (e instanceof UncheckedIOException unchecked ? unchecked.getCause() : e),
+                e);
     }
 
     private RocksNodeStore openOrStandIn() throws IOException {
@@ -184,7 +251,7 @@ public final class DataHome {
 
     private void requireUnused() throws IOException {
         for (Path dir : List.of(config.data(), standIn())) {
-            if (DataInspection.holder(dir.resolve("db").resolve("LOCK")).isPresent()) {
+            if (FileLocks.isLocked(dir.resolve("db").resolve("LOCK"))) {
                 throw DiskException.refused("data: " + dir.resolve("db")
                         + " is in use by another process: stop it, or use another data directory");
             }
@@ -227,22 +294,12 @@ public final class DataHome {
     }
 
     private RocksNodeStore create() throws IOException {
-        if (!config.bootstrap() && config.peers().isEmpty()) {
-            throw DiskException.refused("data: '" + config.data()
-                    + "' is empty (expected: --bootstrap for the first nodes of a cluster,"
-                    + " --peer HOST:PORT to join one, or the"
-                    + " directory that this node had before)");
-        }
-        if (Files.exists(files.unfinishedBackup())) {
-            throw DiskException.refused("data: '" + files.unfinishedBackup() + "' exists without a store, and a node"
-                    + " would delete it (expected: an empty directory): move it away, or use another directory");
-        }
+        requireCreatable();
         PrivateFiles.createDirectories(config.data());
         // Mark before creating the store, so that after a crash in between the node does not assume it has all data.
         if (!config.bootstrap()) {
             files.markJoining();
         } else {
-            requireEmpty();
             files.markBootstrap();
         }
         files.markStartedEmpty();

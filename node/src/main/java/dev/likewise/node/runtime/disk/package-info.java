@@ -3,7 +3,7 @@
  * backups, restores, quarantined stores and the recovery of their writes.
  *
  * <p>{@link dev.likewise.node.runtime.disk.DataHome} opens the directory for a running node.
- * {@link dev.likewise.node.runtime.disk.Restore}, {@link dev.likewise.node.runtime.disk.QuarantinedStore} and
- * {@link dev.likewise.node.runtime.disk.DataInspection} work offline.
+ * {@link dev.likewise.node.runtime.disk.Restore} and {@link dev.likewise.node.runtime.disk.QuarantinedStore} work
+ * offline.
  */
 package dev.likewise.node.runtime.disk;

@@ -1,0 +1,132 @@
+package dev.likewise.cli.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.RunningCommand;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.testkit.Slow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code node --check} and {@code gateway --check}, compared with a real start. */
+@Slow
+class CheckOptionTest {
+    private static final String PORTS = " --admin 127.0.0.1:0 --http 127.0.0.1:0";
+    private static final String NODE =
+            "node --cluster c --region us --name us-1 --data DIR/data --bootstrap --gossip 127.0.0.1:0" + PORTS;
+    private static final String GATEWAY = "gateway --region us --cell-url a=http://127.0.0.1:1" + PORTS;
+
+    @TempDir
+    Path dir;
+
+    @Test
+    void validSettingsPassAndCreateNothing() {
+        assertPasses(NODE + " --auth visitor --backup-dir DIR/backups");
+        assertPasses(GATEWAY);
+
+        assertThat(dir).isEmptyDirectory();
+    }
+
+    @Test
+    void checkPassesWhileTheNodeRunsAndRepairsNothing() throws IOException {
+        String node = NODE + " --auth visitor";
+        try (RunningCommand running = new RunningCommand(words(node + " --json"))) {
+            String http = running.json().text("http").replace("http://", "");
+            assertPasses(node.replace("--http 127.0.0.1:0", "--http " + http));
+        }
+        Files.delete(dir.resolve("data/visitor.key.copy"));
+        List<String> before = files();
+
+        assertPasses(node);
+
+        assertThat(files()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--auth jwt --jwt-secret-file DIR/empty",
+                "--auth jwt --jwt-audience a --jwt-jwks-file DIR/empty",
+                "--auth visitor --visitor-key-file DIR/empty",
+                "--admin-token-file DIR/missing",
+                "--filter-url http://127.0.0.1:1 --filter-token-file DIR/empty",
+                "--tls-cert-file DIR/empty --tls-key-file DIR/empty",
+                "--admin-tls-cert-file DIR/empty --admin-tls-key-file DIR/empty",
+                "--gossip-tls-cert-file DIR/empty --gossip-tls-key-file DIR/empty --gossip-tls-ca-file DIR/empty",
+                "--cell-token-file DIR/empty",
+                "--cell-ca-file DIR/empty",
+                "--insecure --redis 192.0.2.77:0"
+            })
+    void unusableFilesAndAddressesAreRejected(String settings) throws IOException {
+        Files.createFile(dir.resolve("empty"));
+
+        assertFailsLikeStartup(NODE + " " + settings);
+        assertFailsLikeStartup(GATEWAY + " " + settings);
+    }
+
+    @Test
+    void incompleteOrConflictingSettingsAreRejected() throws IOException {
+        assertFailsLikeStartup("gateway --region us");
+        assertFailsLikeStartup(NODE.replace(" --bootstrap", ""));
+        assertFailsLikeStartup(NODE.replace(PORTS, " --insecure --http 0.0.0.0:7080"));
+        Files.createFile(dir.resolve("data"));
+        assertFailsLikeStartup(NODE);
+        assertFailsLikeStartup(NODE.replace("DIR/data", "DIR"));
+    }
+
+    @Test
+    void settingsThatContradictTheDataAreRejected() throws IOException {
+        new RunningCommand(words(NODE)).close();
+
+        assertFailsLikeStartup(NODE + " --shards 3");
+        assertFailsLikeStartup(NODE.replace("us-1", "us-2"));
+        assertFailsLikeStartup(NODE.replace("--cluster c", "--cluster d"));
+        Files.writeString(dir.resolve("data/visitor.key"), "damaged");
+        assertFailsLikeStartup(NODE + " --auth visitor");
+    }
+
+    @Test
+    void dataInMemoryPassesWithAWarning() {
+        assumeTrue(Files.isWritable(Path.of("/dev/shm")));
+
+        CommandRun run = assertPasses(NODE.replace("DIR", "/dev/shm/likewise-check") + " --json");
+
+        assertThat(run.out()).contains("a reboot loses");
+    }
+
+    private CommandRun assertPasses(String line) {
+        CommandRun run = CommandRun.of(words(line + " --check"));
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
+        return run;
+    }
+
+    private void assertFailsLikeStartup(String line) {
+        CommandRun check = CommandRun.of(words(line + " --check"));
+        assertThat(check.exitCode()).as(line).isIn(ExitCode.USAGE, ExitCode.TEMPORARY);
+
+        CommandRun start = CommandRun.of(words(line));
+        assertThat(check.err()).isEqualTo(start.err());
+        assertThat(check.exitCode()).isEqualTo(start.exitCode());
+    }
+
+    private String[] words(String line) {
+        return line.replace("DIR", dir.toString()).split(" ");
+    }
+
+    private List<String> files() throws IOException {
+        try (Stream<Path> paths = Files.walk(dir)) {
+            return paths.map(path -> path + " " + path.toFile().lastModified())
+                    .sorted()
+                    .toList();
+        }
+    }
+}

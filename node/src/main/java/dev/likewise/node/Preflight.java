@@ -1,0 +1,132 @@
+package dev.likewise.node;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import dev.likewise.node.Node.StartException;
+import dev.likewise.node.cells.gateway.LinkPool;
+import dev.likewise.node.config.ApiSettings;
+import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.config.HostPort.ListenException;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.feature.likes.FilterHook;
+import dev.likewise.node.http.auth.Auth;
+import dev.likewise.node.http.server.Tls;
+import dev.likewise.node.runtime.disk.DataHome;
+import dev.likewise.node.runtime.disk.DiskException;
+import dev.likewise.node.runtime.peer.PeerLinks;
+import dev.likewise.node.runtime.peer.PeerSettings;
+import dev.likewise.node.security.TlsFiles;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds out whether a node or gateway can start, with the readers that its components use. No method binds a port or
+ * writes a file, so all are safe while the process is running. They block on disk I/O.
+ */
+public final class Preflight {
+    private Preflight() {}
+
+    /**
+     * Checks the keys, certificates, addresses and data directory of a node, but not whether they are in use.
+     *
+     * @throws StartException as {@link Node#start} would
+     */
+    public static void check(NodeConfig config) {
+        requireKeys(config);
+        try {
+            new DataHome(config).check();
+            requireLocal(config.api().ports());
+            requireLocal("gossip", config.settings().node().gossip());
+        } catch (IOException | DiskException e) {
+            throw new StartException(e.getMessage(), e);
+        }
+    }
+
+    /** Like {@link #check(NodeConfig)}, but throws as {@link Gateway#start} would. */
+    public static void check(GatewayConfig config) throws IOException {
+        config.requireCells();
+        LinkPool.requireUsableFiles(config.cells());
+        requireKeys(config.api());
+        requireLocal(config.api().ports());
+    }
+
+    /** Runs first at startup, so that a mistyped file name does not leave a bootstrapped cluster behind. */
+    static void requireKeys(NodeConfig config) {
+        try {
+            requireKeys(config.api());
+            PeerLinks.requireUsableTlsFiles(PeerSettings.of(config));
+        } catch (IOException e) {
+            throw new StartException(e.getMessage(), e);
+        }
+    }
+
+    private static void requireKeys(ApiSettings api) throws IOException {
+        Auth.requireReadable(api.auth());
+        FilterHook.validateTokenFile(api.comments());
+        for (Optional<TlsFiles> tls : List.of(api.tls().http(), api.tls().admin())) {
+            if (tls.isPresent()) {
+                Tls.requireUsable(tls.get());
+            }
+        }
+    }
+
+    private static void requireLocal(ApiSettings.PortSettings ports) throws IOException {
+        requireLocal("http", ports.http());
+        requireLocal("admin", ports.admin());
+        if (ports.redis().isPresent()) {
+            requireLocal("redis", ports.redis().get());
+        }
+    }
+
+    private static void requireLocal(String setting, InetSocketAddress address) throws IOException {
+        InetAddress host = address.getAddress();
+        if (!host.isAnyLocalAddress() && !host.isLoopbackAddress() && NetworkInterface.getByInetAddress(host) == null) {
+            throw new ListenException(setting, address, new BindException("Cannot assign requested address"));
+        }
+    }
+
+    /** Returns the problems of this machine that a node's health does not cover, each with its remedy. */
+    public static List<String> warnings(NodeConfig config) {
+        int files = config.api().limits().connectionsMax()
+                + config.settings().store().openFilesMax();
+        return Stream.concat(
+                        tooFewFiles(files).stream(), volatileDisk(config.data().toAbsolutePath()).stream())
+                .toList();
+    }
+
+    /** Like {@link #warnings(NodeConfig)}, for a gateway. */
+    public static List<String> warnings(GatewayConfig config) {
+        return tooFewFiles(config.api().limits().connectionsMax()).stream().toList();
+    }
+
+    private static Optional<String> tooFewFiles(int needed) {
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+                && system.getMaxFileDescriptorCount() < needed) {
+            return Optional.of("This process may open " + system.getMaxFileDescriptorCount() + " files, but needs "
+                    + needed + " at connections-max: raise the limit, for example with LimitNOFILE=" + 2 * needed
+                    + " in its systemd unit");
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> volatileDisk(Path dir) {
+        try {
+            return Optional.of(Files.getFileStore(dir).type())
+                    .filter(Set.of("tmpfs", "ramfs")::contains)
+                    .map(type -> dir + " is in memory (" + type
+                            + "), so a reboot loses this node's data: set data to a directory on a disk");
+        } catch (IOException e) {
+            // The directory may not exist yet.
+            return Optional.ofNullable(dir.getParent()).flatMap(Preflight::volatileDisk);
+        }
+    }
+}

@@ -95,8 +95,7 @@ final class AntiEntropy implements AutoCloseable {
             Rules rules,
             Counting counting,
             ShardReader store,
-            DigestScope scope,
-            long ticks) {
+            DigestScope scope) {
         this.id = id;
         this.partner = partner;
         this.leads = self.compareTo(partner) < 0;
@@ -106,18 +105,23 @@ final class AntiEntropy implements AutoCloseable {
         this.store = store;
         this.self = self;
         this.scope = scope;
-        this.keptAliveAt = ticks;
-        this.lastProgressAt = ticks;
     }
 
     void initiate(StepState step) {
+        startTimers(step);
         initiated = true;
         shard = new ShardAtCut(store.readSnapshot(), rules);
         step.send(partner, new Message.Digest(id, Phase.REQUEST, shard.start(), List.of(), scope));
     }
 
-    void respondTo(Message.Digest request) {
+    void respondTo(StepState step, Message.Digest request) {
+        startTimers(step);
         peerApplied = request.applied();
+    }
+
+    private void startTimers(StepState step) {
+        keptAliveAt = step.now.ticks();
+        lastProgressAt = keptAliveAt;
     }
 
     boolean isInitiator() {

@@ -94,6 +94,10 @@ final class Digests {
         this.pass = pass;
     }
 
+    DigestPass pass() {
+        return pass;
+    }
+
     /** Returns the applied vector at the start of the session in progress, beyond which nothing may be purged. */
     Optional<VersionVector> sessionStart() {
         return isBusy() ? Optional.of(start) : Optional.empty();
@@ -225,7 +229,7 @@ final class Digests {
 
     private AntiEntropy begin(StepState step, ReplicaId partner, long id, DigestScope scope) {
         long now = step.now.ticks();
-        session = new AntiEntropy(id, self, partner, settings.snapshots(), rules, counting, store, scope, now);
+        session = new AntiEntropy(id, self, partner, settings.snapshots(), rules, counting, store, scope);
         requested = scope;
         start = step.state.applied();
         lastPartner = Optional.of(partner);
@@ -266,7 +270,7 @@ final class Digests {
             abort(step);
         }
         if (!isBusy() && !pending) {
-            begin(step, from, request.session(), request.scope()).respondTo(request);
+            begin(step, from, request.session(), request.scope()).respondTo(step, request);
         } else if (!isCurrent(from, request.session())) {
             declined = Optional.of(from);
             step.send(from, Message.Digest.abort(request.session()));

@@ -44,7 +44,7 @@ final class Purging {
     private final Peers peers;
     private final Counting counting;
     private final Digests digests;
-    private final DigestPass pass;
+
     private final CounterEntryPurging counterEntries;
 
     /** The origins that this sweep has not finished. */
@@ -78,8 +78,7 @@ final class Purging {
             Peers peers,
             Counting counting,
             CounterEntryPurging entries,
-            Digests digests,
-            DigestPass pass) {
+            Digests digests) {
         this.self = self;
         this.settings = settings;
         this.rules = rules;
@@ -87,7 +86,6 @@ final class Purging {
         this.peers = peers;
         this.counting = counting;
         this.digests = digests;
-        this.pass = pass;
         this.counterEntries = entries;
     }
 
@@ -184,7 +182,7 @@ final class Purging {
             long cutSeq =
                     cut.stream().mapToLong(report -> report.seq(origin)).min().orElse(0);
             List<Tombstone> found = store.tombstones(origin, at, step.applied.seq(origin), rows);
-            examine(step, origin, found, Math.min(cutSeq, pass.comparedSeq(step, origin)));
+            examine(step, origin, found, Math.min(cutSeq, digests.pass().comparedSeq(step, origin)));
             queued += firstSweep ? found.size() : 0;
             if (found.size() < rows || (waiting && !firstSweep)) {
                 origins.removeFirst();

@@ -133,7 +133,7 @@ public final class Replica implements Stepper {
         sink = new SnapshotSink(self, settings.snapshots(), clock, rules, counting, forks, store);
         pass = new DigestPass(self, shard, settings, rules, peers, state.pass());
         digests = new Digests(self, pass, settings, rules, store, peers, counting, forks);
-        purging = new Purging(self, settings.purge(), rules, store, peers, counting, entryPurging, digests, pass);
+        purging = new Purging(self, settings.purge(), rules, store, peers, counting, entryPurging, digests);
     }
 
     /**

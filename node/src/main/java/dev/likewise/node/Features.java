@@ -1,7 +1,15 @@
 package dev.likewise.node;
 
+import dev.likewise.node.api.Audits;
+import dev.likewise.node.api.Backups;
+import dev.likewise.node.api.EventLog;
+import dev.likewise.node.api.Faults;
+import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.OwnCell;
+import dev.likewise.node.api.Retirements;
+import dev.likewise.node.api.Siblings;
+import dev.likewise.node.api.Splits;
 import dev.likewise.node.cells.gateway.CellClient;
 import dev.likewise.node.cells.gateway.Cells;
 import dev.likewise.node.cells.gateway.ResumableReads;
@@ -14,6 +22,7 @@ import dev.likewise.node.feature.changes.GatewayChanges;
 import dev.likewise.node.feature.comments.CommentsFeature;
 import dev.likewise.node.feature.comments.GatewayComments;
 import dev.likewise.node.feature.erasure.ErasureFeature;
+import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.feature.likes.GatewayWarming;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.LikesFeature;
@@ -25,12 +34,12 @@ import dev.likewise.node.feature.sample.SampleExtra;
 import dev.likewise.node.feature.sample.SampleFeature;
 import dev.likewise.node.feature.transfer.ImportRoute;
 import dev.likewise.node.feature.trending.GatewayTrending;
+import dev.likewise.node.feature.trending.HotPosts;
 import dev.likewise.node.feature.trending.TrendingFeature;
 import dev.likewise.node.feature.viewers.GatewayViewers;
 import dev.likewise.node.feature.viewers.ViewersFeature;
 import dev.likewise.node.feature.visitors.VisitorsFeature;
 import dev.likewise.node.host.Feature;
-import dev.likewise.node.host.Observability.Scraper;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.ops.admin.AdminFeature;
 import dev.likewise.node.ops.admin.GatewayAdminFeature;
@@ -43,68 +52,92 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The features that a node and a gateway run, in the order in which they start. */
-final class Features {
+public final class Features {
     private Features() {}
 
-    static List<Feature> ofNode(Services services, NodeBackend node, Optional<LocalServers> localServers)
-            throws IOException {
-        NodeView view = node.view();
-        OwnCell cell = node.cell();
-        LikeServices.OnNode local = LikeServices.onNode(
-                services,
-                node.idempotencyRecords(),
-                node.siblings(),
-                () -> view.placement().spread() > 1 || cell.isSplitting());
-        LikeServices likes = local.likes();
-        CommentsFeature comments = new CommentsFeature(likes, view.self(), node.idempotencyRecords());
-        ViewersFeature viewers = new ViewersFeature(likes, view);
-        RelationsFeature relations = new RelationsFeature(likes);
-        SampleFeature sample = new SampleFeature(likes, cell);
-        List<Feature> features = shared(likes);
-        features.addAll(List.of(
-                new LikesFeature(
-                        likes,
-                        List.of(comments, relations.extra(), viewers),
-                        new SampleExtra(likes, sample),
-                        request -> new WarmRoute.Warmed(request.posts().size(), 1, 0)),
-                relations,
-                comments,
-                viewers,
-                sample,
-                new TrendingFeature(likes, node.hotPosts()),
-                new ChangesFeature(node.events(), view, cell, likes),
-                new ImportRoute(
-                        node.writes(), cell, node.reads(), view, likes.relations(), services.clock(), services.pool()),
-                new ErasureFeature(node.erasures(), cell),
-                local.siblings(),
-                new GatewayLinks(
-                        new GatewayLinks.NodeParts(view, cell, node.idempotencyRecords(), local.gateways()), services),
-                new CellRoutes(cell, services.pool()),
-                new SplitRoutes(node.splits()),
-                new ProcessRoutes(services, node.observability().scraper(), node.config()),
-                new AdminFeature(
-                        services,
-                        view,
-                        cell,
-                        node.audits(),
-                        node.retirements(),
-                        node.backups(),
-                        node.observability().scraper(),
-                        node.faults()),
-                StaticFiles.forOperators()));
-        localServers.ifPresent(all -> features.add(StaticFiles.forDevelopment(Console.DEVELOPMENT, all)));
-        return features;
+    /** The features of a node, which access it only through interfaces. */
+    public record OfNode(Services services, NodeView view, OwnCell cell) {
+        /**
+         * Returns the features that read and write data.
+         *
+         * @param localServers in development, all servers of this process
+         * @throws IOException if a file that is named in the settings cannot be used
+         */
+        public List<Feature> forClients(
+                IdempotencyRecords idempotencyRecords,
+                Siblings siblings,
+                EventLog events,
+                HotPosts hotPosts,
+                Optional<LocalServers> localServers)
+                throws IOException {
+            LikeServices.OnNode local = LikeServices.onNode(
+                    services,
+                    idempotencyRecords,
+                    siblings,
+                    () -> view.placement().spread() > 1 || cell.isSplitting());
+            LikeServices likes = local.likes();
+            CommentsFeature comments = new CommentsFeature(likes, view.self(), idempotencyRecords);
+            ViewersFeature viewers = new ViewersFeature(likes, view);
+            RelationsFeature relations = new RelationsFeature(likes);
+            SampleFeature sample = new SampleFeature(likes, cell);
+            List<Feature> features = shared(likes);
+            features.addAll(List.of(
+                    new LikesFeature(
+                            likes,
+                            List.of(comments, relations.extra(), viewers),
+                            new SampleExtra(likes, sample),
+                            request -> new WarmRoute.Warmed(request.posts().size(), 1, 0)),
+                    relations,
+                    comments,
+                    viewers,
+                    sample,
+                    new TrendingFeature(likes, hotPosts),
+                    new ChangesFeature(events, view, cell, likes),
+                    new ImportRoute(
+                            services.writes().delegate(),
+                            cell,
+                            services.reads(),
+                            view,
+                            likes.relations(),
+                            services.clock(),
+                            services.pool()),
+                    local.siblings(),
+                    new GatewayLinks(
+                            new GatewayLinks.NodeParts(view, cell, idempotencyRecords, local.gateways()), services)));
+            localServers.ifPresent(all -> features.add(StaticFiles.forDevelopment(Console.DEVELOPMENT, all)));
+            return features;
+        }
+
+        /**
+         * Returns the features that operate the node.
+         *
+         * @param faults present only in development and chaos modes
+         * @param config the effective settings by name
+         */
+        public List<Feature> forOperators(
+                Audits audits,
+                Retirements retirements,
+                Backups backups,
+                Erasures erasures,
+                Splits splits,
+                Optional<Faults> faults,
+                Map<String, String> config) {
+            return List.of(
+                    new ErasureFeature(erasures, cell),
+                    new CellRoutes(cell, services.pool()),
+                    new SplitRoutes(splits),
+                    new ProcessRoutes(services, config),
+                    new AdminFeature(services, view, cell, audits, retirements, backups, faults),
+                    StaticFiles.forOperators());
+        }
     }
 
     static List<Feature> ofGateway(
-            Services services,
-            CellClient client,
-            GatewayConfig config,
-            Scraper scraper,
-            Optional<LocalServers> localServers)
+            Services services, CellClient client, GatewayConfig config, Optional<LocalServers> localServers)
             throws IOException {
         Cells cells = client.cells();
         LikeServices likes =
@@ -126,7 +159,7 @@ final class Features {
                 viewers,
                 new GatewayTrending(cells, likes),
                 new GatewayChanges(cells, services),
-                new ProcessRoutes(services, scraper, config.effective()),
+                new ProcessRoutes(services, config.effective()),
                 new GatewayAdminFeature(() -> client.status(services.limitWarnings()))));
         localServers.ifPresent(all -> features.add(StaticFiles.forDevelopment(Console.CELLS, all)));
         return features;

@@ -9,12 +9,13 @@ import dev.likewise.node.cells.gateway.CellClient;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.feature.likes.Admission;
+import dev.likewise.node.host.Backend;
 import dev.likewise.node.host.FeatureHost;
 import dev.likewise.node.host.Observability;
-import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.ops.console.LocalServers;
-import dev.likewise.node.ops.metrics.GatewayMetrics;
+import dev.likewise.node.ops.metrics.ProcessMetrics;
 import dev.likewise.node.redis.RedisServer;
+import dev.likewise.node.telemetry.Components;
 import dev.likewise.node.work.Supervisor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -35,8 +36,8 @@ public final class Gateway implements AutoCloseable {
 
     private final GatewayConfig config;
     private final CellClient client;
-    private final HttpCounters counters = new HttpCounters();
-    private final GatewayMetrics metrics;
+    private final Components monitored = new Components();
+    private final ProcessMetrics metrics;
     private final Supervisor supervisor = new Supervisor();
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile FeatureHost http;
@@ -44,7 +45,8 @@ public final class Gateway implements AutoCloseable {
     private Gateway(GatewayConfig config, ApiSettings settings) throws IOException {
         this.config = config;
         client = new CellClient(config, settings, Admission.sharedSettings(settings), supervisor);
-        metrics = new GatewayMetrics(counters, Clock.systemUTC(), supervisor, client, () -> Optional.ofNullable(http));
+        metrics = new ProcessMetrics(monitored);
+        monitored.add(supervisor, client);
     }
 
     /**
@@ -96,13 +98,14 @@ public final class Gateway implements AutoCloseable {
     private void startComponents(
             ApiSettings settings, Optional<LocalServers> localServers, Clock clock, LongSupplier nanos)
             throws IOException {
-        Observability observability = new Observability(counters, metrics.requests(), metrics, supervisor);
+        Observability observability = metrics.observability(supervisor);
         WriteSubmitter writes =
                 new WriteSubmitter(client.writes(), () -> WriteErrors.notWritable("no cell owns this user"));
         http = FeatureHost.start(
                 settings,
-                new FeatureHost.Backend(client.view(), client.reads(), writes, observability, clock, nanos),
-                services -> Features.ofGateway(services, client, config, metrics, localServers));
+                new Backend(client.view(), client.reads(), writes, observability, clock, nanos),
+                services -> Features.ofGateway(services, client, config, localServers));
+        monitored.add(http);
         client.start();
         LOG.info("Gateway is listening: http {}, admin {}", httpAddress(), adminAddress());
         if (config.api().ports().insecure()) {

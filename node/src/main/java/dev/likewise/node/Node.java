@@ -17,6 +17,7 @@ import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.FeatureHost;
 import dev.likewise.node.ops.console.LocalServers;
+import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.runtime.peer.Addresses;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.link.LinkDriver.Successor;
@@ -54,29 +55,21 @@ public final class Node implements AutoCloseable {
     }
 
     private final NodeConfig config;
-    private final Optional<LocalRegions> regions;
+    private final Optional<LocalServers> regions;
     private final ReentrantLock replacing = new ReentrantLock();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile NodeInstance instance;
 
-    private Node(NodeConfig config, Optional<LocalRegions> regions) {
+    private Node(NodeInstance first, Optional<LocalServers> regions) {
         this.regions = regions;
-        replacing.lock();
-        try {
-            NodeInstance first = NodeInstance.start(config, regions, this::onRetired);
-            // A later instance must listen on the same ports, even if the operating system chose them.
-            this.config = config.with("http", Addresses.advertised(first.httpAddress()))
-                    .with("admin", Addresses.advertised(first.adminAddress()))
-                    .with(
-                            "redis",
-                            first.redisAddress().stream()
-                                    .map(Addresses::advertised)
-                                    .toArray(String[]::new))
-                    .with("gossip", Addresses.advertised(first.gossipAddress()));
-            this.instance = first;
-        } finally {
-            replacing.unlock();
-        }
+        // A later instance must listen on the same ports, even if the operating system chose them.
+        this.config = first.config
+                .with("http", Addresses.advertised(first.http.httpAddress()))
+                .with("admin", Addresses.advertised(first.http.adminAddress()))
+                .with(
+                        "redis",
+                        first.redisAddress().stream().map(Addresses::advertised).toArray(String[]::new))
+                .with("gossip", Addresses.advertised(first.gossipAddress));
     }
 
     /**
@@ -88,7 +81,7 @@ public final class Node implements AutoCloseable {
      * @throws StoreException if the disk fails
      */
     public static Node start(NodeConfig config) {
-        return new Node(config, Optional.empty());
+        return launch(config, Optional.empty());
     }
 
     /**
@@ -97,7 +90,19 @@ public final class Node implements AutoCloseable {
      * @param regions the nodes of this process, to which nodes (including this one) may be added later
      */
     public static Node start(NodeConfig config, LocalRegions regions) {
-        return new Node(config, Optional.of(regions));
+        return launch(config, Optional.of(regions));
+    }
+
+    private static Node launch(NodeConfig config, Optional<LocalServers> regions) {
+        NodeInstance first = NodeInstance.start(config, regions);
+        Node node = new Node(first, regions);
+        node.adopt(first);
+        return node;
+    }
+
+    private void adopt(NodeInstance started) {
+        instance = started;
+        started.replicator.retirement().thenAccept(successor -> onRetired(started, successor));
     }
 
     /**
@@ -105,7 +110,7 @@ public final class Node implements AutoCloseable {
      */
     private void onRetired(NodeInstance retired, Successor successor) {
         LOG.error("re-bootstrapping: {}", successor.reason());
-        Worker worker = retired.supervisor().worker("rebootstrap");
+        Worker worker = retired.supervisor.worker("rebootstrap");
         worker.retry(() -> {
             rebootstrap(retired, successor);
             worker.cancel();
@@ -118,7 +123,7 @@ public final class Node implements AutoCloseable {
             // The old instance keeps serving reads until the marker is durable and the disk has room for a new store.
             if (retryUntilClosed(() -> retired.requestRebootstrap(successor)) && closed.getCount() > 0) {
                 retired.stopNow();
-                retryUntilClosed(() -> instance = NodeInstance.start(config, regions, this::onRetired));
+                retryUntilClosed(() -> adopt(NodeInstance.start(config, regions)));
             }
         } finally {
             replacing.unlock();
@@ -146,17 +151,20 @@ public final class Node implements AutoCloseable {
 
     /** Returns the host of both HTTP servers, or empty while the node re-bootstraps. */
     Optional<FeatureHost> servers() {
-        return instance.servers();
+        NodeInstance current = instance;
+        return current.engine.lifecycle().status().phase() == Phase.STOPPED
+                ? Optional.empty()
+                : Optional.of(current.http);
     }
 
     /** Returns the address of the public port. */
     public InetSocketAddress httpAddress() {
-        return instance.httpAddress();
+        return instance.http.httpAddress();
     }
 
     /** Returns the address of the admin port. */
     public InetSocketAddress adminAddress() {
-        return instance.adminAddress();
+        return instance.http.adminAddress();
     }
 
     /** Returns the address of the Redis port, or empty if it is disabled. */
@@ -166,7 +174,7 @@ public final class Node implements AutoCloseable {
 
     /** Returns the address of the gossip port. */
     public InetSocketAddress gossipAddress() {
-        return instance.gossipAddress();
+        return instance.gossipAddress;
     }
 
     /** Returns one of the features that this node runs. */
@@ -175,44 +183,44 @@ public final class Node implements AutoCloseable {
     }
 
     public Writes writes() {
-        return instance.backend().writes();
+        return instance.engine.writes();
     }
 
     public Reads reads() {
-        return instance.backend().reads();
+        return instance.http.services().reads();
     }
 
     public NodeView view() {
-        return instance.backend().view();
+        return instance.view;
     }
 
     public Audits audits() {
-        return instance.backend().audits();
+        return instance.auditor;
     }
 
     public Retirements retirements() {
-        return instance.backend().retirements();
+        return instance.replicator.links();
     }
 
     public Backups backups() {
-        return instance.backend().backups();
+        return instance.backups;
     }
 
     public Erasures erasures() {
-        return instance.backend().erasures();
+        return instance.eraser;
     }
 
     public Splits splits() {
-        return instance.backend().splits();
+        return instance.split;
     }
 
     public LocalCell cell() {
-        return instance.cell();
+        return instance.cell;
     }
 
     /** Returns the fault injector, or empty unless the setting {@code chaos} is enabled. */
     public Optional<Faults> faults() {
-        return instance.backend().faults();
+        return instance.faults;
     }
 
     /**
@@ -287,6 +295,6 @@ public final class Node implements AutoCloseable {
 
     /** Returns stored registers, including those outside the cell's range. See {@link NodeReads#registersOf}. */
     public List<KeyedRegister> registersOf(int shard, Optional<RegisterKey> after, int max) {
-        return instance.reads().registersOf(shard, after, max);
+        return instance.engine.reads().registersOf(shard, after, max);
     }
 }

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -59,14 +58,14 @@ class AlertsTest {
 
     /** A check that reads a misspelled metric would always report a healthy node. */
     @Test
-    void localChecksReadOnlyExportedMetrics() throws Exception {
-        String checks =
-                Files.readString(ROOT.resolve("node/src/main/java/dev/likewise/node/ops/health/LocalChecks.java"));
-        List<String> read = Pattern.compile("likewise_\\w+")
-                .matcher(checks)
-                .results()
-                .map(MatchResult::group)
-                .toList();
+    void healthChecksReadOnlyExportedMetrics() throws Exception {
+        Pattern query = Pattern.compile("\\.(?:all|value|increase|share|hasIncreased)\\(\\s*\"(likewise_\\w+)");
+        List<String> read = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(ROOT.resolve("node/src/main/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                query.matcher(Files.readString(file)).results().forEach(match -> read.add(match.group(1)));
+            }
+        }
         assertThat(read).isNotEmpty().isSubsetOf(ExposedMetrics.in(dir).names());
     }
 

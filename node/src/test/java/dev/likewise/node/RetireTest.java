@@ -9,11 +9,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Faults.LinkFault;
-import dev.likewise.node.api.Health.HealthIssue;
-import dev.likewise.node.api.Health.Step;
 import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.Retirements.Retired;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.telemetry.Health.HealthIssue;
+import dev.likewise.node.telemetry.Health.Step;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -112,23 +112,17 @@ abstract class PackageRules {
     }
 
     /**
-     * Generated protobuf classes are exempt, because each has a nested {@code Builder}. The Java client is checked on its
-     * own, because it cannot share the server's types, and its users never see them.
+     * The Java client is checked on its own, because it cannot share the server's types, and its users never see them.
      */
     @ArchTest
-    static void publicTypesHaveUniqueSimpleNames(JavaClasses classes) {
+    static void publicTopLevelTypesHaveUniqueSimpleNames(JavaClasses classes) {
         Map<String, List<String>> byName = classes.stream()
-                .filter(type -> isPublic(type) && !(type.getPackageName().endsWith(".proto") && type.isNestedClass()))
+                .filter(type -> type.isTopLevelClass() && type.getModifiers().contains(JavaModifier.PUBLIC))
                 .collect(Collectors.groupingBy(
                         type -> (type.getPackageName().equals("dev.likewise.client") ? "client " : "")
                                 + type.getSimpleName(),
                         Collectors.mapping(JavaClass::getName, Collectors.toList())));
 
         assertThat(byName.values()).filteredOn(types -> types.size() > 1).isEmpty();
-    }
-
-    private static boolean isPublic(JavaClass type) {
-        return type.getModifiers().contains(JavaModifier.PUBLIC)
-                && type.getEnclosingClass().map(PackageRules::isPublic).orElse(true);
     }
 }

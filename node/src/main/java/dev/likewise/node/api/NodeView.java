@@ -6,6 +6,7 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.json.JsonText.Omit;
+import dev.likewise.node.telemetry.Health;
 import dev.likewise.replication.link.Standing;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.ShardView;

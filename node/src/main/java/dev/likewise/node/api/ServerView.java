@@ -5,11 +5,17 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 
 /** What routes need to know about the process that serves them, a node or a gateway. Thread-safe. */
 public interface ServerView {
+    /** Returns the version of Likewise that this process runs. */
+    static String version() {
+        return Objects.requireNonNullElse(ServerView.class.getPackage().getImplementationVersion(), "development");
+    }
+
     String regionName();
 
     /** Returns the name of this node or gateway within its region. */

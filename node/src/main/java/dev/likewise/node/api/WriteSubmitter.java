@@ -15,6 +15,14 @@ public final class WriteSubmitter {
         this.misdirected = misdirected;
     }
 
+    /** Returns the submitter of a node, which refers the users of other cells to a gateway. */
+    public static WriteSubmitter inCell(Writes writes, OwnCell cell) {
+        return new WriteSubmitter(
+                writes,
+                () -> cell.misdirected(
+                        "this does not belong to cell " + cell.name() + " (expected: a request to a gateway)"));
+    }
+
     /** Returns the underlying port, for callers that handle rejections themselves. */
     public Writes delegate() {
         return writes;

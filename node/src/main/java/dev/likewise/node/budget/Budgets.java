@@ -1,5 +1,10 @@
 package dev.likewise.node.budget;
 
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricSamples.MetricSample;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
 import java.net.InetAddress;
 import java.util.EnumMap;
 import java.util.List;
@@ -14,7 +19,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The budgets of all resources for one group of clients. Thread-safe. */
-public final class Budgets {
+public final class Budgets implements Monitored {
     private final Map<Resource, Budget> budgets = new EnumMap<>(Resource.class);
     private final Map<Executor, CpuBudget> loops = new ConcurrentHashMap<>();
     private final Rejections unservedConnections = new Rejections(Resource.EVENT_LOOP_TIME);
@@ -62,5 +67,39 @@ public final class Budgets {
     public List<Usage> usage() {
         return Stream.concat(budgets.values().stream().map(Budget::usage), Stream.of(unservedConnections.usage(0, 0)))
                 .toList();
+    }
+
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        MetricWriter.Gauge used =
+                out.gauge("likewise_budget_used", "How much of a resource all clients hold together.");
+        MetricWriter.Gauge limit =
+                out.gauge("likewise_budget_limit", "How much of a resource all clients may hold together.");
+        MetricWriter.Counter rejections = out.counter(
+                "likewise_budget_rejections_total",
+                "Rejections because a budget was exhausted (limit), or because an address held its share (share).");
+        for (Usage usage : usage()) {
+            String resource = usage.resource().label();
+            if (usage.limit() > 0) {
+                used.is(usage.used(), "resource", resource);
+                limit.is(usage.limit(), "resource", resource);
+            }
+            rejections.is(
+                    usage.rejectedByLimit(), "resource", resource, "cause", Rejection.RejectionCause.LIMIT.label());
+            rejections.is(
+                    usage.rejectedByShare(), "resource", resource, "cause", Rejection.RejectionCause.SHARE.label());
+        }
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        for (MetricSample rejections : check.metrics().all("likewise_budget_rejections_total")) {
+            if (check.metrics().rate(rejections) > 0) {
+                Alert alert = rejections.label("cause").equals("limit")
+                        ? Alert.BUDGET_EXHAUSTED
+                        : Alert.ADDRESS_SHARE_EXCEEDED;
+                check.raise(alert, "", List.of(), check.node(), rejections.label("resource"));
+            }
+        }
     }
 }

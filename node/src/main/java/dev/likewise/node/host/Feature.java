@@ -4,16 +4,16 @@ import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.http.server.Dispatcher.Mount;
 import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * One slice of the product: its routes, metrics and background work. A node and a gateway each run a list of features
- * in a {@link FeatureHost}, which collects the routes, opens the ports, and then starts the features in order.
+ * One slice of the product: its routes, metrics, health and background work. A node and a gateway each run a list of
+ * features in a {@link FeatureHost}, which collects the routes, opens the ports, and then starts the features in order.
  */
-public interface Feature extends AutoCloseable {
+public interface Feature extends Monitored, AutoCloseable {
     /** Returns its routes on the public port. */
     default List<RouteSpec> routes() {
         return List.of();
@@ -40,9 +40,6 @@ public interface Feature extends AutoCloseable {
     default Optional<CountWatch> countWatch() {
         return Optional.empty();
     }
-
-    /** Adds its metrics to a scrape. Called on any thread. */
-    default void writeMetrics(MetricWriter out) {}
 
     /**
      * Starts its background work. Both ports are already open.

@@ -1,13 +1,8 @@
 package dev.likewise.node.host;
 
-import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Reads.CountWatch;
-import dev.likewise.node.api.ServerView;
-import dev.likewise.node.api.WriteSubmitter;
 import dev.likewise.node.budget.Budgets;
-import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.budget.Resource;
-import dev.likewise.node.budget.Usage;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.CorsOrigin;
 import dev.likewise.node.config.HostPort.ListenException;
@@ -29,18 +24,17 @@ import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Router;
 import dev.likewise.node.http.server.Tls;
 import dev.likewise.node.security.TlsFiles;
-import dev.likewise.node.security.TlsKeyPair.CertificateValidity;
-import dev.likewise.node.security.WatchedFiles.FileIssue;
+import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.work.Supervisor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * The public port and the admin port of a node or a gateway, and the features that run behind them. To stop it, call
  * {@link #drainFeatures} and {@link #drain} while writes are still accepted, and then {@link #close}.
  */
-public final class FeatureHost implements AutoCloseable {
+public final class FeatureHost implements Monitored, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureHost.class);
 
     private final Auth auth;
@@ -58,19 +52,6 @@ public final class FeatureHost implements AutoCloseable {
     private List<Feature> features = List.of();
     private HttpServer publicPort;
     private HttpServer adminPort;
-
-    /**
-     * The data behind the ports: the local engine on a node, and the cells on a gateway.
-     *
-     * @param nanos a monotonic clock
-     */
-    public record Backend(
-            ServerView view,
-            Reads reads,
-            WriteSubmitter writes,
-            Observability observability,
-            Clock clock,
-            LongSupplier nanos) {}
 
     /** Creates the features, in the order in which they start. */
     @FunctionalInterface
@@ -86,9 +67,7 @@ public final class FeatureHost implements AutoCloseable {
         loops = new EventLoops(settings.serving().eventLoops(), supervisor);
         services = new Services(
                 settings,
-                backend.view(),
-                backend.reads(),
-                backend.writes(),
+                backend,
                 auth.credentials(),
                 new RateLimits(settings.rates(), backend.nanos()),
                 new Cors(settings.ports().corsOrigins().stream()
@@ -99,11 +78,7 @@ public final class FeatureHost implements AutoCloseable {
                         budgets.of(Resource.QUEUED_READS),
                         backend.nanos(),
                         supervisor),
-                budgets,
-                counters,
-                backend.clock(),
-                backend.nanos(),
-                supervisor);
+                budgets);
     }
 
     /**
@@ -196,15 +171,15 @@ public final class FeatureHost implements AutoCloseable {
                 tls.isPresent() ? Optional.of(Tls.open(tls.get(), services.supervisor())) : Optional.empty();
         try {
             return new HttpServer(
-                    loops,
-                    address,
-                    dispatcher,
-                    budgets,
-                    common,
-                    services.settings().timeouts(),
-                    services.clock(),
-                    services.nanos(),
-                    certificate);
+                            loops,
+                            dispatcher,
+                            budgets,
+                            common,
+                            services.settings().timeouts(),
+                            services.clock(),
+                            services.nanos(),
+                            certificate)
+                    .bind(address);
         } catch (IOException e) {
             throw new ListenException(setting, address, e.getCause());
         }
@@ -271,49 +246,22 @@ public final class FeatureHost implements AutoCloseable {
         return publicPort.drain(services.settings().serving().drainMillis());
     }
 
-    /** Returns the validity periods of the certificates of both ports. */
-    public List<CertificateValidity> certificates() {
-        return tls().map(Tls::term).toList();
-    }
-
-    /**
-     * Returns a message for each key or certificate file that is currently unusable. Its previous content stays in use.
-     */
-    public List<FileIssue> fileIssues() {
-        return Stream.concat(auth.fileIssues().stream(), tls().flatMap(each -> each.issue().stream()))
-                .toList();
-    }
-
-    private Stream<Tls> tls() {
-        return Stream.of(publicPort, adminPort).flatMap(port -> port.tls().stream());
-    }
-
-    /** Adds the metrics of the ports and of all features to a scrape. */
+    @Override
     public void writeMetrics(MetricWriter out) {
-        services.counters().writeMetrics(out);
-        writeBudgets(out, services.budgets());
-        features.forEach(feature -> feature.writeMetrics(out));
+        components().forEach(component -> component.writeMetrics(out));
     }
 
-    private static void writeBudgets(MetricWriter out, Budgets budgets) {
-        MetricWriter.Gauge used =
-                out.gauge("likewise_budget_used", "How much of a resource all clients hold together.");
-        MetricWriter.Gauge limit =
-                out.gauge("likewise_budget_limit", "How much of a resource all clients may hold together.");
-        MetricWriter.Counter rejections = out.counter(
-                "likewise_budget_rejections_total",
-                "Rejections because a budget was exhausted (limit), or because an address held its share (share).");
-        for (Usage usage : budgets.usage()) {
-            String resource = usage.resource().label();
-            if (usage.limit() > 0) {
-                used.is(usage.used(), "resource", resource);
-                limit.is(usage.limit(), "resource", resource);
-            }
-            rejections.is(
-                    usage.rejectedByLimit(), "resource", resource, "cause", Rejection.RejectionCause.LIMIT.label());
-            rejections.is(
-                    usage.rejectedByShare(), "resource", resource, "cause", Rejection.RejectionCause.SHARE.label());
-        }
+    @Override
+    public void checkHealth(HealthCheck check) {
+        components().forEach(component -> component.checkHealth(check));
+    }
+
+    private List<Monitored> components() {
+        List<Monitored> all = new ArrayList<>(List.of(services.counters(), services.budgets(), auth, services.rates()));
+        publicPort.tls().ifPresent(all::add);
+        adminPort.tls().ifPresent(all::add);
+        all.addAll(features);
+        return all;
     }
 
     /** Stops both servers and all features. Running reads finish first, so close the store after this call. */

@@ -31,23 +31,43 @@ import java.util.stream.Stream;
  * What a {@link FeatureHost} provides to all of its features. All components are thread-safe.
  *
  * @param pool runs reads that may block
- * @param clock the wall clock, as in the {@code Date} header; never used for timestamps of writes
- * @param nanos a monotonic clock
  */
 public record Services(
         ApiSettings settings,
-        ServerView view,
-        Reads reads,
-        WriteSubmitter writes,
+        Backend backend,
         Credentials credentials,
         RateLimits rates,
         Cors cors,
         ReadPool pool,
-        Budgets budgets,
-        HttpCounters counters,
-        Clock clock,
-        LongSupplier nanos,
-        Supervisor supervisor) {
+        Budgets budgets) {
+    public ServerView view() {
+        return backend.view();
+    }
+
+    public Reads reads() {
+        return backend.reads();
+    }
+
+    public WriteSubmitter writes() {
+        return backend.writes();
+    }
+
+    public HttpCounters counters() {
+        return backend.observability().counters();
+    }
+
+    public Clock clock() {
+        return backend.clock();
+    }
+
+    public LongSupplier nanos() {
+        return backend.nanos();
+    }
+
+    public Supervisor supervisor() {
+        return backend.observability().supervisor();
+    }
+
     /** Returns a warning for the operator about each limit that has recently rejected clients. */
     public List<String> limitWarnings() {
         Stream<Rejection> recent = budgets.usage().stream().flatMap(usage -> usage.recent().stream());
@@ -67,7 +87,7 @@ public record Services(
                 spec.template(),
                 spec.media(),
                 spec.body(),
-                new AfterInitialSync(view, spec.route()),
+                new AfterInitialSync(view(), spec.route()),
                 spec.exempt());
     }
 
@@ -79,7 +99,7 @@ public record Services(
         return (request, responder) -> {
             String user = request.caller().user();
             if (user != null && !request.isForwarded()) {
-                writes.requireInThisCell(user);
+                writes().requireInThisCell(user);
             }
             read.handle(request, responder);
         };

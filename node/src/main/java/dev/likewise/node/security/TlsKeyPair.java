@@ -9,13 +9,10 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.time.Instant;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** A certificate chain and the matching private key, read from PEM files. Immutable. */
 public final class TlsKeyPair {
@@ -107,24 +104,5 @@ public final class TlsKeyPair {
     /** The validity of the chain. */
     public CertificateValidity term() {
         return term;
-    }
-
-    /**
-     * The validity of a certificate that this node presents.
-     *
-     * @param file the certificate's file
-     * @param from when the certificate becomes valid
-     * @param until when the first certificate of the chain expires
-     */
-    public record CertificateValidity(PemFile file, Instant from, Instant until) {
-        static CertificateValidity of(PemFile file, X509Certificate[] chain) {
-            return new CertificateValidity(
-                    file,
-                    chain[0].getNotBefore().toInstant(),
-                    Stream.of(chain)
-                            .map(certificate -> certificate.getNotAfter().toInstant())
-                            .min(Comparator.naturalOrder())
-                            .orElseThrow());
-        }
     }
 }

@@ -1,5 +1,9 @@
 package dev.likewise.node.security;
 
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -17,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <T> the value
  */
-public final class WatchedFiles<T> {
+public final class WatchedFiles<T> implements Monitored {
     private static final Logger LOG = LoggerFactory.getLogger(WatchedFiles.class);
 
     /** Loads the value from the current files. Blocks. */
@@ -28,14 +32,6 @@ public final class WatchedFiles<T> {
          */
         T load() throws IOException;
     }
-
-    /**
-     * Why a set of changed files cannot be loaded.
-     *
-     * @param files all files of the set
-     * @param reason a message that names the unusable file
-     */
-    public record FileIssue(List<Path> files, String reason) {}
 
     /** Content after this many bytes is not compared: no key or certificate chain is that long. */
     private static final int BYTES_MAX = 1 << 20;
@@ -72,8 +68,28 @@ public final class WatchedFiles<T> {
     }
 
     /** Returns why the files are currently unusable, or empty if they are usable. Thread-safe; never blocks. */
-    public Optional<FileIssue> issue() {
-        return Optional.of(issue).filter(why -> !why.isEmpty()).map(why -> new FileIssue(files, why));
+    public Optional<String> issue() {
+        return Optional.of(issue).filter(why -> !why.isEmpty());
+    }
+
+    /** Returns the metric that counts the unusable sets of files. */
+    public static MetricWriter.Gauge unusable(MetricWriter out) {
+        return out.gauge(
+                "likewise_unusable_files",
+                "Changed sets of key or certificate files that cannot be loaded. The old ones stay in use.");
+    }
+
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        unusable(out).is(issue.isEmpty() ? 0 : 1);
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        issue().ifPresent(reason -> {
+            check.raise(Alert.KEY_FILES_UNUSABLE, reason, check.keyFileSteps(files.stream()), check.node());
+            check.warn(reason + "; the previous version remains in use until this node restarts");
+        });
     }
 
     /** Reads the files and reloads the value if any has changed. Blocks. */

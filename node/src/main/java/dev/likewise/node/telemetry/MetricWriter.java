@@ -1,31 +1,39 @@
 package dev.likewise.node.telemetry;
 
+import dev.likewise.node.telemetry.MetricSamples.MetricSample;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.InfoSnapshot;
 import io.prometheus.metrics.model.snapshots.InfoSnapshot.InfoDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Label;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Supplier;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
-/** Collects the metrics of one scrape. Not thread-safe. */
+/**
+ * Collects the metrics of one scrape. Several components may write to one metric, and samples with equal labels are
+ * added up. Not thread-safe.
+ */
 public final class MetricWriter {
     private static final String TOTAL = "_total";
     private static final String INFO = "_info";
 
-    private final List<Supplier<MetricSnapshot>> families = new ArrayList<>();
-    private Counter caches;
+    private final Map<String, Gauge> gauges = new HashMap<>();
+    private final Map<String, Counter> counters = new HashMap<>();
+    private final List<MetricSnapshot> infos = new ArrayList<>();
 
     /** Adds a gauge. */
     public Gauge gauge(String name, String help) {
-        Gauge gauge = new Gauge(GaugeSnapshot.builder().name(name).help(help));
-        families.add(gauge.family::build);
-        return gauge;
+        return gauges.computeIfAbsent(name, first -> new Gauge(help, new TreeMap<>()));
     }
 
     /**
@@ -34,10 +42,7 @@ public final class MetricWriter {
      * @param name must end with {@code _total}
      */
     public Counter counter(String name, String help) {
-        Counter counter = new Counter(
-                CounterSnapshot.builder().name(removeSuffix(name, TOTAL)).help(help));
-        families.add(counter.family::build);
-        return counter;
+        return counters.computeIfAbsent(removeSuffix(name, TOTAL), first -> new Counter(help, new TreeMap<>()));
     }
 
     /**
@@ -47,12 +52,13 @@ public final class MetricWriter {
      * @param labels alternating names and values
      */
     public void info(String name, String help, String... labels) {
-        families.add(InfoSnapshot.builder()
+        infos.add(InfoSnapshot.builder()
                 .name(removeSuffix(name, INFO))
                 .help(help)
                 .dataPoint(InfoDataPointSnapshot.builder()
                         .labels(Labels.of(labels))
-                        .build())::build);
+                        .build())
+                .build());
     }
 
     private static String removeSuffix(String name, String suffix) {
@@ -64,27 +70,51 @@ public final class MetricWriter {
 
     /** Returns all metrics that have been added. */
     public List<MetricSnapshot> snapshots() {
-        return families.stream().map(Supplier::get).toList();
+        List<MetricSnapshot> all = new ArrayList<>(infos);
+        gauges.forEach((name, gauge) -> {
+            GaugeSnapshot.Builder family = GaugeSnapshot.builder().name(name).help(gauge.help());
+            gauge.values()
+                    .forEach((labels, value) -> family.dataPoint(new GaugeDataPointSnapshot(value, labels, null)));
+            all.add(family.build());
+        });
+        counters.forEach((name, counter) -> {
+            CounterSnapshot.Builder family =
+                    CounterSnapshot.builder().name(name).help(counter.help());
+            counter.values()
+                    .forEach((labels, value) -> family.dataPoint(new CounterDataPointSnapshot(value, labels, null, 0)));
+            all.add(family.build());
+        });
+        return all;
+    }
+
+    /** Returns the samples of all gauges and counters. */
+    public List<MetricSample> samples() {
+        List<MetricSample> all = new ArrayList<>();
+        gauges.forEach((name, gauge) -> addSamples(name, gauge.values(), all));
+        counters.forEach((name, counter) -> addSamples(name + TOTAL, counter.values(), all));
+        return all;
+    }
+
+    private static void addSamples(String name, Map<Labels, Double> values, List<MetricSample> to) {
+        values.forEach((labels, value) -> to.add(new MetricSample(
+                name, labels.stream().collect(Collectors.toMap(Label::getName, Label::getValue)), value)));
     }
 
     /** A family of gauges. */
-    public record Gauge(GaugeSnapshot.Builder family) {
+    public record Gauge(String help, Map<Labels, Double> values) {
         /**
          * Adds a sample.
          *
          * @param labels alternating names and values
          */
         public Gauge is(Number value, String... labels) {
-            family.dataPoint(GaugeDataPointSnapshot.builder()
-                    .value(value.doubleValue())
-                    .labels(Labels.of(labels))
-                    .build());
+            values.merge(Labels.of(labels), value.doubleValue(), Double::sum);
             return this;
         }
     }
 
     /** A family of counters. */
-    public record Counter(CounterSnapshot.Builder family) {
+    public record Counter(String help, Map<Labels, Double> values) {
         /** Adds one sample for each constant, under this label. */
         public void each(String label, EnumCounters<?> counters) {
             counters.forEach((constant, count) -> is(count, label, label(constant)));
@@ -96,24 +126,25 @@ public final class MetricWriter {
          * @param labels alternating names and values
          */
         public Counter is(Number value, String... labels) {
-            family.dataPoint(CounterDataPointSnapshot.builder()
-                    .value(value.doubleValue())
-                    .labels(Labels.of(labels))
-                    .build());
+            values.merge(Labels.of(labels), value.doubleValue(), Double::sum);
             return this;
         }
     }
 
     /** Adds the lookups of one cache to the metric that all caches share. */
     public void cache(String name, long hits, long misses) {
-        if (caches == null) {
-            caches = counter("likewise_cache_requests_total", "Cache lookups, by cache and outcome.");
-        }
-        caches.is(hits, "cache", name, "outcome", "hit").is(misses, "cache", name, "outcome", "miss");
+        counter("likewise_cache_requests_total", "Cache lookups, by cache and outcome.")
+                .is(hits, "cache", name, "outcome", "hit")
+                .is(misses, "cache", name, "outcome", "miss");
     }
 
     /** Returns the label value for an enum constant. */
     public static String label(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns a duration in the base unit of Prometheus, to the millisecond. */
+    public static double seconds(Duration duration) {
+        return duration.toMillis() / 1_000.0;
     }
 }

@@ -1,2 +1,8 @@
-/** Counters, and the writer through which any package exports metrics. The registry is in {@code ops.metrics}. */
+/**
+ * What a component needs to report its own metrics and health; start at {@link dev.likewise.node.telemetry.Monitored}.
+ * {@code ops.metrics} and {@code ops.health} collect the reports.
+ *
+ * <p>Label values come from routes, members and enums, so their cardinality is bounded. No label contains a post or
+ * user id.
+ */
 package dev.likewise.node.telemetry;

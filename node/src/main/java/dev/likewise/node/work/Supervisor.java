@@ -1,6 +1,10 @@
 package dev.likewise.node.work;
 
 import dev.likewise.node.security.SafeLog;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.replication.store.StoreException;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -31,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * its own supervisor, because several nodes can share a JVM. Whoever creates a worker or a pool must close it.
  * Thread-safe.
  */
-public final class Supervisor {
+public final class Supervisor implements Monitored {
     /** How long a worker counts as failing after its last failure. Longer than any backoff, so health does not flap. */
     static final Duration FAILING_PERIOD = Duration.ofMinutes(5);
 
@@ -169,6 +173,31 @@ public final class Supervisor {
     /** Returns the record of rows that scans on this node have skipped. */
     public UnreadableRows unreadableRows() {
         return unreadableRows;
+    }
+
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        MetricWriter.Counter failures =
+                out.counter("likewise_worker_failures_total", "Unexpected failures of background work.");
+        MetricWriter.Gauge failing =
+                out.gauge("likewise_worker_failing", "1 if a worker has failed within the last five minutes, else 0.");
+        MetricWriter.Gauge stopped = out.gauge(
+                "likewise_worker_stopped", "1 if a worker has stopped until the process is restarted, else 0.");
+        for (WorkerStatus status : statuses()) {
+            failures.is(status.failures(), "worker", status.worker());
+            failing.is(status.state() == WorkerState.FAILING ? 1 : 0, "worker", status.worker());
+            stopped.is(status.state() == WorkerState.STOPPED ? 1 : 0, "worker", status.worker());
+        }
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        for (WorkerStatus status : statuses()) {
+            if (status.state() != WorkerState.HEALTHY) {
+                Alert alert = status.state() == WorkerState.STOPPED ? Alert.WORKER_STOPPED : Alert.WORKER_FAILING;
+                check.raise(alert, status.cause(), List.of(), status.worker(), check.node());
+            }
+        }
     }
 
     private FailureHistory history(String name) {

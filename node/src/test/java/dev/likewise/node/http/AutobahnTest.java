@@ -111,15 +111,15 @@ class AutobahnTest {
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try (EventLoops loops = new EventLoops(1, new Supervisor());
                 HttpServer server = new HttpServer(
-                        loops,
-                        free,
-                        dispatcher,
-                        PortBudgets.create(ApiSettings.DEFAULT),
-                        HeaderBlock.EMPTY,
-                        Timeouts.DEFAULT,
-                        Clock.systemUTC(),
-                        System::nanoTime,
-                        Optional.empty())) {
+                                loops,
+                                dispatcher,
+                                PortBudgets.create(ApiSettings.DEFAULT),
+                                HeaderBlock.EMPTY,
+                                Timeouts.DEFAULT,
+                                Clock.systemUTC(),
+                                System::nanoTime,
+                                Optional.empty())
+                        .bind(free)) {
             String url = "ws://127.0.0.1:" + server.address().getPort() + "/echo";
             JsonNode cases = runSuite(url, List.of("*"));
             assertThat(cases).as("all cases except the excluded ones").hasSizeGreaterThan(200);

@@ -4,21 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.node.NodeBackend;
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.Limits;
-import dev.likewise.node.feature.trending.HotPosts;
-import dev.likewise.node.host.Observability;
+import dev.likewise.node.host.Backend;
+import dev.likewise.node.host.FeatureHost;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Clock;
 import java.util.List;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -188,27 +184,9 @@ class DrainTest {
         try (RunningNode running = new RunningNode()) {
             InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
             ApiSettings taken = TestSettings.of(running.http.httpAddress(), free, 1);
-            FakeNode node = new FakeNode();
-            NodeBackend backend = new NodeBackend(
-                    node,
-                    node,
-                    node,
-                    node,
-                    node.events,
-                    node,
-                    new FakeAudits(),
-                    new FakeRetirements(),
-                    new FakeBackups(),
-                    new FakeErasures(),
-                    new FakeCell(node),
-                    new FakeSplits(),
-                    HotPosts.NONE,
-                    Optional.empty(),
-                    new TreeMap<>(),
-                    Observability.none(),
-                    Clock.systemUTC());
+            Backend backend = running.http.services().backend();
 
-            assertThatThrownBy(() -> backend.serve(taken, Optional.empty(), System::nanoTime))
+            assertThatThrownBy(() -> FeatureHost.start(taken, backend, services -> List.of()))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(" is in use")
                     .hasMessageContaining(

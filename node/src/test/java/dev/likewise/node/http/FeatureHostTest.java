@@ -8,6 +8,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.WriteSubmitter;
+import dev.likewise.node.host.Backend;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.FeatureHost;
 import dev.likewise.node.host.Observability;
@@ -26,7 +27,7 @@ class FeatureHostTest {
     /** Otherwise a client that subscribes as soon as a port opens could miss a change. */
     @Test
     void featuresWatchCountsBeforeAnyPortOpens() throws IOException {
-        FeatureHost.Backend backend = new FeatureHost.Backend(
+        Backend backend = new Backend(
                 node,
                 node,
                 new WriteSubmitter(node, WriteErrors::overloaded),

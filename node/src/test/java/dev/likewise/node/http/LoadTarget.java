@@ -6,13 +6,15 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Stamp;
-import dev.likewise.node.NodeBackend;
+import dev.likewise.node.Features;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.api.WriteSubmitter;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.api.Writes.SubmitResult;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.feature.trending.HotPosts;
+import dev.likewise.node.host.Backend;
 import dev.likewise.node.host.FeatureHost;
 import dev.likewise.node.host.Observability;
 import dev.likewise.replication.region.Durability;
@@ -21,7 +23,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Serves a no-op node in order to measure the cost of the HTTP layer alone. Another thread completes all waiting taps
@@ -38,25 +39,19 @@ final class LoadTarget {
                 new InetSocketAddress(loopback, Integer.parseInt(args[0])),
                 new InetSocketAddress(loopback, 0),
                 Integer.parseInt(args[1]));
-        FeatureHost running = new NodeBackend(
-                        new NoOpWrites(),
-                        node,
-                        node,
-                        node,
-                        node.events,
-                        node,
-                        new FakeAudits(),
-                        new FakeRetirements(),
-                        new FakeBackups(),
-                        new FakeErasures(),
-                        new FakeCell(node),
-                        new FakeSplits(),
-                        HotPosts.NONE,
-                        Optional.empty(),
-                        new TreeMap<>(),
-                        Observability.none(),
-                        Clock.systemUTC())
-                .serve(settings, Optional.empty(), System::nanoTime);
+        FakeCell cell = new FakeCell(node);
+        Backend backend = new Backend(
+                node,
+                node,
+                WriteSubmitter.inCell(new NoOpWrites(), cell),
+                Observability.none(),
+                Clock.systemUTC(),
+                System::nanoTime);
+        FeatureHost running = FeatureHost.start(
+                settings,
+                backend,
+                services -> new Features.OfNode(services, node, cell)
+                        .forClients(node, node, node.events, HotPosts.NONE, Optional.empty()));
         System.out.println("ready " + running.httpAddress());
         Thread.currentThread().join();
     }

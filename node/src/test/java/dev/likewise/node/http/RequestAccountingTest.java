@@ -132,15 +132,15 @@ class RequestAccountingTest {
                 cpuNanos::get);
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         server = new HttpServer(
-                loops,
-                free,
-                dispatcher,
-                budgets,
-                HeaderBlock.EMPTY,
-                TestSettings.TIMEOUTS,
-                Clock.systemUTC(),
-                System::nanoTime,
-                Optional.empty());
+                        loops,
+                        dispatcher,
+                        budgets,
+                        HeaderBlock.EMPTY,
+                        TestSettings.TIMEOUTS,
+                        Clock.systemUTC(),
+                        System::nanoTime,
+                        Optional.empty())
+                .bind(free);
         client = new RawClient(server.address());
     }
 

@@ -3,14 +3,15 @@ package dev.likewise.node.http;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterId;
+import dev.likewise.node.Features;
 import dev.likewise.node.Gateway;
-import dev.likewise.node.NodeBackend;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.ShedReason;
+import dev.likewise.node.api.WriteSubmitter;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings;
@@ -22,6 +23,8 @@ import dev.likewise.node.feature.likes.TapCounters;
 import dev.likewise.node.feature.live.LiveCounters;
 import dev.likewise.node.feature.live.LiveFeature;
 import dev.likewise.node.feature.trending.HotPosts;
+import dev.likewise.node.host.Backend;
+import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.FeatureHost;
 import dev.likewise.node.host.Observability;
 import dev.likewise.node.http.server.HttpCounters;
@@ -119,8 +122,7 @@ final class RunningNode implements AutoCloseable {
                 ThroughGateway.running().add(this);
             } else {
                 gateway = Optional.empty();
-                http = backend(node, node, cell, metrics.observed(), withFaults)
-                        .serve(settings, neighbours, this::nanoTime);
+                http = serve(settings, node, node, cell, metrics.observed(), withFaults, neighbours);
             }
             counters = Counters.of(http);
             OPEN.incrementAndGet();
@@ -137,8 +139,14 @@ final class RunningNode implements AutoCloseable {
             FakeNodeRange half = new FakeNodeRange(node, one.range());
             FakeCell own = new FakeCell(one.name(), half);
             own.mergeMap(map);
-            FeatureHost servers = backend(half, half, own, Observability.none(), false)
-                    .serve(TestSettings.behindGateway(settings), Optional.empty(), this::nanoTime);
+            FeatureHost servers = serve(
+                    TestSettings.behindGateway(settings),
+                    half,
+                    half,
+                    own,
+                    Observability.none(),
+                    false,
+                    Optional.empty());
             cells.add(servers);
             urls.add(one.name() + "=http://127.0.0.1:" + servers.adminAddress().getPort());
         }
@@ -197,25 +205,31 @@ final class RunningNode implements AutoCloseable {
                 .until(() -> by.view().freshness().equals(node.freshness));
     }
 
-    private NodeBackend backend(Writes taps, Reads reads, OwnCell own, Observability observed, boolean withFaults) {
-        return new NodeBackend(
-                taps,
-                reads,
-                node,
-                node,
-                node.events,
-                reads == node ? node : viewOf(own),
-                audits,
-                retirements,
-                backups,
-                erasures,
-                own,
-                splits,
-                observed.scraper() instanceof HotPosts hot ? hot : HotPosts.NONE,
-                withFaults ? Optional.of(faults) : Optional.empty(),
-                new TreeMap<>(Map.of("cluster", "test", "shards", "4")),
-                observed,
-                clock);
+    private FeatureHost serve(
+            ApiSettings settings,
+            Writes taps,
+            Reads reads,
+            OwnCell own,
+            Observability observed,
+            boolean withFaults,
+            Optional<LocalServers> neighbours)
+            throws IOException {
+        NodeView view = reads == node ? node : viewOf(own);
+        Backend backend = new Backend(view, reads, WriteSubmitter.inCell(taps, own), observed, clock, this::nanoTime);
+        return FeatureHost.start(settings, backend, services -> {
+            Features.OfNode features = new Features.OfNode(services, view, own);
+            HotPosts posts = observed.scraper() instanceof HotPosts hot ? hot : HotPosts.NONE;
+            List<Feature> all = new ArrayList<>(features.forClients(node, node, node.events, posts, neighbours));
+            all.addAll(features.forOperators(
+                    audits,
+                    retirements,
+                    backups,
+                    erasures,
+                    splits,
+                    withFaults ? Optional.of(faults) : Optional.empty(),
+                    new TreeMap<>(Map.of("cluster", "test", "shards", "4"))));
+            return all;
+        });
     }
 
     /** Returns the fake node as a member of a cell. */

@@ -7,6 +7,7 @@ import dev.likewise.node.api.ServerView;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.proto.Push;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A gateway's client for all cells. It offers the same ports as a node's engine does. Thread-safe. */
-public final class CellClient implements AutoCloseable {
+public final class CellClient implements Monitored, AutoCloseable {
     /** The interval at which the links, the map and the subscriptions are maintained. */
     private static final Duration TICK = Duration.ofMillis(50);
 
@@ -106,7 +107,31 @@ public final class CellClient implements AutoCloseable {
                                 !link.isUp() || link.nodeState().node().map().equals(map));
     }
 
+    @Override
     public void writeMetrics(MetricWriter out) {
+        GatewayStatus status = status(List.of());
+        // Not likewise_build_info, which the alerts treat as evidence of a running node.
+        out.info(
+                "likewise_gateway_build_info",
+                "This gateway and its version.",
+                "version",
+                ServerView.version(),
+                "region",
+                status.region(),
+                "gateway",
+                status.gateway());
+        out.gauge("likewise_gateway_map_version", "Version of this gateway's cell map; 0 if it has none.")
+                .is(status.mapVersion());
+        MetricWriter.Gauge users =
+                out.gauge("likewise_gateway_users_ratio", "Share of all users that the cell map assigns to a cell.");
+        MetricWriter.Gauge links = out.gauge(
+                "likewise_gateway_links",
+                "Links to a cell's nodes. A link is up if its node serves reads for the cell.");
+        for (GatewayStatus.CellLinks cell : status.cells()) {
+            users.is(cell.share(), "cell", cell.name());
+            links.is(cell.linksUp(), "cell", cell.name(), "state", "up");
+            links.is(cell.links().size() - cell.linksUp(), "cell", cell.name(), "state", "down");
+        }
         out.cache("counts", parts.hits.sum(), parts.misses.sum());
         out.counter("likewise_gateway_calls_total", "Calls to cells: first attempts, and retries on another node.")
                 .is(cells.calls.sum(), "attempt", "first")

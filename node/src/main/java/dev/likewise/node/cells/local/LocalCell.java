@@ -12,9 +12,14 @@ import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Splits;
 import dev.likewise.node.api.Splits.SavedWrites;
 import dev.likewise.node.runtime.disk.DroppedWrites;
-import dev.likewise.node.runtime.engine.Availability.Cause;
 import dev.likewise.node.runtime.engine.Engine;
+import dev.likewise.node.runtime.engine.EngineListener;
+import dev.likewise.node.runtime.engine.Lifecycle.Fault;
 import dev.likewise.node.runtime.peer.PeerLinks;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Notice;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.cells.CellIdentity;
@@ -23,6 +28,7 @@ import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.store.Commit;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -34,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * This node's cell. It follows the {@link CellState} in the durable member table, and passes changes to the node's
  * links. Thread-safe.
  */
-public final class LocalCell implements OwnCell, AutoCloseable {
+public final class LocalCell implements OwnCell, EngineListener, Monitored, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalCell.class);
 
     /** A gateway repeats a refused map twice a second, so after this long it has been corrected or stopped. */
@@ -81,7 +87,7 @@ public final class LocalCell implements OwnCell, AutoCloseable {
 
     private volatile Runnable changeListener = () -> {};
 
-    /** The caller must report every durable commit and member table, and call {@link #load} before the links start. */
+    /** The caller must register it as a listener of the engine, and call {@link #load} before the links start. */
     public LocalCell(String name, ShardPlacement placement, Engine engine, PeerLinks links, Supervisor supervisor) {
         this.countWorker = supervisor.worker("split-counts");
         this.name = name;
@@ -109,14 +115,14 @@ public final class LocalCell implements OwnCell, AutoCloseable {
         adopt(engine.members());
     }
 
-    /** See {@link EngineListener#membersSaved}. */
+    @Override
     public void membersSaved(MemberTable members, CountWatch counts) {
         if (adopt(members)) {
             counts.changedAll();
         }
     }
 
-    /** See {@link EngineListener#commitDurable}. */
+    @Override
     public void commitDurable(long number, Commit commit, CountWatch counts) {
         RegisterCounts half = state.counts();
         if (half != null) {
@@ -124,14 +130,19 @@ public final class LocalCell implements OwnCell, AutoCloseable {
         }
     }
 
-    /** See {@link EngineListener#reopened}. */
+    @Override
     public void reopened() {
         registerCounts().ifPresent(RegisterCounts::invalidateAll);
         precount();
     }
 
+    @Override
+    public void onInitialSyncComplete() {
+        precount();
+    }
+
     /** Counts this node's half of the large subjects in the background, if a split is running or expected. */
-    public void precount() {
+    private void precount() {
         registerCounts().ifPresent(counts -> counts.precountLarge(countWorker));
     }
 
@@ -162,7 +173,7 @@ public final class LocalCell implements OwnCell, AutoCloseable {
         Optional<UserRange> half = splitting ? Optional.of(range) : expectedHalf(cell, saved);
         outdated = new CellIdentity(engine.self(), saved.with(cell)).whyOutdated();
         outdated.filter(why -> cell.hasMissedCutover())
-                .ifPresent(why -> engine.availability().refuse(Cause.MISSED_CUTOVER, why));
+                .ifPresent(why -> engine.lifecycle().raise(Fault.MISSED_CUTOVER, why));
         boolean keepsCounts = half.equals(registerCounts().map(RegisterCounts::range));
         if (cell.equals(before.cell()) && keepsCounts) {
             return false;
@@ -176,7 +187,7 @@ public final class LocalCell implements OwnCell, AutoCloseable {
         state = new State(cell, range, splitting, counts);
         engine.writes().restrictTo(range, splitting);
         if (!cell.hasMissedCutover()) {
-            engine.availability().allow(Cause.MISSED_CUTOVER);
+            engine.lifecycle().clear(Fault.MISSED_CUTOVER);
         }
         if (!keepsCounts && before.counts() != null) {
             before.counts().close();
@@ -282,10 +293,7 @@ public final class LocalCell implements OwnCell, AutoCloseable {
 
     /** See {@link Splits#recover}. Blocks. */
     SavedWrites recover(boolean allowEmpty, boolean revealHidden, DroppedWrites dropped) {
-        if (engine.availability()
-                .cause()
-                .filter(cause -> cause != Cause.MISSED_CUTOVER)
-                .isPresent()) {
+        if (!engine.lifecycle().status().fault().equals(Optional.of(Fault.MISSED_CUTOVER))) {
             requireWritable();
         }
         CellIdentity before = new CellIdentity(engine.self(), engine.members());
@@ -383,6 +391,15 @@ public final class LocalCell implements OwnCell, AutoCloseable {
     /** Returns reads that are restricted to this node's range at the time of each call. */
     public Reads ownReads() {
         return new CellReads(engine.reads(), () -> state.half());
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        mismatch()
+                .ifPresent(why -> check.raise(
+                        lacksCellData()
+                                ? Alert.cellDataMissing(check.node(), why)
+                                : Notice.CELL_MISMATCH.issue(check.node(), why, List.of())));
     }
 
     @Override

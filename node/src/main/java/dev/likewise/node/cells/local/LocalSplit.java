@@ -4,6 +4,13 @@ import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
 import dev.likewise.node.api.Splits;
 import dev.likewise.node.runtime.disk.DroppedWrites;
 import dev.likewise.node.runtime.peer.PeerLinks;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.Formats;
+import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Threshold;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.cells.Split;
@@ -23,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Drives this node's {@link Split}: polls it while a split runs, and passes it the requests of operators. Thread-safe. */
-public final class LocalSplit implements Splits, AutoCloseable {
+public final class LocalSplit implements Splits, Monitored, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalSplit.class);
     private static final Duration POLL = Duration.ofMillis(50);
 
@@ -133,6 +140,23 @@ public final class LocalSplit implements Splits, AutoCloseable {
                 response.completeExceptionally(e);
             }
         });
+    }
+
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        out.gauge(
+                        "likewise_split_idle_seconds",
+                        "Time since any member made progress in this cell's split; 0 if no split is running.")
+                .is(progress.idleSeconds());
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        double idle = check.metrics().value("likewise_split_idle_seconds").orElse(0);
+        if (idle > Threshold.SPLIT_IDLE_SECONDS.value()) {
+            Step status = check.machine().likewise("check what the split is waiting for:", "cells status");
+            check.raise(Alert.SPLIT_STUCK, "", List.of(status), check.node(), Formats.duration(idle));
+        }
     }
 
     /** Stops the work, which resumes when the node is restarted. */

@@ -16,10 +16,13 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings;
 import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.node.feature.erasure.ErasureRounds.PassContext;
-import dev.likewise.node.runtime.disk.DataFiles;
+import dev.likewise.node.runtime.disk.ActiveStore;
 import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.engine.SystemClock;
 import dev.likewise.node.runtime.store.RocksNodeStore;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Notice;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.stability.Stability;
@@ -31,7 +34,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -49,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * Runs the erasures of a node: it accepts requests, drives {@link ErasureRounds} in the background, and schedules the
  * scrubs. Thread-safe.
  */
-public final class Eraser implements Erasures {
+public final class Eraser implements Erasures, Monitored {
     private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
     private static final int BATCH = 1_000;
     private static final Duration PASS_INTERVAL = Duration.ofMillis(250);
@@ -63,6 +65,7 @@ public final class Eraser implements Erasures {
     private static final int PAUSE_FACTOR = 10;
 
     private final Engine engine;
+    private final ActiveStore stores;
     private final OwnCell cell;
     private final ShardPlacement placement;
     private final SystemClock clock;
@@ -90,17 +93,17 @@ public final class Eraser implements Erasures {
             Engine engine,
             Supplier<Stability> stability,
             OwnCell cell,
-            DataFiles files,
-            SystemClock clock,
+            ActiveStore stores,
             Supervisor supervisor) {
         Settings settings = config.settings();
         this.engine = engine;
         this.cell = cell;
         this.placement = config.placement();
-        this.clock = clock;
+        this.stores = stores;
+        this.clock = engine.clock();
         this.stability = stability;
         this.config = config;
-        this.scrubber = new Scrubber(engine, files, clock, settings.audit().scrubMillis(), supervisor.unreadableRows());
+        this.scrubber = new Scrubber(engine, stores, settings.audit().scrubMillis(), supervisor.unreadableRows());
         this.nextPassAt = clock.ticks();
         this.passes = supervisor.worker("erasure");
         this.startPasses = passes.repeatOnDemand(PASS_INTERVAL, this::passIfDue);
@@ -139,9 +142,11 @@ public final class Eraser implements Erasures {
         scrubs.repeat(SCRUB_INTERVAL, scrubber::scrubIfDue);
     }
 
-    /** Returns why the last scrub failed, or empty if it did not. */
-    public Optional<String> scrubFailure() {
-        return scrubber.failure();
+    @Override
+    public void checkHealth(HealthCheck check) {
+        scrubber.failure()
+                .ifPresent(why ->
+                        check.raise(Notice.SCRUB_FAILED.issue(check.node(), why, List.of(check.diskSpaceStep()))));
     }
 
     @Override
@@ -228,7 +233,7 @@ public final class Eraser implements Erasures {
                 all,
                 List.copyOf(waitingFor),
                 List.copyOf(unreachable),
-                goneWithinMillis(config, ((RocksNodeStore) engine.store()).load()));
+                goneWithinMillis(config, stores.current().load()));
     }
 
     /** Returns the number of counted likes of a user or post. */

@@ -5,6 +5,7 @@ import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.feature.erasure.Erasures.ErasureAudit;
 import dev.likewise.node.feature.erasure.Erasures.ErasureFindings;
 import dev.likewise.node.feature.erasure.Erasures.ErasureState;
+import dev.likewise.node.runtime.disk.ActiveStore;
 import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.node.runtime.disk.LastFailure;
 import dev.likewise.node.runtime.disk.QuarantinedStore;
@@ -45,6 +46,7 @@ final class Scrubber {
     private static final long PURGE_TIMEOUT_MILLIS = 10_000;
 
     private final Engine engine;
+    private final ActiveStore stores;
     private final DataFiles files;
     private final SystemClock clock;
     private final UnreadableRows unreadable;
@@ -54,11 +56,12 @@ final class Scrubber {
     /** No scrub is due before this time. Avoids reading the proofs every second. */
     private long notBeforeMicros;
 
-    Scrubber(Engine engine, DataFiles files, SystemClock clock, long intervalMillis, UnreadableRows unreadable) {
+    Scrubber(Engine engine, ActiveStore stores, long intervalMillis, UnreadableRows unreadable) {
         this.unreadable = unreadable;
         this.engine = engine;
-        this.files = files;
-        this.clock = clock;
+        this.stores = stores;
+        this.files = stores.home().files();
+        this.clock = engine.clock();
         this.failure = new LastFailure(files, "scrub");
         // Shorten the interval by up to an eighth, so that the nodes do not all rewrite their files at once.
         long eighth = TimeUnit.MILLISECONDS.toMicros(intervalMillis) / 8;
@@ -185,7 +188,7 @@ final class Scrubber {
         }
         // A proof older than the newest one may still be in transit.
         HybridTimestamp covers = HybridTimestamp.min(Collections.max(pending.values()), receivedUntil);
-        RocksNodeStore store = (RocksNodeStore) engine.store();
+        RocksNodeStore store = stores.current();
         store.expireIdempotencyRecords(TimeUnit.MICROSECONDS.toMillis(startedMicros));
         purgeEntries(new ErasedIdScan(store, pending.keySet(), unreadable));
         Set<String> remaining =
@@ -231,7 +234,7 @@ final class Scrubber {
             }
         }
         ScrubResult lastScrub = lastScrub();
-        ErasedIdScan scan = new ErasedIdScan((RocksNodeStore) engine.store(), Set.copyOf(proofs), unreadable);
+        ErasedIdScan scan = new ErasedIdScan(stores.current(), Set.copyOf(proofs), unreadable);
         Map<String, ErasedIdScan.Matches> found = scan.scanAll();
         Map<String, HybridTimestamp> pending = pendingProofs(lastScrub);
         List<ErasureFindings> all = new ArrayList<>();

@@ -26,6 +26,8 @@ import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.json.JsonText;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.MetricWriter;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -111,6 +113,13 @@ public final class ViewersFeature implements Feature, PostExtra {
     @Override
     public void writeMetrics(MetricWriter out) {
         counters.writeMetrics(out);
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        if (check.metrics().increase("likewise_views_dropped_total") > 0) {
+            check.raise(Alert.VIEWS_DROPPED, "", List.of(check.latencyStep()), check.node());
+        }
     }
 
     @Override

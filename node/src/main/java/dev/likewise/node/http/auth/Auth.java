@@ -11,7 +11,12 @@ import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.FairExecutor;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.security.WatchedFiles;
-import dev.likewise.node.security.WatchedFiles.FileIssue;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricSamples;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Threshold;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import java.io.IOException;
@@ -24,13 +29,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Sets up authentication for both ports, and owns its threads and watched files. Thread-safe. */
-public final class Auth implements AutoCloseable {
+public final class Auth implements Monitored, AutoCloseable {
     private static final long POLL_MILLIS = 1_000;
     private static final String ADMIN_SETTING = "admin-token-file";
 
     /** Without {@code auth jwt} all checks are cheap, and one thread is enough. */
     private static final int VISITOR_THREADS = 1;
 
+    private final Optional<JwtSettings> jwt;
     private final Credentials credentials;
     private final Optional<AdminTokenGate> adminGate;
     private final List<WatchedFiles<?>> files = new ArrayList<>();
@@ -39,6 +45,7 @@ public final class Auth implements AutoCloseable {
 
     private Auth(AuthSettings settings, Clock clock, HttpCounters counters, Budgets budgets, Supervisor supervisor)
             throws IOException {
+        jwt = settings.jwt();
         Optional<WatchedFiles<TokenCache>> cache = Optional.empty();
         if (settings.visitors().filter(VisitorSettings::generatesKey).isPresent()) {
             VisitorTokens.generateKeyFile(settings.visitors().get().keyFile());
@@ -124,9 +131,22 @@ public final class Auth implements AutoCloseable {
         return adminGate.map(Authenticator.class::cast).orElse(Authenticator.OPERATOR);
     }
 
-    /** Returns an issue for each set of files that is currently unusable. */
-    public List<FileIssue> fileIssues() {
-        return files.stream().flatMap(file -> file.issue().stream()).toList();
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        // A process without any key files exports the metric too.
+        WatchedFiles.unusable(out).is(0);
+        files.forEach(file -> file.writeMetrics(out));
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        files.forEach(file -> file.checkHealth(check));
+        double rejected = check.metrics().increase("likewise_tokens_refused_total", "reason", "key", "signature");
+        if (MetricSamples.extrapolate(rejected, Alert.UNKNOWN_KEY_WINDOW) >= Threshold.UNKNOWN_KEY_TOKENS.value()) {
+            Stream<Path> keyFiles = Stream.concat(
+                    jwt.flatMap(JwtSettings::jwksFile).stream(), jwt.flatMap(JwtSettings::secretFile).stream());
+            check.raise(Alert.UNKNOWN_TOKEN_KEYS, "", check.keyFileSteps(keyFiles), check.node());
+        }
     }
 
     @Override

@@ -8,9 +8,13 @@ import dev.likewise.node.http.server.Dispatcher.Authenticator;
 import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.HeaderNames;
 import dev.likewise.node.http.server.Request;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Notice;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -21,7 +25,7 @@ import java.util.function.Predicate;
  * The per-address and per-user rate limits of the public port. A limit that this class creates for a feature accepts a
  * key and a number of tokens, and throws a {@link ServiceException} with the status 429. Thread-safe.
  */
-public final class RateLimits {
+public final class RateLimits implements Monitored {
     /** A /24 or /48 gets the rate of this many addresses. */
     private static final int ADDRESSES_PER_NETWORK = 4;
 
@@ -123,6 +127,14 @@ public final class RateLimits {
     /** Returns the address of a request's client, looking through trusted proxies. */
     public InetAddress clientOf(Request request) {
         return clients.of(request.client(), request.headers());
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        hint().ifPresent(hint -> {
+            check.raise(Notice.SHARED_RATE_LIMIT.issue(check.node(), hint, List.of()));
+            check.warn(hint);
+        });
     }
 
     /** Returns a one-sentence hint on which setting to change, if many users share the limit of one address. */

@@ -1,9 +1,16 @@
 package dev.likewise.node.http.server;
 
 import dev.likewise.node.api.ShedReason;
+import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.CacheCounters;
 import dev.likewise.node.telemetry.EnumCounters;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricSamples.MetricSample;
 import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Threshold;
+import java.util.List;
+import java.util.Set;
 
 /**
  * The counters that all routes share. Counting never blocks. Thread-safe.
@@ -12,11 +19,13 @@ import dev.likewise.node.telemetry.MetricWriter;
  * @param refused the rejected tokens
  * @param tokens the cache of verified tokens
  */
-public record HttpCounters(EnumCounters<ShedReason> sheds, EnumCounters<TokenFault> refused, CacheCounters tokens) {
+public record HttpCounters(EnumCounters<ShedReason> sheds, EnumCounters<TokenFault> refused, CacheCounters tokens)
+        implements Monitored {
     public HttpCounters() {
         this(new EnumCounters<>(ShedReason.class), new EnumCounters<>(TokenFault.class), new CacheCounters());
     }
 
+    @Override
     public void writeMetrics(MetricWriter out) {
         out.counter("likewise_shed_total", "Requests, messages and lines that were refused for a temporary reason.")
                 .each("reason", sheds);
@@ -25,6 +34,23 @@ public record HttpCounters(EnumCounters<ShedReason> sheds, EnumCounters<TokenFau
                         "Requests and messages that were refused for their token, by reason.")
                 .each("reason", refused);
         out.cache("tokens", tokens.hits(), tokens.misses());
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        for (MetricSample shed : check.metrics().all("likewise_shed_total")) {
+            // Rate limiting is not a fault of the node, and budgets have their own check.
+            if (!Set.of("rate", "budget").contains(shed.label("reason"))
+                    && check.metrics().rate(shed) > Threshold.SHEDS_PER_SECOND.value()) {
+                check.raise(
+                        Alert.SHEDDING,
+                        "",
+                        List.of(check.latencyStep()),
+                        check.node(),
+                        Math.round(check.metrics().rate(shed)),
+                        shed.label("reason"));
+            }
+        }
     }
 
     /** Why a token was refused. */

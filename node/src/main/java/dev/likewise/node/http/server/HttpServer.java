@@ -76,31 +76,27 @@ public final class HttpServer implements AutoCloseable {
     private final Optional<Tls> tls;
     private final Map<EventExecutor, Connection.Sweeper> sweepers = new HashMap<>();
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
-    private final Channel listening;
+    private volatile Channel listening;
     private volatile CachedHeaders cachedHeaders;
     private volatile boolean shutdownAnnounced;
     private volatile boolean draining;
 
     /**
-     * Starts listening. Blocks.
+     * Creates a server, on which the caller must then call {@link #bind}.
      *
-     * @param address port 0 selects a free port
      * @param common the headers of every response
      * @param nanos the monotonic clock for the timeouts of connections
      * @param tls closed with the server; empty to serve without TLS
-     * @throws IOException if the address cannot be bound
      */
     public HttpServer(
             EventLoops loops,
-            InetSocketAddress address,
             Dispatcher dispatcher,
             Budgets budgets,
             HeaderBlock common,
             Timeouts timeouts,
             Clock clock,
             LongSupplier nanos,
-            Optional<Tls> tls)
-            throws IOException {
+            Optional<Tls> tls) {
         this.loops = loops;
         this.dispatcher = dispatcher;
         this.budgets = budgets;
@@ -111,12 +107,22 @@ public final class HttpServer implements AutoCloseable {
         // Every loop sweeps from the start, so that the queueing time of its very first request is known too.
         loops.group.forEach(loop ->
                 sweepers.put(loop, new Connection.Sweeper(loop, timeouts.sweepMillis(), nanos, loops.supervisor)));
+    }
+
+    /**
+     * Starts listening, and returns this server. Blocks.
+     *
+     * @param address port 0 selects a free port
+     * @throws IOException if the address cannot be bound, in which case the server is closed
+     */
+    public HttpServer bind(InetSocketAddress address) throws IOException {
         ChannelFuture bound = listen(address, new Http());
         listening = bound.channel();
         if (!bound.isSuccess()) {
             close();
             throw new IOException("cannot listen on " + address, bound.cause());
         }
+        return this;
     }
 
     /** Opens a port on this server's event loops, for any protocol. Blocks until the result is known. */

@@ -1,10 +1,12 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.node.security.CertificateValidity;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsKeyPair;
-import dev.likewise.node.security.TlsKeyPair.CertificateValidity;
 import dev.likewise.node.security.WatchedFiles;
-import dev.likewise.node.security.WatchedFiles.FileIssue;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import io.netty.buffer.ByteBufAllocator;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * A server's TLS configuration: TLS 1.2 and 1.3, with ALPN for HTTP/2 and HTTP/1.1. Certificates are short-lived, so
  * the files are reloaded when they change. Thread-safe.
  */
-public final class Tls implements AutoCloseable {
+public final class Tls implements Monitored, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
 
     private record Current(SslContext context, CertificateValidity term) {}
@@ -48,7 +50,6 @@ public final class Tls implements AutoCloseable {
         this.active = context();
         LOG.info("Serving TLS with {}", active instanceof JdkSslContext ? "the JDK" : OpenSsl.versionString());
         this.watch = supervisor.worker("tls-files");
-        watch.repeat(Duration.ofMillis(files.checkMillis()), this::reload);
     }
 
     /**
@@ -57,7 +58,9 @@ public final class Tls implements AutoCloseable {
      * @throws IOException if they cannot be used
      */
     public static Tls open(TlsFiles files, Supervisor supervisor) throws IOException {
-        return new Tls(files, supervisor);
+        Tls tls = new Tls(files, supervisor);
+        tls.watch.repeat(Duration.ofMillis(files.checkMillis()), tls::reload);
+        return tls;
     }
 
     /** Reads the files like {@link #open}, but keeps nothing. */
@@ -92,13 +95,20 @@ public final class Tls implements AutoCloseable {
         return current.current().context();
     }
 
-    /** The validity of the current certificate. */
-    public CertificateValidity term() {
-        return current.current().term();
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        current.current().term().writeMetrics(out);
+        current.writeMetrics(out);
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        current.current().term().checkHealth(check);
+        current.checkHealth(check);
     }
 
     /** Why the current files cannot be used; empty if they can. */
-    public Optional<FileIssue> issue() {
+    public Optional<String> issue() {
         return current.issue();
     }
 

@@ -7,7 +7,6 @@ import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Retirements;
 import dev.likewise.node.host.Feature;
-import dev.likewise.node.host.Observability.Scraper;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
@@ -27,12 +26,12 @@ public record AdminFeature(
         Audits audits,
         Retirements retirements,
         Backups backups,
-        Scraper scraper,
+
         Optional<Faults> faults)
         implements Feature {
     @Override
     public List<RouteSpec> adminRoutes() {
-        StatusRoutes node = new StatusRoutes(services, view, cell, audits, scraper);
+        StatusRoutes node = new StatusRoutes(services, view, cell, audits);
         MaintenanceRoutes changes = new MaintenanceRoutes(view, retirements, backups, audits);
         List<RouteSpec> routes = new ArrayList<>(List.of(
                 RouteSpec.get("/v1/admin/health", node::health),

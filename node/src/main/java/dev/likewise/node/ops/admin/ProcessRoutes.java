@@ -21,13 +21,16 @@ import java.util.Map;
  *
  * @param config the effective settings by name
  */
-public record ProcessRoutes(Services services, Scraper scraper, Map<String, String> config) implements Feature {
+public record ProcessRoutes(Services services, Map<String, String> config) implements Feature {
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
                 RouteSpec.get("/healthz", fixed(Map.of("status", "ok"))),
                 RouteSpec.get("/readyz", (request, responder) -> StatusRoutes.readiness(services, request, responder)),
-                RouteSpec.get("/metrics", Media.TEXT, new MetricsRoute(scraper, services.pool())),
+                RouteSpec.get(
+                        "/metrics",
+                        Media.TEXT,
+                        new MetricsRoute(services.backend().observability().scraper(), services.pool())),
                 RouteSpec.get("/v1/admin/config", fixed(Map.of("settings", config))));
     }
 

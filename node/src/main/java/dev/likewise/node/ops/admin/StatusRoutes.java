@@ -6,6 +6,7 @@ import dev.likewise.node.api.NodeStatus.MemberStatus;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.OwnCell;
+import dev.likewise.node.api.ServerView;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.host.Observability.Scraper;
 import dev.likewise.node.host.Services;
@@ -34,8 +35,8 @@ final class StatusRoutes {
     private final Scraper scraper;
     private final Instant started;
 
-    StatusRoutes(Services services, NodeView view, OwnCell cell, Audits auditor, Scraper scraper) {
-        this.scraper = scraper;
+    StatusRoutes(Services services, NodeView view, OwnCell cell, Audits auditor) {
+        this.scraper = services.backend().observability().scraper();
         this.services = services;
         this.view = view;
         this.cell = cell;
@@ -98,7 +99,7 @@ final class StatusRoutes {
                         view.self().region(),
                         view.self().node(),
                         view.self().toString(),
-                        version(),
+                        ServerView.version(),
                         started,
                         Duration.between(started, services.clock().instant()).toMillis(),
                         reasons.isEmpty(),
@@ -127,11 +128,6 @@ final class StatusRoutes {
                                 audits.checkedAt(),
                                 audits.running(),
                                 audits.last().map(MaintenanceRoutes::auditPath))));
-    }
-
-    private static String version() {
-        String version = StatusRoutes.class.getPackage().getImplementationVersion();
-        return version == null ? "development" : version;
     }
 
     private long links(String state) {

@@ -3,15 +3,17 @@ package dev.likewise.node.ops.health;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.api.Health;
-import dev.likewise.node.api.Health.Danger;
-import dev.likewise.node.api.Health.HealthIssue;
-import dev.likewise.node.api.Health.Level;
-import dev.likewise.node.api.Health.NodeHealth;
-import dev.likewise.node.api.Health.Step;
 import dev.likewise.node.api.NodeView.PeerStatus;
-import dev.likewise.node.ops.health.Alert.Notice;
-import dev.likewise.node.ops.health.HealthReport.Machine;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.Health;
+import dev.likewise.node.telemetry.Health.Danger;
+import dev.likewise.node.telemetry.Health.HealthIssue;
+import dev.likewise.node.telemetry.Health.Level;
+import dev.likewise.node.telemetry.Health.NodeHealth;
+import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.Machine;
+import dev.likewise.node.telemetry.Notice;
 import dev.likewise.replication.link.Standing;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,12 +33,6 @@ import java.util.stream.Stream;
  * <p>Each cause is reported once. For example, a dead node is not also reported as a broken link at each of its peers.
  */
 final class ClusterChecks {
-    /** Within one level a missing node comes first, because it often causes the other issues. */
-    static final Comparator<HealthIssue> MOST_SEVERE_FIRST = Comparator.comparing(HealthIssue::level)
-            .thenComparing(issue -> issue.alert().equals(Alert.NODE_DOWN.title()))
-            .thenComparing(HealthIssue::danger)
-            .reversed();
-
     private final ReplicaId self;
     private final MemberTable members;
     private final List<PeerStatus> peers;
@@ -81,7 +77,7 @@ final class ClusterChecks {
             }
         }
         checkCells(alive);
-        issues.sort(MOST_SEVERE_FIRST);
+        issues.sort(HealthCheck.MOST_SEVERE_FIRST);
         List<NodeHealth> nodes = Stream.concat(members.active().stream(), Stream.of(self))
                 .distinct()
                 .map(this::row)
@@ -167,7 +163,9 @@ final class ClusterChecks {
         List<Step> steps = Stream.ofNullable(machines.get(member))
                 .map(machine -> machine.likewise("check what it is waiting for:", "status"))
                 .toList();
-        issues.add(Alert.storeDamaged(member.fullName(), "", "Follow 'likewise status' on that node.", steps));
+        issues.add(Alert.STORE_DAMAGED
+                .issue(List.of(member.fullName()), "", steps, member.fullName())
+                .withAdvice("Follow 'likewise status' on that node."));
     }
 
     private boolean isReplaced(ReplicaId member) {

@@ -1,30 +1,27 @@
 package dev.likewise.node.ops.health;
 
-import static dev.likewise.node.ops.health.Formats.quoted;
+import static dev.likewise.node.telemetry.Formats.quoted;
 
-import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.api.Health;
-import dev.likewise.node.api.Health.HealthIssue;
-import dev.likewise.node.api.Health.Step;
-import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.NodeView.PeerStatus;
-import dev.likewise.node.api.NodeView.RegionStatus;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.ops.health.Alert.Notice;
-import dev.likewise.node.ops.health.HealthReport.Machine;
-import dev.likewise.node.ops.health.MetricSamples.MetricSample;
-import dev.likewise.node.runtime.disk.WriteRecovery.IncompleteRecovery;
-import dev.likewise.node.runtime.engine.Availability.Cause;
-import dev.likewise.node.security.TlsKeyPair.CertificateValidity;
-import dev.likewise.node.security.WatchedFiles.FileIssue;
+import dev.likewise.node.runtime.engine.Engine;
+import dev.likewise.node.runtime.peer.PeerLinks;
+import dev.likewise.node.telemetry.Formats;
+import dev.likewise.node.telemetry.Health;
+import dev.likewise.node.telemetry.Health.HealthIssue;
+import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.Machine;
+import dev.likewise.node.telemetry.MetricSamples;
+import dev.likewise.node.telemetry.MetricSamples.MetricSample;
+import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Notice;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
-import dev.likewise.replication.link.Standing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -32,12 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Evaluates this node's health once a second. The health and status responses, the report to peers and the warnings in
@@ -57,62 +52,13 @@ public final class HealthMonitor implements AutoCloseable {
 
     private static final Pattern UNIT = Pattern.compile("/system\\.slice/(?:[^/\\s]+/)*?([^/\\s]+\\.service)");
 
-    /**
-     * The state of a node that the checks need in addition to its metrics.
-     *
-     * @param notReady why the node is not accepting writes
-     * @param notReadyCause the kind of that reason; meaningful only if there is one
-     * @param otherIncarnations the other members with this node's name, unless this node may still retire them
-     * @param fileIssues the changed key or certificate files that cannot be loaded
-     * @param rateLimitHint present if many users share the rate limit of one address
-     * @param backupFailure why the last backup failed
-     * @param scrubFailure why the last scrub failed
-     * @param damagedStores the names of the quarantined stores that were damaged
-     * @param cellMismatch why a gateway cannot use the node
-     * @param lacksCellData whether it stands in for a cell whose current data it does not have
-     * @param incompleteRecoveries the recoveries from quarantined stores that are failing or have skipped writes
-     */
-    public record NodeState(
-            ReplicaId self,
-            MemberTable members,
-            List<PeerStatus> peers,
-            RegionStatus region,
-            Optional<String> notReady,
-            Cause notReadyCause,
-            List<ReplicaId> otherIncarnations,
-            List<CertificateValidity> certificates,
-            List<FileIssue> fileIssues,
-            Optional<String> rateLimitHint,
-            Optional<String> backupFailure,
-            Optional<String> scrubFailure,
-            Optional<String> cellMismatch,
-            boolean lacksCellData,
-            List<String> damagedStores,
-            List<IncompleteRecovery> incompleteRecoveries,
-            Standing standing) {
-        List<String> linked() {
-            return HealthMonitor.linked(peers);
-        }
-    }
-
-    /**
-     * The parts of a node that the monitor reads.
-     *
-     * @param peerReports the latest report of each connected peer; must not block
-     * @param ticks a monotonic clock in milliseconds
-     */
-    public record HealthSources(
-            NodeView view,
-            Supplier<NodeState> facts,
-            Supplier<List<MetricSample>> metrics,
-            Supplier<Map<ReplicaId, String>> peerReports,
-            LongSupplier ticks,
-            Clock clock) {}
-
     private record Evaluation(long ticks, HealthReport report, String json) {}
 
     private final NodeConfig config;
-    private final HealthSources sources;
+    private final Engine engine;
+    private final PeerLinks links;
+    private final Monitored components;
+    private final Supplier<List<MetricSample>> metrics;
     private final MetricSamples samples = new MetricSamples();
     /** Entries outlive links, because a peer's start command is needed precisely when the peer is down. */
     private final Map<ReplicaId, Machine> machines = new ConcurrentHashMap<>();
@@ -125,11 +71,21 @@ public final class HealthMonitor implements AutoCloseable {
     private long evaluations;
     private Map<ReplicaId, String> lastReceived = Map.of();
 
-    public HealthMonitor(NodeConfig config, HealthSources sources, Supervisor supervisor) {
+    /** @param metrics samples the metrics with which the components check their health */
+    public HealthMonitor(
+            NodeConfig config,
+            Engine engine,
+            PeerLinks links,
+            Monitored components,
+            Supplier<List<MetricSample>> metrics,
+            Supervisor supervisor) {
         this.supervisor = supervisor;
         this.worker = supervisor.worker(WORKER);
         this.config = config;
-        this.sources = sources;
+        this.engine = engine;
+        this.links = links;
+        this.components = components;
+        this.metrics = metrics;
         Machine unknown = machine("");
         HealthIssue starting = Notice.STARTING.issue(unknown.node(), List.of());
         publish(new HealthReport(unknown, List.of(), List.of(starting), false));
@@ -142,10 +98,9 @@ public final class HealthMonitor implements AutoCloseable {
      */
     public void start(String admin) {
         Machine machine = machine((config.api().tls().admin().isPresent() ? "https://" : "http://") + admin);
-        LocalChecks checks = new LocalChecks(config, machine, samples, supervisor);
         // Evaluate synchronously first, so that the status of a started node includes its warnings.
-        supervisor.runGuarded(WORKER, () -> evaluate(machine, checks));
-        worker.repeat(INTERVAL, INTERVAL, () -> evaluate(machine, checks));
+        supervisor.runGuarded(WORKER, () -> evaluate(machine));
+        worker.repeat(INTERVAL, INTERVAL, () -> evaluate(machine));
     }
 
     private Machine machine(String admin) {
@@ -204,61 +159,53 @@ public final class HealthMonitor implements AutoCloseable {
         return unit.find() ? Optional.of(unit.group(1)) : Optional.empty();
     }
 
-    private void evaluate(Machine machine, LocalChecks checks) {
+    private void evaluate(Machine machine) {
         if (evaluations % EVALUATIONS_PER_SAMPLE == 0) {
-            samples.add(sources.ticks().getAsLong(), sources.metrics().get());
+            samples.add(engine.clock().ticks(), metrics.get());
         }
         boolean logs = evaluations % EVALUATIONS_PER_LOG == 0;
         evaluations++;
-        NodeState facts = sources.facts().get();
-        Instant now = sources.clock().instant();
-        LocalChecks.Findings findings = checks.evaluate(facts, now);
+        HealthCheck check = new HealthCheck(machine, config.data(), samples);
+        components.checkHealth(check);
         publish(new HealthReport(
-                machine,
-                facts.linked(),
-                findings.issues(),
-                sources.view().notReadable().isEmpty()));
-        warnings = findings.warnings();
+                machine, links.linked(), check.issues(), engine.readRefusal().isEmpty()));
+        warnings = check.warnings();
         if (logs) {
-            warningLog.log(findings.warnings(), now);
+            warningLog.log(warnings, Instant.now());
         }
-        Map<ReplicaId, String> received = sources.peerReports().get();
+        Map<ReplicaId, String> received = links.healthOfPeers();
         if (!received.equals(lastReceived) || !machines.keySet().containsAll(received.keySet())) {
             lastReceived = received;
             peerReports().forEach((peer, report) -> machines.put(peer, report.machine()));
         }
-        machines.keySet().retainAll(facts.members().active());
+        machines.keySet().retainAll(engine.members().active());
     }
 
     private void publish(HealthReport report) {
         Evaluation last = latest;
         String json = last != null && last.report().equals(report) ? last.json() : report.json();
-        latest = new Evaluation(sources.ticks().getAsLong(), report, json);
+        latest = new Evaluation(engine.clock().ticks(), report, json);
     }
 
     private Evaluation current() {
         Evaluation last = latest;
-        if (sources.ticks().getAsLong() - last.ticks() < STUCK_MILLIS) {
+        if (engine.clock().ticks() - last.ticks() < STUCK_MILLIS) {
             return last;
         }
         Machine machine = last.report().machine();
         HealthIssue stuck = Notice.CHECKS_STUCK.issue(
                 machine.node(), List.of(machine.shell("check for disk errors:", "sudo dmesg | tail")));
         // A failure of the health worker itself may be the cause.
-        List<HealthIssue> issues = Stream.concat(LocalChecks.workers(machine, supervisor).stream(), Stream.of(stuck))
-                .toList();
-        HealthReport report = new HealthReport(machine, linked(sources.view().peers()), issues, false);
+        HealthCheck check = new HealthCheck(machine, config.data(), new MetricSamples());
+        supervisor.checkHealth(check);
+        check.raise(stuck);
+        HealthReport report = new HealthReport(machine, links.linked(), check.issues(), false);
         return new Evaluation(last.ticks(), report, report.json());
-    }
-
-    private static List<String> linked(List<PeerStatus> peers) {
-        return peers.stream().filter(PeerStatus::isUp).map(PeerStatus::replica).toList();
     }
 
     private Map<ReplicaId, HealthReport> peerReports() {
         Map<ReplicaId, HealthReport> reports = new HashMap<>();
-        sources.peerReports()
-                .get()
+        links.healthOfPeers()
                 .forEach((peer, json) -> HealthReport.read(json).ifPresent(report -> reports.put(peer, report)));
         return reports;
     }
@@ -275,14 +222,14 @@ public final class HealthMonitor implements AutoCloseable {
 
     /** Returns the health of the whole cluster. The reports of other nodes can be a few seconds old. */
     public Health health() {
-        NodeView view = sources.view();
-        List<PeerStatus> peers = view.peers();
+
+        List<PeerStatus> peers = links.status();
         HealthReport own = current().report();
         Map<ReplicaId, HealthReport> reports = peerReports();
-        reports.put(view.self(), new HealthReport(own.machine(), linked(peers), own.issues(), own.serving()));
+        reports.put(engine.self(), new HealthReport(own.machine(), links.linked(), own.issues(), own.serving()));
         Map<ReplicaId, Machine> known = new HashMap<>(machines);
         reports.forEach((replica, report) -> known.put(replica, report.machine()));
-        return new ClusterChecks(view.self(), view.members(), peers, view.standing(), reports, known).evaluate();
+        return new ClusterChecks(engine.self(), engine.members(), peers, links.standing(), reports, known).evaluate();
     }
 
     @Override

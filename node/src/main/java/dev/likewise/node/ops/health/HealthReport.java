@@ -1,10 +1,10 @@
 package dev.likewise.node.ops.health;
 
-import dev.likewise.node.api.Health.HealthIssue;
-import dev.likewise.node.api.Health.Step;
 import dev.likewise.node.json.JsonException;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.json.JsonText;
+import dev.likewise.node.telemetry.Health.HealthIssue;
+import dev.likewise.node.telemetry.Machine;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -39,26 +39,5 @@ record HealthReport(Machine machine, List<String> linked, List<HealthIssue> issu
         return json.length() <= CHARS_MAX || issues.isEmpty()
                 ? json
                 : new HealthReport(machine, linked, issues.subList(0, issues.size() - 1), serving).json();
-    }
-
-    /**
-     * How an operator reaches one node. Commands are meant to run on the node's own machine, because its admin port and
-     * token file may not be accessible from elsewhere.
-     *
-     * @param node {@code region/node}
-     * @param admin the URL of the admin port
-     * @param options the options that a command needs for the admin port, quoted for a shell
-     * @param start the step that restarts the node
-     */
-    record Machine(String node, String admin, String options, Step start) {
-        /** Returns a step that runs a shell command on this machine. */
-        Step shell(String reason, String command) {
-            return new Step("On " + node + ", " + reason, command);
-        }
-
-        /** Returns a step that runs a {@code likewise} command against this node. */
-        Step likewise(String reason, String words) {
-            return shell(reason, Formats.program() + " " + words + " " + options);
-        }
     }
 }

@@ -2,10 +2,10 @@
  * Determines what is wrong in the cluster, whether data is at risk, and which commands to run. See ADR 0032.
  *
  * <pre>
- * metrics, node state -> LocalChecks -+-> HealthReport -> peers -> ClusterChecks -> Health
+ * the components  ---->  HealthCheck -+-> HealthReport -> peers -> ClusterChecks -> Health
  *                                     +-> warnings -> status response, WarningLog
  * </pre>
  *
- * <p>{@code Alert} declares the conditions, and {@link dev.likewise.node.ops.health.HealthWatch} runs the evaluation.
+ * <p>{@code Alert} declares the conditions, and {@link dev.likewise.node.ops.health.HealthMonitor} runs the evaluation.
  */
 package dev.likewise.node.ops.health;

@@ -1,9 +1,15 @@
 package dev.likewise.node.ops.metrics;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.likewise.node.api.NodeStats;
+import dev.likewise.node.host.Observability;
 import dev.likewise.node.host.Observability.Scraper;
-import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.runtime.engine.EngineListener;
+import dev.likewise.node.telemetry.MetricSamples.MetricSample;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.work.Supervisor;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
@@ -16,20 +22,32 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The metrics that nodes and gateways share: JVM and process statistics, and request latencies. Thread-safe. */
-public abstract class ProcessMetrics implements Scraper, AutoCloseable {
+/** All metrics of a node or gateway: those of its components, latencies, and JVM statistics. Thread-safe. */
+public final class ProcessMetrics implements Scraper, AutoCloseable {
     private static final String OPEN_METRICS = "application/openmetrics-text; version=1.0.0";
     private static final String TEXT = "text/plain; version=0.0.4";
     private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
-    final RequestTimers requests;
+    private final HttpCounters counters = new HttpCounters();
+    private final RequestTimers requests;
+    private final Monitored components;
+    private volatile Optional<StepTimers> steps = Optional.empty();
 
-    ProcessMetrics(HttpCounters counters) {
+    /** @param components are read on each scrape */
+    public ProcessMetrics(Monitored components) {
+        this.components = components;
+        MultiCollector collector = () -> new MetricSnapshots(collect(components).snapshots());
+        registry.getPrometheusRegistry().register(collector);
         // These names violate the Prometheus conventions. processorTime() exports the same values.
         registry.config().meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"));
         registry.config().meterFilter(MeterFilter.denyNameStartsWith("system.cpu.count"));
@@ -58,9 +76,52 @@ public abstract class ProcessMetrics implements Scraper, AutoCloseable {
                 .register(registry);
     }
 
-    /** Returns the observer that times HTTP requests. */
-    public RequestObserver requests() {
+    private static MetricWriter collect(Monitored components) {
+        MetricWriter out = new MetricWriter();
+        components.writeMetrics(out);
+        return out;
+    }
+
+    /** Returns what the HTTP servers need to record and export these metrics. */
+    public Observability observability(Supervisor supervisor) {
+        return new Observability(counters, requests, this, supervisor);
+    }
+
+    /** Returns the component that checks the error budgets of requests. */
+    public Monitored errorBudgets() {
         return requests;
+    }
+
+    /** Registers the histograms of commits and syncs, which only a node has, and returns their recorder. */
+    public EngineListener timeSteps() {
+        StepTimers timers = new StepTimers(registry);
+        steps = Optional.of(timers);
+        return timers;
+    }
+
+    /** Samples the components' gauges and counters, and the request counts of the error budgets. Accesses the disk. */
+    public List<MetricSample> samples() {
+        List<MetricSample> samples = new ArrayList<>(requests.budgets());
+        samples.addAll(collect(components).samples());
+        return samples;
+    }
+
+    @Override
+    public NodeStats stats() {
+        List<MetricSample> samples = samples();
+        return new NodeStats(
+                steps.flatMap(StepTimers::meanCommitSeconds),
+                steps.flatMap(StepTimers::meanSyncSeconds),
+                gauge(samples, "likewise_log_bytes"),
+                gauge(samples, "likewise_disk_free_bytes"),
+                gauge(samples, "likewise_live_sockets"));
+    }
+
+    private static Optional<Long> gauge(List<MetricSample> samples, String name) {
+        return samples.stream()
+                .filter(sample -> sample.name().equals(name))
+                .map(sample -> (long) sample.value())
+                .findFirst();
     }
 
     @Override

@@ -2,9 +2,13 @@ package dev.likewise.node.ops.metrics;
 
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.http.server.Dispatcher.RequestObserver;
-import dev.likewise.node.ops.health.ErrorBudget;
-import dev.likewise.node.ops.health.MetricSamples.MetricSample;
+import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.EnumCounters;
+import dev.likewise.node.telemetry.Formats;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricSamples.MetricSample;
+import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Threshold;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.distribution.CountAtBucket;
@@ -25,7 +29,7 @@ import java.util.stream.Stream;
  * ones find it without allocating. Routes, methods and statuses are fixed sets, so clients cannot create additional
  * timers. Thread-safe.
  */
-final class RequestTimers implements RequestObserver {
+final class RequestTimers implements RequestObserver, Monitored {
     private static final List<HttpMethod> METHODS = List.of(
             HttpMethod.GET, HttpMethod.HEAD, HttpMethod.POST, HttpMethod.PUT, HttpMethod.DELETE, HttpMethod.OPTIONS);
     private static final String OTHER = "other";
@@ -101,6 +105,24 @@ final class RequestTimers implements RequestObserver {
             samples.add(new MetricSample(budget.sampleName(), Map.of("outcome", "failed"), failed));
         }
         return samples;
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        for (ErrorBudget budget : ErrorBudget.values()) {
+            checkBurnRate(check, budget, "failed", Alert.ERROR_BUDGET_FAST, "");
+            String objective = "The objective is " + budget.latencyLimit().toMillis() + " ms.";
+            checkBurnRate(check, budget, "slow", Alert.LATENCY_HIGH, objective);
+        }
+    }
+
+    private static void checkBurnRate(
+            HealthCheck check, ErrorBudget budget, String outcome, Alert alert, String detail) {
+        double share = check.metrics().share(budget.sampleName(), "outcome", outcome);
+        if (share > Threshold.FAST_BURN_RATE.value() * budget.allowedShare()) {
+            check.raise(
+                    alert, detail, List.of(check.latencyStep()), check.node(), Formats.percent(share), budget.label());
+        }
     }
 
     private List<Timer> timersOf(ErrorBudget budget) {

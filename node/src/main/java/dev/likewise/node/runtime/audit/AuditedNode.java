@@ -3,6 +3,8 @@ package dev.likewise.node.runtime.audit;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.node.runtime.disk.ActiveStore;
+import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.ShardView.PeerProgress;
 import dev.likewise.replication.store.NodeStore;
@@ -34,6 +36,19 @@ public record AuditedNode(
         DoubleSupplier indexSample,
         FileCheck files,
         Repairs repairs) {
+
+    /** Returns the parts of a running node. */
+    public static AuditedNode of(ShardPlacement placement, Engine engine, ActiveStore store) {
+        return new AuditedNode(
+                engine.self(),
+                placement,
+                engine::store,
+                engine::members,
+                shard -> engine.views().get(shard).peers(),
+                () -> store.current().load().auditSample(),
+                pace -> store.current().files().verify(pace),
+                engine::deliver);
+    }
 
     /** Whether another active member has a copy of the registers, even if it is unreachable now. */
     boolean hasPeers() {

@@ -13,12 +13,22 @@ import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
 import dev.likewise.node.runtime.audit.Pacer.Cancellation;
 import dev.likewise.node.runtime.audit.Pacer.CancelledException;
 import dev.likewise.node.runtime.disk.DataFiles;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.Formats;
+import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Threshold;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.TimeShare;
+import dev.likewise.node.work.UnreadableRows;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * otherwise checks the store slot by slot. It also checks a counter as soon as a read finds it undecodable, and follows
  * up on the drift that it has left to anti-entropy. Thread-safe.
  */
-public final class Auditor implements Audits, AutoCloseable {
+public final class Auditor implements Audits, Monitored, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
 
     /** The number of reports kept. Clean background audits are evicted first, and otherwise the oldest. */
@@ -60,6 +70,9 @@ public final class Auditor implements Audits, AutoCloseable {
     private final BackgroundRound round;
     private final String idPrefix;
     private final Worker worker;
+    private final UnreadableRows unreadableRows;
+    private final Duration interval;
+    private final Instant createdAt;
 
     // Guarded by this.
     private final Map<String, Job> jobs = new LinkedHashMap<>();
@@ -100,7 +113,9 @@ public final class Auditor implements Audits, AutoCloseable {
         this.idPrefix = Long.toString(clock.millis(), RADIX) + "-";
         this.worker = supervisor.worker("audit");
         this.followUpAt = nanos.getAsLong();
-        supervisor.unreadableRows().onUnreadableCounter(this::suspect);
+        this.unreadableRows = supervisor.unreadableRows();
+        this.interval = Duration.ofMillis(settings.intervalMillis());
+        this.createdAt = clock.instant();
     }
 
     private synchronized void suspect(Subject subject, int shard) {
@@ -110,6 +125,7 @@ public final class Auditor implements Audits, AutoCloseable {
 
     /** Starts the thread that runs requested and background audits. */
     public void start() {
+        unreadableRows.onUnreadableCounter(this::suspect);
         worker.retry(this::run);
     }
 
@@ -166,9 +182,34 @@ public final class Auditor implements Audits, AutoCloseable {
                 jobs.keySet().stream().reduce((older, newer) -> newer));
     }
 
-    /** Returns how many rows all audits have read. */
-    public long rowsRead() {
-        return rows.sum();
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        Summary summary = summary();
+        Duration age = Duration.between(summary.checkedAt().orElse(createdAt), clock.instant());
+        out.counter("likewise_audit_rows_total", "Rows that audits have read.").is(rows.sum());
+        out.gauge("likewise_count_drift_posts", "Posts with unrepaired drift at their last audit.")
+                .is(summary.driftPosts());
+        out.gauge(
+                        "likewise_audit_age_seconds",
+                        "Time since the last full audit, or since startup if there has been none.")
+                .is(MetricWriter.seconds(age));
+        out.gauge("likewise_audit_interval_seconds", "Interval between full audits, as set by audit-interval.")
+                .is(MetricWriter.seconds(interval));
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        Step audit = check.machine().likewise("check all data:", "cluster audit");
+        long posts = (long) check.metrics().value("likewise_count_drift_posts").orElse(0);
+        if (posts > 0) {
+            check.raise(Alert.COUNT_DRIFT, "", List.of(audit), check.node(), posts);
+        }
+        double period = check.metrics().value("likewise_audit_interval_seconds").orElse(0);
+        double age = check.metrics().value("likewise_audit_age_seconds").orElse(0);
+        double pass = check.metrics().value("likewise_audit_pass_seconds").orElse(Double.NaN);
+        if (period > 0 && age > Threshold.AUDIT_AGE_INTERVALS.value() * (period + pass)) {
+            check.raise(Alert.AUDIT_OVERDUE, "", List.of(audit), check.node(), Formats.duration(age));
+        }
     }
 
     private void run() {

@@ -1,6 +1,7 @@
 package dev.likewise.node.runtime.disk;
 
-import dev.likewise.node.runtime.store.RocksNodeStore;
+import dev.likewise.node.runtime.engine.Engine;
+import dev.likewise.node.runtime.engine.Lifecycle.Fault;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import java.io.IOException;
@@ -12,8 +13,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,21 +29,16 @@ public final class DataWatch implements AutoCloseable {
     private static final Duration CHECKPOINT_INTERVAL = Duration.ofMinutes(1);
 
     private final Map<Path, Object> identities = new LinkedHashMap<>();
-    private final Consumer<String> onLost;
-    private final Supplier<RocksNodeStore> store;
+    private final Engine engine;
+    private final ActiveStore store;
     private final Worker worker;
     private final Path data;
 
-    /**
-     * @param data the data directory, with an open store
-     * @param store supplies the current store
-     * @param gone receives a message, once, when the directory has been deleted or replaced
-     */
-    public DataWatch(Path data, Supplier<RocksNodeStore> store, Consumer<String> gone, Supervisor supervisor) {
+    public DataWatch(Engine engine, ActiveStore store, Supervisor supervisor) {
+        this.engine = engine;
         this.store = store;
         this.worker = supervisor.worker("data-watch");
-        this.onLost = gone;
-        this.data = data.toAbsolutePath();
+        this.data = store.home().files().dir().toAbsolutePath();
     }
 
     /** Records the identities of the files, and begins the checks. */
@@ -54,14 +48,18 @@ public final class DataWatch implements AutoCloseable {
                 new Path[] {data, data.resolve("db"), data.resolve("db").resolve("LOCK")}) {
             identities.put(path, identity(path));
         }
-        repeat(DIRECTORY_INTERVAL, () -> store.get().files().persistSyncMark());
-        repeat(FILES_INTERVAL, () -> store.get().files().checkSizes());
-        repeat(CHECKPOINT_INTERVAL, () -> store.get().flush());
+        repeat(DIRECTORY_INTERVAL, () -> store.current().files().persistSyncMark());
+        repeat(FILES_INTERVAL, () -> store.current().files().checkSizes());
+        repeat(CHECKPOINT_INTERVAL, () -> store.current().flush());
     }
 
-    /** Runs a job that writes to the directory, and that {@link #close} waits for. */
-    public void execute(Worker.Job job) {
-        worker.execute(job);
+    /** Takes the node out of service until it is rebuilt (ADR 0056). Runs on the thread that has found the damage. */
+    public void onDamage(String found) {
+        LOG.error(
+                "The store is damaged; rejecting writes, and looking for an intact member to rebuild from: {}", found);
+        // Clients see this reason, so it names no files.
+        engine.halt("the store is damaged");
+        worker.execute(() -> store.home().markDamaged(found));
     }
 
     private void repeat(Duration interval, Worker.Job job) {
@@ -84,7 +82,7 @@ public final class DataWatch implements AutoCloseable {
                 String what = known.getKey()
                         + " was deleted or replaced while the node was running: its writes will be lost when it stops";
                 LOG.error("Rejecting writes: {}", what);
-                onLost.accept(what);
+                engine.lifecycle().raise(Fault.DISK_GONE, what);
                 return false;
             }
         }

@@ -1,10 +1,17 @@
 package dev.likewise.node.runtime.disk;
 
 import dev.likewise.node.runtime.store.RocksNodeStore;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.Formats;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Threshold;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Compares the store's table files with their checksums in the background, so that damage is found while another member
  * still has an intact copy. Thread-safe.
  */
-public final class FileVerifier implements AutoCloseable {
+public final class FileVerifier implements Monitored, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileVerifier.class);
 
@@ -75,13 +82,35 @@ public final class FileVerifier implements AutoCloseable {
         return false;
     }
 
-    /** Returns the time since the last successful pass ended, or since the start. */
-    public Duration age() {
-        return Duration.ofMillis(ticks.getAsLong() - completedTicks);
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        out.gauge(
+                        "likewise_verification_age_seconds",
+                        "Time since all table files last matched their checksums, or since startup.")
+                .is(TimeUnit.MILLISECONDS.toSeconds(ticks.getAsLong() - completedTicks));
+        out.gauge(
+                        "likewise_verification_interval_seconds",
+                        "The longest normal time between two verifications at the store's size; 0 if disabled.")
+                .is(expectedInterval().toSeconds());
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        double interval =
+                check.metrics().value("likewise_verification_interval_seconds").orElse(0);
+        double age = check.metrics().value("likewise_verification_age_seconds").orElse(0);
+        if (interval > 0 && age > Threshold.VERIFICATION_AGE_INTERVALS.value() * interval) {
+            check.raise(
+                    Alert.VERIFICATION_OVERDUE,
+                    "",
+                    List.of(check.diskErrorStep()),
+                    check.node(),
+                    Formats.duration(age));
+        }
     }
 
     /** Returns the longest normal time between passes at the store's current size, or zero if there are no regular ones. */
-    public Duration expectedInterval() {
+    private Duration expectedInterval() {
         return Duration.ofMillis(
                 intervalMillis == 0
                         ? 0

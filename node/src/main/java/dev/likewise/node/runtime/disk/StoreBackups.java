@@ -8,6 +8,13 @@ import dev.likewise.node.api.Backups.BackupException.Reason;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.security.PrivateFiles;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.Formats;
+import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Threshold;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.NodeStore;
@@ -30,6 +37,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * is then copied, even within one file system, because a bad block in a shared file would destroy the store and all its
  * backups. Once the copy is verified, the {@link BackupManifest} marks the backup as complete.
  */
-public final class StoreBackups implements Backups, AutoCloseable {
+public final class StoreBackups implements Backups, Monitored, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreBackups.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final String DB = BackupFiles.DB;
@@ -81,13 +89,34 @@ public final class StoreBackups implements Backups, AutoCloseable {
         this.failure = new LastFailure(files, "backup");
     }
 
-    /** The time of the newest backup of this data directory; empty if there is none. */
-    public Optional<Instant> newest() {
-        return newest;
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        out.gauge("likewise_backup_failed", "1 if the last backup failed, was rejected or was interrupted, else 0.")
+                .is(failure().isPresent() ? 1 : 0);
+        newest.ifPresent(at -> out.gauge(
+                        "likewise_backup_age_seconds", "Age of this node's newest backup; absent before the first.")
+                .is(MetricWriter.seconds(Duration.between(at, clock.instant()))));
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        Step backUp = check.machine().likewise("create a backup:", "backup \"$(date -u +%Y%m%dT%H%M%SZ)\" --yes");
+        Optional<Step> inspect = backupDir.map(dir -> check.machine()
+                .shell("check the directory:", "ls -ld " + Formats.path(dir) + "; df -h " + Formats.path(dir)));
+        failure()
+                .ifPresent(why -> check.raise(
+                        Alert.BACKUP_FAILED,
+                        why,
+                        Stream.concat(inspect.stream(), Stream.of(backUp)).toList(),
+                        check.node()));
+        double age = check.metrics().value("likewise_backup_age_seconds").orElse(0);
+        if (age > Threshold.BACKUP_AGE_SECONDS.value()) {
+            check.raise(Alert.BACKUP_OLD, "", List.of(backUp), check.node(), Formats.duration(age));
+        }
     }
 
     /** Returns why the last backup failed, was refused or was interrupted, even before a restart. */
-    public Optional<String> failure() {
+    Optional<String> failure() {
         return failure.reason();
     }
 

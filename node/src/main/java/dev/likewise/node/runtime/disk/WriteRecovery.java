@@ -5,12 +5,18 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Writes.SubmitResult;
 import dev.likewise.node.json.JsonException;
-import dev.likewise.node.runtime.engine.Availability.Cause;
 import dev.likewise.node.runtime.engine.Engine;
+import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.Salvage;
 import dev.likewise.node.security.PrivateFiles;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.Formats;
+import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.replica.Input;
@@ -49,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * <p>A write that might revive a removed one is withheld, and only an operator can import it (ADR 0046). Of a damaged
  * store, the recovery reads a temporary {@link Salvage} copy.
  */
-public final class WriteRecovery implements AutoCloseable {
+public final class WriteRecovery implements Monitored, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WriteRecovery.class);
     private static final int IN_FLIGHT = 256;
     private static final long HORIZON_POLL_MILLIS = 50;
@@ -59,7 +65,7 @@ public final class WriteRecovery implements AutoCloseable {
     private final Engine engine;
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final Worker worker;
-    private volatile boolean restoring;
+
     private final Function<NodeStore, Screen> screens;
     private final BiFunction<NodeStore, LostWrites.LostWrite, Optional<String>> importLines;
 
@@ -73,9 +79,9 @@ public final class WriteRecovery implements AutoCloseable {
     }
 
     /** A recovery that needs an operator, with the file of any writes that the operator can import. */
-    public record IncompleteRecovery(String detail, Optional<Path> importFile) {
+    private record IncompleteRecovery(String detail, Optional<Path> importFile) {
         /** Whether the writes were withheld for their age, unlike {@link DroppedWrites}, which have no store. */
-        public boolean needsForce() {
+        boolean needsForce() {
             return importFile
                     .map(Path::getParent)
                     .filter(RocksNodeStore::exists)
@@ -100,16 +106,17 @@ public final class WriteRecovery implements AutoCloseable {
         this.worker = supervisor.worker("recovery");
         this.home = home;
         this.engine = engine;
-        restoring = home.files().damagedStores().stream().anyMatch(home.files().unrecovered()::contains)
-                && engine.members().cluster().equals(ClusterId.foundedBy(engine.self()));
-        if (restoring) {
-            engine.availability().refuse(Cause.RESTORING, "restoring the readable data of a damaged store");
+        boolean hasAcceptedLoss =
+                home.files().damagedStores().stream().anyMatch(home.files().unrecovered()::contains)
+                        && engine.members().cluster().equals(ClusterId.foundedBy(engine.self()));
+        if (hasAcceptedLoss) {
+            engine.lifecycle().require(Phase.RESTORING, "restoring the readable data of a damaged store");
         }
     }
 
     /** Whether the node has accepted a loss and has nothing but the recovered writes, so that it must not serve yet. */
-    public boolean isRestoring() {
-        return restoring;
+    private boolean isRestoring() {
+        return engine.lifecycle().isPending(Phase.RESTORING);
     }
 
     /** Starts the recovery, and reads the reports of earlier ones. Call it again after adding a report. */
@@ -121,12 +128,51 @@ public final class WriteRecovery implements AutoCloseable {
      * Returns one entry for each quarantined store whose recovery is failing or has skipped writes. The latter are
      * listed until an operator removes the store. Reads the disk.
      */
-    public List<IncompleteRecovery> incomplete() {
+    private List<IncompleteRecovery> incomplete() {
         incomplete
                 .keySet()
                 .removeIf(name -> !Files.exists(home.files().quarantineDir(name))
                         && !home.files().unrecovered().contains(name));
         return List.copyOf(incomplete.values());
+    }
+
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        out.gauge("likewise_quarantined_damaged_stores", "Damaged stores that were replaced and are not removed yet.")
+                .is(home.files().damagedStores().size());
+        out.gauge(
+                        "likewise_incomplete_recoveries",
+                        "Quarantined stores whose recovery is failing or has skipped writes.")
+                .is(incomplete().size());
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        String salvage = Formats.program() + " salvage --data " + check.data();
+        for (String name : home.files().damagedStores()) {
+            Step remove =
+                    check.machine().shell("once its writes are recovered, remove it:", salvage + " --remove " + name);
+            check.raise(
+                    Alert.STORE_REBUILT,
+                    "The quarantined store is " + name + ".",
+                    List.of(check.diskErrorStep(), remove),
+                    check.node());
+        }
+        for (IncompleteRecovery recovery : incomplete()) {
+            List<Step> steps = new ArrayList<>(List.of(check.machine().shell("list the quarantined stores:", salvage)));
+            recovery.importFile().ifPresent(file -> {
+                steps.add(check.machine()
+                        .likewise(
+                                "accept these writes, although users may have removed some elsewhere:",
+                                "import " + Formats.path(file) + (recovery.needsForce() ? " --force" : "")));
+                steps.add(check.machine()
+                        .shell(
+                                "then remove the store, if its report lists nothing else:",
+                                salvage + " --remove "
+                                        + Formats.quoted(file.getParent().getFileName())));
+            });
+            check.raise(Alert.RECOVERY_INCOMPLETE, recovery.detail(), steps, check.node());
+        }
     }
 
     /** Returns whether any writes remain to be recovered, now or after the join. Reads a file. */
@@ -136,7 +182,7 @@ public final class WriteRecovery implements AutoCloseable {
 
     private void run() throws InterruptedException, IOException {
         List<String> names = new ArrayList<>(home.files().unrecovered());
-        if (restoring) {
+        if (isRestoring()) {
             // The newest store takes the place of a snapshot, so the older ones are compared with it.
             Collections.reverse(names);
         }
@@ -155,8 +201,7 @@ public final class WriteRecovery implements AutoCloseable {
             }
             incomplete.remove(name);
         }
-        restoring = false;
-        engine.availability().allow(Cause.RESTORING);
+        engine.lifecycle().complete(Phase.RESTORING);
         if (Files.isDirectory(home.files().quarantineRoot())) {
             for (String name : Trees.unknownEntries(home.files().quarantineRoot(), Set.of())) {
                 WriteRecoveryReport.totals(home.files().quarantineDir(name))
@@ -228,7 +273,7 @@ public final class WriteRecovery implements AutoCloseable {
                 WriteRecoveryReport report =
                         WriteRecoveryReport.open(dir, old.identity().replica().toString(), engine.self())) {
             losses.forEach(report::damaged);
-            boolean isLastCopy = restoring && !losses.isEmpty();
+            boolean isLastCopy = isRestoring() && !losses.isEmpty();
             if (isLastCopy) {
                 new SalvagedLikes(old, () -> requireStored(stopping.getCount() > 0)).rebuild();
             }
@@ -243,7 +288,7 @@ public final class WriteRecovery implements AutoCloseable {
                         engine.store().shard(shard),
                         key -> !engine.members().cell().held().contains(key));
                 requireStored(resubmitAll(unsent, old, report));
-                if (restoring) {
+                if (isRestoring()) {
                     inheritHorizon(shard, old.shard(shard).state().horizon());
                 }
                 if (isLastCopy) {

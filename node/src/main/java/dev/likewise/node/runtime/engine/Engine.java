@@ -8,9 +8,15 @@ import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.PauseWatch;
 import dev.likewise.node.config.Settings.EngineSettings;
+import dev.likewise.node.runtime.engine.Lifecycle.Fault;
+import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.runtime.engine.StoreRecovery.Generation;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
+import dev.likewise.replication.driver.ReplicaDriver;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.ShardView;
@@ -24,33 +30,33 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs the replicas of all shards on writer threads, over one store. Clients enter through {@link #writes} and
- * {@link #reads}, peers enter through {@link #deliver}, and all output leaves through the {@link EngineListener}. The
+ * {@link #reads}, peers enter through {@link #deliver}, and all output leaves through {@link EngineListener}s. The
  * package documentation describes the path of a write.
  *
- * <p>The life cycle is {@link #start}, {@link #open}, {@link #drain} and {@link #stop}. Thread-safe, except that the
- * engine must be started and stopped only once, and on the same thread.
+ * <p>It accepts writes while its {@link #lifecycle} permits. Thread-safe, except that the engine must be started and
+ * stopped only once, and on the same thread.
  */
-public final class Engine {
+public final class Engine implements Monitored {
     private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final ReplicaId self;
     private final SystemClock clock;
-    private final Availability availability = new Availability();
+    private final Lifecycle lifecycle = new Lifecycle();
     private final PauseWatch pauses;
     private final EngineCounters counters;
     private final FaultLog faults;
@@ -65,18 +71,17 @@ public final class Engine {
 
     private final NodeReads reads;
     private final LocalWrites writes;
-    private final EngineListener listener;
+    private final List<EngineListener> listeners = new CopyOnWriteArrayList<>();
     private final AtomicReference<String> quarantine = new AtomicReference<>();
     private final OwnedRange ownedRange = new OwnedRange();
 
     /**
-     * Creates an engine, which rejects writes until it is started and opened.
+     * Creates an engine, which rejects writes until it is started and {@link Phase#STARTING} is complete.
      *
      * @param pauseThresholdMillis see {@link PauseWatch}
      * @param placement maps keys to shards
      * @param replicas creates the state machine of each shard
-     * @param store an open store whose content is durable; {@link #stop} closes it
-     * @param reopen reopens the store after a failure, or throws {@link StoreException}
+     * @param stores has an open store whose content is durable; {@link #stop} closes it
      */
     public Engine(
             EngineSettings settings,
@@ -85,46 +90,36 @@ public final class Engine {
             ReplicaId self,
             SystemClock clock,
             Stepper.Factory replicas,
-            EngineStore store,
-            Supplier<EngineStore> reopen,
-            EngineListener listener,
+            EngineStore.Source stores,
             Supervisor supervisor) {
         this.supervisor = supervisor;
         this.self = self;
-        this.listener = listener;
         this.clock = clock;
-        availability.refuse(Availability.Cause.STARTING, "the node is starting");
         pauses = new PauseWatch(clock::nanos, pauseThresholdMillis);
-        counters = new EngineCounters(placement.shards(), listener);
+        counters = new EngineCounters(placement.shards());
 
         faults = new FaultLog(clock);
         views = new ShardViews(placement.shards());
         digests = new Digests(placement.shards());
-        recovery = new StoreRecovery(
-                store,
-                reopen,
-                availability,
-                settings.storeRetryMillis(),
-                new RecoveryHooks(),
-                supervisor.worker("store-recovery"));
-        groupCommit = new GroupCommit(views, counters, ownedRange, this::onStepDurable, listener);
+        recovery =
+                new StoreRecovery(stores, lifecycle, settings.storeRetryMillis(), supervisor.worker("store-recovery"));
+
+        groupCommit = new GroupCommit(views, counters, ownedRange, lifecycle, listeners);
         pauseWorker = supervisor.worker("pauses");
-        Writer.Context context = new Writer.Context(
-                settings, self, clock, pauses, recovery, replicas, views, groupCommit, counters, ownedRange);
+        Writer.Context context =
+                new Writer.Context(settings, self, clock, pauses, recovery, views, groupCommit, ownedRange);
         int writerCount = Math.min(settings.writers(), placement.shards());
         for (int i = 0; i < writerCount; i++) {
             int first = i;
-            Writer writer = new Writer(
-                    context,
-                    IntStream.range(0, placement.shards())
-                            .filter(shard -> shard % writerCount == first)
-                            .boxed()
-                            .toList());
-            writers.add(writer);
+            List<Integer> shards = IntStream.range(0, placement.shards())
+                    .filter(shard -> shard % writerCount == first)
+                    .boxed()
+                    .toList();
+            writers.add(new Writer(context, new ReplicaDriver(shards, replicas)));
         }
         writerWorker = supervisor.worker("writer", writerCount);
         reads = new NodeReads(self, placement, recovery, views, groupCommit::watch, counters);
-        writes = new LocalWrites(placement, writers, availability, ownedRange, pauses, counters);
+        writes = new LocalWrites(placement, writers, lifecycle, ownedRange, pauses, counters);
     }
 
     /**
@@ -146,18 +141,15 @@ public final class Engine {
     }
 
     /**
-     * Starts the threads, and returns once the replicas of all shards are loaded. Writes are rejected until
-     * {@link #open}.
+     * Starts the threads, and returns once the replicas of all shards are loaded.
      *
+     * @param toNotify are called in this order
      * @throws StoreException if the store cannot be read
      */
-    public void start() {
-        if (availability.has(Availability.Cause.JOINING)) {
-            views.afterInitialSync(() -> {
-                listener.onInitialSyncComplete();
-                availability.allow(Availability.Cause.JOINING);
-            });
-        }
+    public void start(EngineListener... toNotify) {
+        listeners.add(new FaultReporter());
+        listeners.addAll(List.of(toNotify));
+        recovery.start(new RecoveryHooks());
         quarantineIfRetired();
         pauses.start(pauseWorker);
         writers.forEach(writer -> writerWorker.runCritical(() -> runWriter(writer)));
@@ -178,11 +170,6 @@ public final class Engine {
         }
     }
 
-    /** Starts to accept writes, unless another {@link Availability.Cause} applies. */
-    public void open() {
-        availability.allow(Availability.Cause.STARTING);
-    }
-
     /** Completes writes that were delayed by {@link EngineListener#holdResponses}. Never blocks. */
     public void respond(List<StepOutcome.WriteReply> replies, Durability durability) {
         groupCommit.respond(replies, durability);
@@ -194,8 +181,8 @@ public final class Engine {
      */
     private void quarantine(String reason) {
         if (quarantine.compareAndSet(null, reason)) {
-            availability.refuse(Availability.Cause.REBOOTSTRAPPING, "re-bootstrapping: " + reason);
-            listener.quarantined(reason);
+            lifecycle.raise(Fault.REBOOTSTRAPPING, "re-bootstrapping: " + reason);
+            listeners.forEach(listener -> listener.quarantined(reason));
         }
     }
 
@@ -216,7 +203,7 @@ public final class Engine {
     }
 
     /** Returns the number of inputs in all mailboxes. */
-    public int waitingInputs() {
+    int waitingInputs() {
         return writers.stream().mapToInt(Writer::waitingInputs).sum();
     }
 
@@ -239,7 +226,7 @@ public final class Engine {
 
     private void onMembersSaved() {
         MemberTable saved = recovery.members();
-        listener.membersSaved(saved, groupCommit.watch());
+        listeners.forEach(listener -> listener.membersSaved(saved, groupCommit.watch()));
         quarantineIfRetired();
     }
 
@@ -252,7 +239,7 @@ public final class Engine {
 
     /** Rejects all further writes, and waits until those in flight have completed. Returns false on timeout. */
     public boolean drain(long timeoutMillis) {
-        availability.refuse(Availability.Cause.STOPPING, "the node is shutting down");
+        lifecycle.shutDownTo(Phase.DRAINING);
         return await(counters::allWritesCompleted, timeoutMillis);
     }
 
@@ -275,7 +262,7 @@ public final class Engine {
 
     /** Stops the writers and closes the store. May be called without {@link #start}. */
     public void stop() {
-        availability.refuse(Availability.Cause.STOPPING, "the node is shutting down");
+        lifecycle.shutDownTo(Phase.STOPPED);
         recovery.stop(STOP_TIMEOUT);
         pauseWorker.cancel();
         writers.forEach(Writer::stop);
@@ -287,19 +274,18 @@ public final class Engine {
         }
     }
 
-    /** Records the metrics of one shard's durable step and handles its faults. Runs within a group commit. */
-    private void onStepDurable(StepOutcome outcome) {
-        int shard = outcome.view().shard();
-        outcome.faults().forEach(fault -> report(shard, fault));
-
-        counters.recordStep(outcome);
-        listener.stepDurable(outcome);
+    /** Handles the faults of peers that a step has found. */
+    private final class FaultReporter implements EngineListener {
+        @Override
+        public void stepDurable(StepOutcome outcome) {
+            outcome.faults().forEach(fault -> report(outcome.view().shard(), fault));
+        }
     }
 
     private void report(int shard, ReplicaFault fault) {
         faults.report(shard, fault);
         if (fault.kind() == ReplicaFault.ReplicaFaultKind.FORKED) {
-            listener.forked(fault.origin());
+            listeners.forEach(listener -> listener.forked(fault.origin()));
         }
         if (fault.kind().requiresQuarantine()) {
             quarantine(fault.from() + " reports for shard " + shard + ": " + fault.detail());
@@ -332,7 +318,7 @@ public final class Engine {
         @Override
         public void resumed() {
             try {
-                listener.reopened();
+                listeners.forEach(EngineListener::reopened);
             } catch (RuntimeException | Error e) {
                 recovery.current().fail(Generation.Cause.BROKEN, e);
             }
@@ -345,9 +331,9 @@ public final class Engine {
         return writes;
     }
 
-    /** Lets the node add its own reasons to reject requests. {@code JOINING} must be set before {@link #start}. */
-    public Availability availability() {
-        return availability;
+    /** {@link Phase#JOINING} must be required before {@link #start}, and the engine completes it. */
+    public Lifecycle lifecycle() {
+        return lifecycle;
     }
 
     public NodeReads reads() {
@@ -383,6 +369,10 @@ public final class Engine {
         return self;
     }
 
+    public SystemClock clock() {
+        return clock;
+    }
+
     /** Returns the current store, for reading. After a disk failure, it may be closed and replaced. */
     public NodeStore store() {
         return recovery.current().store();
@@ -399,22 +389,25 @@ public final class Engine {
         }
     }
 
+    /** Returns why this node must not be a home node or receive traffic from load balancers, or empty if it may. */
+    public Optional<String> notReady() {
+        Lifecycle.Status status = lifecycle.status();
+        return status.phase() == Phase.LEAVING
+                ? status.reason()
+                : status.forWrites().or(supervisor::stopReason);
+    }
+
     /**
      * Returns why reads should go to another node, or empty if this node serves them. A disk that fails only on writes
      * does not affect reads.
      */
     public Optional<String> readRefusal() {
         return recovery.current().isReadable()
-                ? availability.forReads()
+                ? lifecycle.status().forReads()
                 : Optional.of("the store has failed and is closed until it can be reopened");
     }
 
-    /** Returns the number of faults of one kind that were detected in messages from peers. */
-    public long faults(ReplicaFault.ReplicaFaultKind kind) {
-        return faults.count(kind);
-    }
-
-    public EngineCounters counters() {
+    EngineCounters counters() {
         return counters;
     }
 
@@ -435,5 +428,22 @@ public final class Engine {
     /** Returns the digests of all shards, indexed by shard. Blocks, and may read the whole store. */
     public List<ShardDigest> digests() {
         return digests.of(store());
+    }
+
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        out.gauge("likewise_writable", "1 if this node accepts writes, as reported by /readyz?for=writes, else 0.")
+                .is(notReady().isEmpty() ? 1 : 0);
+        out.gauge("likewise_mailbox_inputs", "Writes and peer messages that are waiting for a writer thread.")
+                .is(waitingInputs());
+        counters.writeMetrics(out);
+        views.writeMetrics(out);
+        faults.writeMetrics(out);
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        faults.checkHealth(check);
+        counters.checkHealth(check);
     }
 }

@@ -1,11 +1,20 @@
 package dev.likewise.node.runtime.engine;
 
 import dev.likewise.crdt.Stamp;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricSamples.MetricSample;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Threshold;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
@@ -13,7 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Counters of the engine, for metrics and for draining at shutdown. Thread-safe. */
-public final class EngineCounters {
+final class EngineCounters implements Monitored {
     final LongAdder writesAccepted = new LongAdder();
     final LongAdder writesDurableOnNode = new LongAdder();
     final LongAdder writesDurableInRegion = new LongAdder();
@@ -35,12 +44,10 @@ public final class EngineCounters {
     /** For each shard, the wall time at which its last anti-entropy pass ended; 0 if it has nothing to compare. */
     private final AtomicLongArray comparedAt;
 
-    final StepObserver observer;
-
-    EngineCounters(int shards, StepObserver observer) {
+    EngineCounters(int shards) {
 
         comparedAt = new AtomicLongArray(shards);
-        this.observer = observer;
+
         shardWrites = Stream.generate(LongAdder::new).limit(shards).toArray(LongAdder[]::new);
     }
 
@@ -71,103 +78,18 @@ public final class EngineCounters {
                 && !result.before().stamp().equals(Stamp.NEVER);
     }
 
-    /** Writes that were accepted into a mailbox. */
-    public long writesAccepted() {
-        return writesAccepted.sum();
-    }
-
     /** Writes that completed with a result. */
-    public long writesAcknowledged() {
+    long writesAcknowledged() {
         return writesDurableOnNode.sum() + writesDurableInRegion.sum();
     }
 
-    /** Writes that completed with this durability. */
-    public long writesAcknowledged(Durability durability) {
-        return (durability == Durability.REGION ? writesDurableInRegion : writesDurableOnNode).sum();
-    }
-
-    /** Writes that were accepted but then failed. */
-    public long writesFailed() {
-        return writesFailed.sum();
-    }
-
-    /** Writes that were rejected because a mailbox was full or overloaded. */
-    public long writesShed() {
-        return writesShed.sum();
-    }
-
-    /** The number of shards. */
-    public int shards() {
-        return shardWrites.length;
-    }
-
-    /** Durable writes in one shard, regardless of their result. */
-    public long shardWrites(int shard) {
-        return shardWrites[shard].sum();
-    }
-
-    /** Writes that changed a register that had been written before, such as an unlike after a like. */
-    public long toggles() {
-        return toggles.sum();
-    }
-
-    /** Changes that this replica made to a credit without a local write. */
-    public long corrections() {
-        return corrections.sum();
-    }
-
-    /** Snapshots sent to peers; see {@link StepOutcome.StepCounts}. */
-    public long snapshotsServed() {
-        return snapshotsServed.sum();
-    }
-
-    /** Outgoing snapshots that the peer stopped fetching. */
-    public long snapshotsAbortedServing() {
-        return snapshotsAbortedServing.sum();
-    }
-
-    /** Incoming snapshots that were merged. */
-    public long snapshotsMerged() {
-        return snapshotsMerged.sum();
-    }
-
-    /** Incoming snapshots that were aborted before they were complete. */
-    public long snapshotsAbortedFetching() {
-        return snapshotsAbortedFetching.sum();
-    }
-
     /** When the shard that has waited longest completed its last anti-entropy pass; empty if none needs one. */
-    public Optional<Instant> comparedAt() {
+    private Optional<Instant> comparedAt() {
         return IntStream.range(0, comparedAt.length())
                 .mapToLong(comparedAt::get)
                 .filter(millis -> millis != 0)
                 .mapToObj(Instant::ofEpochMilli)
                 .min(Comparator.naturalOrder());
-    }
-
-    /** Registers that anti-entropy has hashed. */
-    public long hashedRegisters() {
-        return hashed.sum();
-    }
-
-    /** Counter reads that were served from memory. */
-    public long countHits() {
-        return countHits.sum();
-    }
-
-    /** Counter reads that went to the store. */
-    public long countMisses() {
-        return countMisses.sum();
-    }
-
-    /** Commits to the store. One commit covers all shards of a writer's step. */
-    public long commits() {
-        return commits.sum();
-    }
-
-    /** Syncs of the store. */
-    public long syncs() {
-        return syncs.sum();
     }
 
     /** Returns whether every accepted write has completed. Reliable only while new writes are rejected. */
@@ -177,22 +99,57 @@ public final class EngineCounters {
         return writesAccepted.sum() <= completed;
     }
 
-    /** Receives the latencies of the write path. Called by the writers, so it must not block. */
-    public interface StepObserver {
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        out.cache("counts", countHits.sum(), countMisses.sum());
+        out.counter("likewise_toggles_total", "Taps that reversed the same user's earlier tap on the same post.")
+                .is(toggles.sum());
+        MetricWriter.Counter taps =
+                out.counter("likewise_shard_writes_total", "Writes that were made durable, by shard.");
+        for (int shard = 0; shard < shardWrites.length; shard++) {
+            taps.is(shardWrites[shard].sum(), "shard", Integer.toString(shard));
+        }
+        out.counter(
+                        "likewise_corrections_total",
+                        "Credits that this replica corrected because two regions counted the same like.")
+                .is(corrections.sum());
+        out.counter(
+                        "likewise_snapshots_total",
+                        "Shard snapshots sent to peers (source) or received from them (sink), by outcome.")
+                .is(snapshotsServed.sum(), "role", "source", "outcome", "done")
+                .is(snapshotsAbortedServing.sum(), "role", "source", "outcome", "abandoned")
+                .is(snapshotsMerged.sum(), "role", "sink", "outcome", "done")
+                .is(snapshotsAbortedFetching.sum(), "role", "sink", "outcome", "abandoned");
+        out.counter("likewise_taps_durable_total", "Taps that this node accepted, by the durability in their response.")
+                .is(writesDurableOnNode.sum(), "durability", Durability.NODE.label())
+                .is(writesDurableInRegion.sum(), "durability", Durability.REGION.label());
+        out.counter("likewise_anti_entropy_rows_total", "Registers that anti-entropy has hashed.")
+                .is(hashed.sum());
+        Instant now = Instant.now();
+        out.gauge(
+                        "likewise_anti_entropy_age_seconds",
+                        "Longest time for which a shard has not completed a comparison with its peers.")
+                .is(Math.max(
+                        0, MetricWriter.seconds(Duration.between(comparedAt().orElse(now), now))));
+    }
 
-        /**
-         * Called when a writer has committed a step to the store.
-         *
-         * @param nanos the duration of the commit
-         * @param writes the number of writes in the step, which may be 0
-         */
-        void committed(long nanos, int writes);
-
-        /**
-         * Called when the group commit has made commits durable.
-         *
-         * @param nanos the duration of the sync
-         */
-        void synced(long nanos);
+    @Override
+    public void checkHealth(HealthCheck check) {
+        List<MetricSample> writes = check.metrics().all("likewise_shard_writes_total");
+        if (writes.stream().mapToDouble(check.metrics()::rate).sum()
+                > Threshold.SHARD_IMBALANCE_TAPS_PER_SECOND.value()) {
+            List<MetricSample> shards = writes.stream()
+                    .sorted(Comparator.comparingDouble(check.metrics()::rate))
+                    .toList();
+            MetricSample busiest = shards.get(shards.size() - 1);
+            // An idle shard means that too few posts are active to spread evenly.
+            if (check.metrics().rate(shards.get(0)) > 0
+                    && check.metrics().rate(busiest)
+                            > Threshold.SHARD_IMBALANCE_FACTOR.value()
+                                    * check.metrics().rate(shards.get(shards.size() / 2))) {
+                Step hottest = check.machine().likewise("list the hottest posts:", "trending --taps");
+                check.raise(Alert.SHARD_IMBALANCE, "", List.of(hottest), busiest.label("shard"), check.node());
+            }
+        }
     }
 }

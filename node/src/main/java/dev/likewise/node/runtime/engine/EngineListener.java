@@ -13,7 +13,7 @@ import java.util.List;
  * otherwise, methods run within a group commit and must not block. For each durable step, they are called in the order
  * in which they are declared here.
  */
-public interface EngineListener extends EngineCounters.StepObserver {
+public interface EngineListener {
     /**
      * A commit is durable, but none of its effects is visible yet.
      *
@@ -52,9 +52,9 @@ public interface EngineListener extends EngineCounters.StepObserver {
     /** The store was reopened after a failure, and may contain commits that were not reported. */
     default void reopened() {}
 
-    @Override
+    /** A writer has committed a step with this many writes, which took this long. Called on that writer. */
     default void committed(long nanos, int writes) {}
 
-    @Override
+    /** A sync has made commits durable, which took this long. */
     default void synced(long nanos) {}
 }

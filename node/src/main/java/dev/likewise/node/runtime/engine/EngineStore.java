@@ -70,4 +70,13 @@ public interface EngineStore extends NodeStore {
      * @throws StoreException if it does not
      */
     void probe();
+
+    /** Provides the store of an engine. */
+    interface Source {
+        /** Returns the store that was opened last. After a disk failure, it may be closed and replaced. */
+        EngineStore current();
+
+        /** Opens the store again after the engine has closed it. Blocks, and may throw {@link StoreException}. */
+        EngineStore reopen();
+    }
 }

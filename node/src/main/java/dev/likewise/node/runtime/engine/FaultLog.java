@@ -1,9 +1,15 @@
 package dev.likewise.node.runtime.engine;
 
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.EnumCounters;
+import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.replication.replica.StepOutcome.ReplicaFault;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,13 +17,13 @@ import org.slf4j.LoggerFactory;
  * Counts and logs the faults of peers. Logs at most one line per kind every ten seconds, because a peer with a wrong
  * clock causes thousands of faults. One thread reports faults, and any thread may read the counts.
  */
-final class FaultLog {
+final class FaultLog implements Monitored {
     private static final Logger LOG = LoggerFactory.getLogger(FaultLog.class);
     private static final long LOG_INTERVAL_MILLIS = 10_000;
 
     private final SystemClock clock;
-    private final Map<ReplicaFault.ReplicaFaultKind, LongAdder> counts =
-            new EnumMap<>(ReplicaFault.ReplicaFaultKind.class);
+    private final EnumCounters<ReplicaFault.ReplicaFaultKind> counts =
+            new EnumCounters<>(ReplicaFault.ReplicaFaultKind.class);
     private final Map<ReplicaFault.ReplicaFaultKind, Long> nextLogTicks =
             new EnumMap<>(ReplicaFault.ReplicaFaultKind.class);
     private final Map<ReplicaFault.ReplicaFaultKind, Long> suppressed =
@@ -25,18 +31,10 @@ final class FaultLog {
 
     FaultLog(SystemClock clock) {
         this.clock = clock;
-        for (ReplicaFault.ReplicaFaultKind kind : ReplicaFault.ReplicaFaultKind.values()) {
-            counts.put(kind, new LongAdder());
-        }
-    }
-
-    /** Returns the number of faults of one kind. */
-    long count(ReplicaFault.ReplicaFaultKind kind) {
-        return counts.get(kind).sum();
     }
 
     void report(int shard, ReplicaFault fault) {
-        counts.get(fault.kind()).increment();
+        counts.count(fault.kind());
         long now = clock.ticks();
         Long next = nextLogTicks.get(fault.kind());
         if (next != null && now - next < 0) {
@@ -53,5 +51,34 @@ final class FaultLog {
                 fault.origin(),
                 fault.detail(),
                 skipped == null ? "" : " (and " + skipped + " more since the last message)");
+    }
+
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        out.counter(
+                        "likewise_digest_mismatches_total",
+                        "Buckets of registers that differed from a peer's after applying the same deltas.")
+                .is(counts.get(ReplicaFault.ReplicaFaultKind.DIGEST_DIFFERS));
+        out.counter(
+                        "likewise_count_repairs_total",
+                        "Repairs of wrong counter entries. One repair may cover many posts.")
+                .is(counts.get(ReplicaFault.ReplicaFaultKind.COUNT_REPAIRED));
+        out.counter("likewise_peer_faults_total", "Protocol violations by peers that this node rejected.")
+                .each("kind", counts);
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        Step audit = check.machine().likewise("check all data:", "cluster audit");
+        if (check.metrics().hasIncreased("likewise_count_repairs_total", Alert.DIGEST_MISMATCH_WINDOW)) {
+            check.raise(Alert.COUNT_REPAIRED, "Search the log for COUNT_REPAIRED.", List.of(audit), check.node());
+        }
+        if (check.metrics().hasIncreased("likewise_digest_mismatches_total", Alert.DIGEST_MISMATCH_WINDOW)) {
+            check.raise(
+                    Alert.DIGEST_MISMATCH,
+                    "Search the log for DIGEST_DIFFERS to find the peer.",
+                    List.of(audit),
+                    check.node());
+        }
     }
 }

@@ -3,6 +3,7 @@ package dev.likewise.node.runtime.engine;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Reads.CountWatch;
+import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.runtime.engine.StoreRecovery.Generation;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.replication.driver.CommittedStep;
@@ -10,6 +11,7 @@ import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.StepOutcome;
+import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,28 +44,23 @@ final class GroupCommit implements Effects {
     private final ShardViews views;
     private final EngineCounters counters;
     private final OwnedRange ownedRange;
-    private final Consumer<StepOutcome> onStepDurable;
-    private final EngineListener listener;
+    private final Lifecycle lifecycle;
+    private final List<EngineListener> listeners;
     private final MessagePassingQueue<QueuedStep> queue = new MpscUnboundedVarHandleArrayQueue<>(CHUNK_SIZE);
     private final List<QueuedStep> batch = new ArrayList<>();
     private volatile CountWatch watch = CountWatch.NONE;
 
-    /**
-     * Both callbacks run on one writer at a time, and must not block.
-     *
-     * @param durable receives a shard's outcome after its counts are published and before its writes are completed
-     */
     GroupCommit(
             ShardViews views,
             EngineCounters counters,
             OwnedRange ownedRange,
-            Consumer<StepOutcome> durable,
-            EngineListener listener) {
+            Lifecycle lifecycle,
+            List<EngineListener> listeners) {
         this.views = views;
         this.counters = counters;
         this.ownedRange = ownedRange;
-        this.onStepDurable = durable;
-        this.listener = listener;
+        this.lifecycle = lifecycle;
+        this.listeners = listeners;
     }
 
     /** Sets the listener that is notified of changed counts. */
@@ -73,6 +70,12 @@ final class GroupCommit implements Effects {
 
     CountWatch watch() {
         return watch;
+    }
+
+    /** Records the duration of a writer's commit. */
+    void recordCommit(long nanos, int writes) {
+        counters.commits.increment();
+        listeners.forEach(listener -> listener.committed(nanos, writes));
     }
 
     /**
@@ -101,7 +104,7 @@ final class GroupCommit implements Effects {
             if (makeDurable(first, steps)) {
                 reportCommits();
                 CommittedStep.release(steps, this);
-                runAfterCompletion(views::checkInitialSync);
+                runAfterCompletion(this::checkInitialSync);
             } else {
                 abandon(first, steps);
             }
@@ -113,10 +116,22 @@ final class GroupCommit implements Effects {
         }
     }
 
+    /** The initial sync is complete once each shard has merged its first snapshot, or learned that no peer has one. */
+    void checkInitialSync() {
+        if (lifecycle.isPending(Phase.JOINING) && views.complete() && !views.isAnyPending()) {
+            listeners.forEach(EngineListener::onInitialSyncComplete);
+            LOG.info("Initial sync complete");
+            lifecycle.complete(Phase.JOINING);
+        }
+    }
+
     private void reportCommits() {
         for (QueuedStep queued : batch) {
             for (StepOutcome outcome : queued.step().outcomes()) {
-                outcome.commit().ifPresent(commit -> listener.commitDurable(queued.commitNumber(), commit, watch));
+                if (outcome.commit().isPresent()) {
+                    Commit commit = outcome.commit().get();
+                    listeners.forEach(listener -> listener.commitDurable(queued.commitNumber(), commit, watch));
+                }
             }
         }
     }
@@ -132,7 +147,8 @@ final class GroupCommit implements Effects {
         long startNanos = System.nanoTime();
         try {
             if (CommittedStep.sync(steps, stepGeneration.store())) {
-                counters.observer.synced(System.nanoTime() - startNanos);
+                long nanos = System.nanoTime() - startNanos;
+                listeners.forEach(listener -> listener.synced(nanos));
                 counters.syncs.increment();
             }
             return true;
@@ -159,7 +175,8 @@ final class GroupCommit implements Effects {
         outcome.counts().keySet().forEach(watch::changed);
         outcome.laneEntries().keySet().forEach(watch::changed);
         views.publish(outcome.view());
-        onStepDurable.accept(outcome);
+        counters.recordStep(outcome);
+        listeners.forEach(listener -> listener.stepDurable(outcome));
     }
 
     private void notifyRegisterChange(RegisterWrite register) {
@@ -180,9 +197,12 @@ final class GroupCommit implements Effects {
     public void respond(List<StepOutcome.WriteReply> responses) {
         List<StepOutcome> outcomes = new ArrayList<>();
         batch.forEach(queued -> outcomes.addAll(queued.step().outcomes()));
-        if (!listener.holdResponses(outcomes)) {
-            respond(responses, Durability.NODE);
+        for (EngineListener listener : listeners) {
+            if (listener.holdResponses(outcomes)) {
+                return;
+            }
         }
+        respond(responses, Durability.NODE);
     }
 
     /** Completes durable writes. May be called on any thread. */
@@ -234,7 +254,7 @@ final class GroupCommit implements Effects {
 
     @Override
     public void send(List<ShardSend> sends) {
-        runAfterCompletion(() -> listener.send(sends));
+        runAfterCompletion(() -> listeners.forEach(listener -> listener.send(sends)));
     }
 
     /**

@@ -18,7 +18,7 @@ import java.util.Optional;
 public final class LocalWrites implements Writes {
     private final ShardPlacement placement;
     private final List<Writer> writers;
-    private final Availability availability;
+    private final Lifecycle lifecycle;
     private final OwnedRange ownedRange;
     private final PauseWatch pauses;
     private final EngineCounters counters;
@@ -26,13 +26,13 @@ public final class LocalWrites implements Writes {
     LocalWrites(
             ShardPlacement placement,
             List<Writer> writers,
-            Availability availability,
+            Lifecycle lifecycle,
             OwnedRange ownedRange,
             PauseWatch pauses,
             EngineCounters counters) {
         this.placement = placement;
         this.writers = writers;
-        this.availability = availability;
+        this.lifecycle = lifecycle;
         this.ownedRange = ownedRange;
         this.pauses = pauses;
         this.counters = counters;
@@ -40,17 +40,17 @@ public final class LocalWrites implements Writes {
 
     @Override
     public SubmitResult submit(PendingWrite write) {
-        return availability.forWrites().isPresent() ? SubmitResult.NOT_WRITABLE : offer(write, true);
+        return lifecycle.status().forWrites().isPresent() ? SubmitResult.NOT_WRITABLE : offer(write, true);
     }
 
     @Override
     public SubmitResult submitBulk(PendingWrite write) {
-        return availability.forWrites().isPresent() ? SubmitResult.NOT_WRITABLE : offer(write, false);
+        return lifecycle.status().forWrites().isPresent() ? SubmitResult.NOT_WRITABLE : offer(write, false);
     }
 
     @Override
     public int submit(List<? extends PendingWrite> writes) {
-        if (availability.forWrites().isPresent()) {
+        if (lifecycle.status().forWrites().isPresent()) {
             return 0;
         }
         Map<Writer, List<Mailbox.ShardInput>> groups = new HashMap<>();
@@ -138,7 +138,7 @@ public final class LocalWrites implements Writes {
 
     @Override
     public Optional<String> refusal() {
-        return availability.forWrites();
+        return lifecycle.status().forWrites();
     }
 
     private Writer writerOf(int shard) {

@@ -4,6 +4,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.NodeView.Freshness;
+import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.ShardView.PeerProgress;
 import java.time.Instant;
@@ -20,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -33,7 +35,7 @@ final class ShardViews {
     private record CachedFreshness(long ticks, Freshness freshness) {}
 
     private final AtomicReferenceArray<ShardView> views;
-    private volatile Runnable onInitialSync;
+
     private volatile CachedFreshness cached;
 
     ShardViews(int shards) {
@@ -59,21 +61,27 @@ final class ShardViews {
         return IntStream.range(0, size()).allMatch(shard -> views.get(shard) != null);
     }
 
-    /**
-     * Sets the action that {@link #checkInitialSync} runs once the initial sync is complete, that is, once each shard
-     * of a new node has either merged its first snapshot or learned that no peer has one.
-     */
-    void afterInitialSync(Runnable action) {
-        onInitialSync = action;
+    /** Returns whether any shard is waiting for, fetching or merging a snapshot. */
+    boolean isAnyPending() {
+        return all().stream().anyMatch(ShardView::pending);
     }
 
-    /** Checks whether the initial sync is complete. The group commit calls this after publishing views. */
-    void checkInitialSync() {
-        Runnable action = onInitialSync;
-        if (action != null && all().stream().noneMatch(ShardView::pending)) {
-            action.run();
-            onInitialSync = null;
-        }
+    void writeMetrics(MetricWriter out) {
+        out.gauge("likewise_unsent_deltas", "Local deltas that no peer is known to have.")
+                .is(sum(ShardView::unsentDeltas));
+        out.gauge("likewise_pending_shards", "Shards that are waiting for, fetching or merging a snapshot.")
+                .is(sum(shard -> shard.pending() ? 1 : 0));
+        out.gauge(
+                        "likewise_tombstones",
+                        "Stored unlikes. Live ones are waiting to expire, credited ones for another node to settle them.")
+                .is(sum(shard -> shard.tombstones().live()), "state", "live")
+                .is(sum(shard -> shard.tombstones().credited()), "state", "credited");
+        out.counter("likewise_tombstones_purged_total", "Tombstones removed by garbage collection.")
+                .is(sum(shard -> shard.tombstones().purged()));
+    }
+
+    private long sum(ToLongFunction<ShardView> of) {
+        return all().stream().mapToLong(of).sum();
     }
 
     /**

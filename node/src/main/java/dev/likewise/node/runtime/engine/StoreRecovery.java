@@ -1,6 +1,7 @@
 package dev.likewise.node.runtime.engine;
 
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.node.runtime.engine.Lifecycle.Fault;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
 import java.time.Duration;
@@ -8,7 +9,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,12 +48,13 @@ final class StoreRecovery {
         void resumed();
     }
 
-    private final Supplier<EngineStore> reopen;
-    private final Availability availability;
+    private final EngineStore.Source stores;
+    private final Lifecycle lifecycle;
     private final long retryMillis;
-    private final Hooks hooks;
+
     private final Worker worker;
     private final CountDownLatch cancelled = new CountDownLatch(1);
+    private volatile Hooks hooks;
     private volatile Generation current;
 
     /** Guards {@link #knownMembers}. It is a separate lock because it is held during disk I/O. */
@@ -64,27 +65,23 @@ final class StoreRecovery {
 
     private volatile MemberTable durableMembers;
 
-    /**
-     * @param store the open store of the first generation
-     * @param reopen reopens the closed store, or throws {@link StoreException}
-     * @param retryMillis the delay before each attempt
-     */
-    StoreRecovery(
-            EngineStore store,
-            Supplier<EngineStore> reopen,
-            Availability availability,
-            long retryMillis,
-            Hooks hooks,
-            Worker worker) {
+    /** @param retryMillis the delay before each attempt */
+    StoreRecovery(EngineStore.Source stores, Lifecycle lifecycle, long retryMillis, Worker worker) {
+        EngineStore store = stores.current();
         this.worker = worker;
 
-        this.reopen = reopen;
+        this.stores = stores;
         this.knownMembers = store.members();
         this.durableMembers = knownMembers;
-        this.availability = availability;
+        this.lifecycle = lifecycle;
         this.retryMillis = retryMillis;
-        this.hooks = hooks;
+
         this.current = new Generation(1, store);
+    }
+
+    /** Must be called before the store is used. */
+    void start(Hooks engine) {
+        hooks = engine;
     }
 
     Generation current() {
@@ -133,7 +130,7 @@ final class StoreRecovery {
         }
         boolean broken = failure.cause() == Generation.Cause.BROKEN;
         if (broken) {
-            availability.refuse(Availability.Cause.BROKEN, failure.reason());
+            lifecycle.raise(Fault.BROKEN, failure.reason());
         } else {
             reportStoreFailure(thrown, failure.reason());
         }
@@ -150,8 +147,8 @@ final class StoreRecovery {
     /** Rejects writes, replacing the cause of any earlier store failure. */
     private void reportStoreFailure(Throwable thrown, String reason) {
         boolean diskFull = thrown instanceof StoreException failure && failure.isDiskFull();
-        availability.refuse(diskFull ? Availability.Cause.DISK_FULL : Availability.Cause.STORE_FAILED, reason);
-        availability.allow(diskFull ? Availability.Cause.STORE_FAILED : Availability.Cause.DISK_FULL);
+        lifecycle.raise(diskFull ? Fault.DISK_FULL : Fault.STORE_FAILED, reason);
+        lifecycle.clear(diskFull ? Fault.STORE_FAILED : Fault.DISK_FULL);
     }
 
     private void resume(EngineStore store) {
@@ -163,8 +160,8 @@ final class StoreRecovery {
                 return;
             }
             current = new Generation(current.number() + 1, store);
-            availability.allow(Availability.Cause.DISK_FULL);
-            availability.allow(Availability.Cause.STORE_FAILED);
+            lifecycle.clear(Fault.DISK_FULL);
+            lifecycle.clear(Fault.STORE_FAILED);
         }
         LOG.info("The store has recovered; accepting writes unless another issue prevents it");
         hooks.resumed();
@@ -172,13 +169,13 @@ final class StoreRecovery {
 
     /** Ends the current generation for good, because its store is damaged. Reads continue. */
     synchronized void halt(String reason) {
-        availability.refuse(Availability.Cause.DAMAGED, reason);
+        lifecycle.raise(Fault.DAMAGED, reason);
         cancelled.countDown();
         current.failure.compareAndSet(null, new Generation.Failure(Generation.Cause.WRITE, reason));
     }
 
     private boolean isHalted() {
-        return availability.has(Availability.Cause.DAMAGED);
+        return lifecycle.has(Fault.DAMAGED);
     }
 
     /** Cancels the recovery, and waits up to the timeout for the current attempt. */
@@ -229,7 +226,7 @@ final class StoreRecovery {
                 store.requireReopenable();
                 failed.closeStore();
             }
-            EngineStore opened = reopen.get();
+            EngineStore opened = stores.reopen();
             failed.readFrom(opened);
             reopened = true;
             return opened;
@@ -293,7 +290,7 @@ final class StoreRecovery {
          */
         record Failure(Cause cause, String reason) {
             String forClients() {
-                return Availability.withoutPaths(reason);
+                return Lifecycle.withoutPaths(reason);
             }
         }
 

@@ -13,7 +13,6 @@ import dev.likewise.replication.driver.ReplicaDriver;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.StepOutcome;
-import dev.likewise.replication.replica.Stepper;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.ShardReadSnapshot;
@@ -52,7 +51,6 @@ final class Writer implements Runnable {
      * The thread-safe objects that all writers of a node share.
      *
      * @param recovery holds the current generation and the durable member table
-     * @param replicas creates the state machine of each shard
      */
     record Context(
             EngineSettings settings,
@@ -60,12 +58,11 @@ final class Writer implements Runnable {
             SystemClock clock,
             PauseWatch pauses,
             StoreRecovery recovery,
-            Stepper.Factory replicas,
 
             ShardViews views,
 
             GroupCommit groupCommit,
-            EngineCounters counters,
+
             OwnedRange ownedRange) {}
 
     private final Context context;
@@ -100,12 +97,10 @@ final class Writer implements Runnable {
     private volatile boolean stopping;
     private volatile boolean closed;
 
-    /**
-     * @param shards the shards that this writer owns exclusively; not empty
-     */
-    Writer(Context context, List<Integer> shards) {
+    /** @param driver runs the shards that this writer owns exclusively */
+    Writer(Context context, ReplicaDriver driver) {
         this.context = context;
-        this.driver = new ReplicaDriver(shards, context.replicas());
+        this.driver = driver;
         this.mailbox = new Mailbox(context.self(), context.settings().mailboxWrites(), context.clock()::nanos, wakeup);
         this.ticks = new TickSchedule(
                 context.settings().tickMillis(), context.clock().ticks());
@@ -378,8 +373,8 @@ final class Writer implements Runnable {
             generation.store().commit(commits, idempotencyRecords, TimeUnit.MICROSECONDS.toMillis(now.wallMicros()));
             commitNumber++;
         }
-        context.counters().observer.committed(System.nanoTime() - startNanos, writes);
-        context.counters().commits.increment();
+        context.groupCommit().recordCommit(System.nanoTime() - startNanos, writes);
+
         return true;
     }
 

@@ -4,7 +4,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.net.ConnectionFailure;
 import dev.likewise.node.runtime.peer.FrameCodec.MalformedFrame;
 import dev.likewise.node.runtime.peer.PeerSettings.CertifiedRegion;
-import dev.likewise.node.security.TlsKeyPair.CertificateValidity;
+import dev.likewise.node.security.CertificateValidity;
 import dev.likewise.replication.proto.Frame;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

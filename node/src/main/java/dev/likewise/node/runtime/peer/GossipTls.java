@@ -2,10 +2,12 @@ package dev.likewise.node.runtime.peer;
 
 import dev.likewise.node.runtime.peer.PeerSettings.CertifiedRegion;
 import dev.likewise.node.runtime.peer.PeerSettings.GossipTlsFiles;
+import dev.likewise.node.security.CertificateValidity;
 import dev.likewise.node.security.TlsKeyPair;
-import dev.likewise.node.security.TlsKeyPair.CertificateValidity;
 import dev.likewise.node.security.WatchedFiles;
-import dev.likewise.node.security.WatchedFiles.FileIssue;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import io.netty.channel.Channel;
@@ -27,7 +29,7 @@ import javax.net.ssl.SSLException;
  * Mutual TLS 1.3 between nodes. Both sides need a certificate from the same authorities. Changed files apply to new
  * connections. Thread-safe.
  */
-final class GossipTls implements AutoCloseable {
+final class GossipTls implements Monitored, AutoCloseable {
     /**
      * Longer than a session ticket may live (RFC 8446, 4.6.1), so the JDK issues no tickets. Thus each connection
      * presents a certificate, and no session is resumed after its certificate has expired.
@@ -125,9 +127,16 @@ final class GossipTls implements AutoCloseable {
         return contexts.current().term();
     }
 
-    /** Why the files are unusable now; empty if they are usable. */
-    Optional<FileIssue> issue() {
-        return contexts.issue();
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        term().writeMetrics(out);
+        contexts.writeMetrics(out);
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        term().checkHealth(check);
+        contexts.checkHealth(check);
     }
 
     /** Stops watching the files. */

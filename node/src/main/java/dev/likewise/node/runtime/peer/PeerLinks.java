@@ -9,8 +9,9 @@ import dev.likewise.node.api.Retirements;
 import dev.likewise.node.api.Retirements.Retired;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.runtime.peer.LinkFaults.Directory;
-import dev.likewise.node.security.TlsKeyPair.CertificateValidity;
-import dev.likewise.node.security.WatchedFiles.FileIssue;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.link.Gossip;
@@ -51,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * PeerSettings#inboxBytesMax}). Each shard limits its unacknowledged bytes per peer, which bounds the loop's task
  * queue.
  */
-public final class PeerLinks implements Retirements {
+public final class PeerLinks implements Retirements, Monitored {
     private static final int STATUS_EVERY_TICKS = 4;
 
     /** The longest pause between ticks on a node without peers, whose status cannot change. */
@@ -64,7 +65,7 @@ public final class PeerLinks implements Retirements {
 
     private final PeerSettings settings;
     private final Supplier<Now> clock;
-    private final GossipFactory factory;
+
     private final EventLoop loop;
     private final Sockets sockets;
     private final LinkFaults faults;
@@ -76,7 +77,7 @@ public final class PeerLinks implements Retirements {
     private final Supervisor supervisor;
 
     private volatile List<PeerStatus> status = List.of();
-    private final Supplier<String> health;
+
     private volatile Map<ReplicaId, String> healthOfPeers = Map.of();
     private volatile Stability stability;
     private volatile Standing standing = Standing.GOOD;
@@ -88,6 +89,7 @@ public final class PeerLinks implements Retirements {
     // Event loop only, after the start.
     private final List<PendingRetirement> retirements = new ArrayList<>();
     private Gossip gossip;
+    private Supplier<String> health;
     private Channel server;
     private ScheduledFuture<?> nextTick;
     private long statusTicks;
@@ -98,23 +100,14 @@ public final class PeerLinks implements Retirements {
      * Opens no socket yet. The caller must call {@link #stop}, unless {@link #start} fails.
      *
      * @param clock the time; called on any thread
-     * @param factory creates the protocol
      * @param inbox receives what peers send
-     * @param health supplies the health summary for peers; called on every tick, so it must not block
      */
     public PeerLinks(
-            PeerSettings settings,
-            LocalNode node,
-            Supplier<Now> clock,
-            GossipFactory factory,
-            ShardInbox inbox,
-            Supplier<String> health,
-            Supervisor supervisor) {
-        this.health = health;
+            PeerSettings settings, LocalNode node, Supplier<Now> clock, ShardInbox inbox, Supervisor supervisor) {
+
         this.supervisor = supervisor;
         this.settings = settings;
         this.clock = clock;
-        this.factory = factory;
         Directory directory = new Directory(node.self(), node.members().get());
         this.faults = new LinkFaults(directory, () -> clock.get().ticks(), this::faultsChanged);
         this.sockets = new Sockets(settings, supervisor);
@@ -130,10 +123,13 @@ public final class PeerLinks implements Retirements {
     /**
      * Binds the address, creates the protocol and begins to accept and dial. Call once. A failure stops everything.
      *
+     * @param factory creates the protocol
+     * @param healthReport supplies the health summary for peers; called on every tick, so it must not block
      * @return the bound address, with the real port
      * @throws IOException if the address cannot be bound or a TLS file is unusable
      */
-    public InetSocketAddress start() throws IOException {
+    public InetSocketAddress start(GossipFactory factory, Supplier<String> healthReport) throws IOException {
+        health = healthReport;
         boolean started = false;
         try {
             if (settings.tls().isPresent()) {
@@ -142,7 +138,7 @@ public final class PeerLinks implements Retirements {
             }
             server = sockets.listen(channel -> table.newConnection("").install(channel));
             InetSocketAddress bound = (InetSocketAddress) server.localAddress();
-            loop.submit(() -> open(bound)).syncUninterruptibly();
+            loop.submit(() -> open(factory, bound)).syncUninterruptibly();
             started = true;
             return bound;
         } finally {
@@ -163,17 +159,17 @@ public final class PeerLinks implements Retirements {
         }
     }
 
-    /** The validity of this node's gossip certificate; empty without TLS. */
-    public Optional<CertificateValidity> certificate() {
-        return tls.map(GossipTls::term);
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        tls.ifPresent(keys -> keys.writeMetrics(out));
     }
 
-    /** Why the TLS files are unusable now; empty if they are usable. */
-    public Optional<FileIssue> fileIssue() {
-        return tls.flatMap(GossipTls::issue);
+    @Override
+    public void checkHealth(HealthCheck check) {
+        tls.ifPresent(keys -> keys.checkHealth(check));
     }
 
-    private void open(InetSocketAddress bound) {
+    private void open(GossipFactory factory, InetSocketAddress bound) {
         gossip = factory.create(bound, table);
         table.attach(gossip, this::resumeTicks);
         scheduleTick(0);
@@ -382,6 +378,11 @@ public final class PeerLinks implements Retirements {
     /** All peers and configured addresses, as of at most four ticks ago. */
     public List<PeerStatus> status() {
         return status;
+    }
+
+    /** Returns the ids of the replicas whose link is up. */
+    public List<String> linked() {
+        return status.stream().filter(PeerStatus::isUp).map(PeerStatus::replica).toList();
     }
 
     /** Returns the last health summary from each connected peer, as of at most four ticks ago. */

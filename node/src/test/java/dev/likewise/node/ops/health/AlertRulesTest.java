@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import dev.likewise.node.ops.health.Alert.Threshold;
+import dev.likewise.node.ops.metrics.ErrorBudget;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.Threshold;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

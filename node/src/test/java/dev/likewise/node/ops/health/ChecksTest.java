@@ -6,28 +6,30 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.api.Health;
-import dev.likewise.node.api.Health.Danger;
-import dev.likewise.node.api.Health.HealthIssue;
-import dev.likewise.node.api.Health.Step;
+import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.NodeView.RegionStatus;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.ops.health.HealthMonitor.NodeState;
-import dev.likewise.node.ops.health.HealthReport.Machine;
-import dev.likewise.node.ops.health.MetricSamples.MetricSample;
-import dev.likewise.node.runtime.engine.Availability.Cause;
+import dev.likewise.node.runtime.cluster.SiblingMonitor;
+import dev.likewise.node.runtime.cluster.TestIssues;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.Health;
+import dev.likewise.node.telemetry.Health.Danger;
+import dev.likewise.node.telemetry.Health.HealthIssue;
+import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.Machine;
+import dev.likewise.node.telemetry.MetricSamples;
+import dev.likewise.node.telemetry.MetricSamples.MetricSample;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.link.Standing;
 import dev.likewise.replication.region.Region.SiblingStatus;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +44,8 @@ class ChecksTest {
 
     private final MetricSamples samples = new MetricSamples();
     private final Supervisor supervisor = new Supervisor();
-    private final LocalChecks checks = new LocalChecks(CONFIG, machine(US), samples, supervisor);
+    private final SiblingMonitor siblingMonitor = new SiblingMonitor(view());
+    private MemberTable table = MemberTable.EMPTY;
     private List<SiblingStatus> siblings = List.of();
 
     private static Machine machine(ReplicaId replica) {
@@ -57,97 +60,33 @@ class ChecksTest {
         return table;
     }
 
+    private NodeView view() {
+        return (NodeView) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {NodeView.class},
+                (proxy, method, args) -> switch (method.getName()) {
+                    case "self" -> US;
+                    case "members" -> table;
+                    case "region" -> new RegionStatus("region", siblings);
+                    case "notReady" -> Optional.empty();
+                    default -> throw new UnsupportedOperationException(method.getName());
+                });
+    }
+
     private List<HealthIssue> own(ReplicaId... members) {
-        return own(Optional.empty(), Cause.BROKEN, members);
+        table = members(members);
+        HealthCheck check = new HealthCheck(machine(US), CONFIG.data(), samples);
+        supervisor.checkHealth(check);
+        siblingMonitor.checkHealth(check);
+        return check.issues();
     }
 
-    private List<HealthIssue> own(Optional<String> notReady, Cause cause, ReplicaId... members) {
-        RegionStatus region = new RegionStatus("region", siblings);
-        Optional<String> none = Optional.empty();
-        return checks.evaluate(
-                        new NodeState(
-                                US,
-                                members(members),
-                                List.of(),
-                                region,
-                                notReady,
-                                cause,
-                                List.of(),
-                                List.of(),
-                                List.of(),
-                                none,
-                                none,
-                                none,
-                                none,
-                                false,
-                                List.of(),
-                                List.of(),
-                                Standing.GOOD),
-                        Instant.EPOCH)
-                .issues();
+    private List<HealthIssue> notWritable(String cause) {
+        return List.of(TestIssues.notWritable(new HealthCheck(machine(US), CONFIG.data(), samples), cause));
     }
 
-    /** Parses {@code name label=value number; …}, replacing {@code ?} with the given number. */
-    private static List<MetricSample> metrics(String lines, String number) {
-        return Stream.of(lines.replace("?", number).split("; "))
-                .map(line -> line.split("[ =]"))
-                .map(words -> new MetricSample(
-                        "likewise" + words[0],
-                        IntStream.range(0, words.length / 2 - 1)
-                                .boxed()
-                                .collect(Collectors.toMap(i -> words[2 * i + 1], i -> words[2 * i + 2])),
-                        Double.parseDouble(words[words.length - 1])))
-                .toList();
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            _disk_free_min_bytes 2048; _disk_free_bytes ? | 2048 | 1536 | the disk of us/us-1 has 1.5 KiB left
-            _backup_age_seconds ? | 172800 | 260000 | the newest backup of us/us-1 is 3 days old
-            _count_drift_posts ? | 0 | 2 | (posts: 2)
-            _count_repairs_total ? | 0 | 1 | has repaired counts
-            _digest_mismatches_total ? | 0 | 1 | have different likes
-            _audit_interval_seconds 40; _audit_pass_seconds 60; _audit_age_seconds ? | 200 | 300 | not completed a full audit for 5 min
-            _anti_entropy_interval_seconds 100; _anti_entropy_pass_seconds 200; _anti_entropy_age_seconds ? | 900 | 960 | with a peer for 16 min
-            _anti_entropy_interval_seconds 1; _anti_entropy_pass_seconds 0; _anti_entropy_age_seconds ? | 600 | 660 | with a peer for 11 min
-            _split_idle_seconds ? | 600 | 660 | has made no progress for 11 min
-            _clock_offset_seconds peer=eu/eu-1 ? | 0.25 | -0.3 | and eu/eu-1 differ by 0.3 s
-            _clock_offset_seconds peer=eu/eu-1 0.4; _link_round_trip_seconds peer=eu/eu-1 ? | 0.8 | 0.1 | differ by 0.4 s
-            _view_staleness_seconds region=eu ? | 10 | 11 | up to date with eu for 11 s
-            _log_limit_bytes 10; _log_bytes 10; _replication_lag_seconds ? | 300 | 301 | near their size limit
-            _shed_total reason=rate 999; _shed_total reason=writes ? | 60 | 180 | shedding 3 requests per second: writes
-            _budget_rejections_total resource=connections cause=limit ? | 0 | 1 | exhausted its budget for connections
-            _budget_rejections_total resource=body_bytes cause=share ? | 0 | 1 | exceeds its share of body_bytes
-            _tokens_refused_total reason=expired 99; _tokens_refused_total reason=key ? | 4 | 5 | an unknown key
-            _forwards_total outcome=responded 75; _forwards_total outcome=full ? | 19 | 25 | no response to 25%
-            :taps outcome=good 0; :taps outcome=failed ? | 19 | 20 | an error to 100% of its taps
-            :reads outcome=good ?; :reads outcome=failed 20 | 99980 | 9980 | an error to 0.2% of its reads
-            :taps outcome=good 0; :taps outcome=slow ? | 19 | 20 | slowly to 100% of its taps
-            :reads outcome=good ?; :reads outcome=slow 20 | 99980 | 9980 | slowly to 0.2% of its reads
-            _shard_writes_total shard=0 ?; _shard_writes_total shard=1 300; _shard_writes_total shard=2 9000 | 0 | 1 | shard 2
-            _shard_writes_total shard=0 300; _shard_writes_total shard=1 300; _shard_writes_total shard=2 ? | 900 | 901 | shard 2
-            """)
-    void metricRaisesAnIssueOnlyBeyondItsThreshold(String lines, String within, String beyond, String words) {
-        samples.add(0, List.of());
-        samples.add(1, metrics(lines, within));
-        assertThat(own(US)).isEmpty();
-
-        samples.add(2, metrics(lines, beyond));
-        assertThat(own(US)).singleElement().satisfies(issue -> {
-            assertThat(issue.summary()).contains(words);
-        });
-    }
-
-    @Test
-    void errorsAreCriticalAndLatencyIsASeparateWarning() {
-        samples.add(0, List.of());
-        samples.add(1, metrics(":taps outcome=good 20; :taps outcome=slow 50; :taps outcome=failed ?", "30"));
-
-        assertThat(own(US))
-                .extracting(HealthIssue::level, HealthIssue::summary)
-                .containsExactly(
-                        tuple(Health.Level.CRITICAL, "us/us-1 responds with an error to 30% of its taps"),
-                        tuple(Health.Level.WARNING, "us/us-1 responds slowly to 50% of its taps"));
+    private static List<MetricSample> tapsOnOneDisk(int taps) {
+        return List.of(new MetricSample("likewise_taps_durable_total", Map.of("durability", "node"), taps));
     }
 
     @Test
@@ -167,40 +106,28 @@ class ChecksTest {
 
     @Test
     void tapsFromBeforeTheFirstSiblingCaughtUpAreNotAtRisk() {
-        String taps = "_taps_durable_total durability=node ?";
         samples.add(0, List.of());
         assertThat(own(US)).isEmpty();
-        samples.add(3_000, metrics(taps, "500"));
+        samples.add(3_000, tapsOnOneDisk(500));
         assertThat(own(US, US_2)).extracting(HealthIssue::danger).containsExactly(Danger.AT_RISK);
 
         siblings = List.of(new SiblingStatus(US_2.toString(), true, true));
         assertThat(own(US, US_2)).isEmpty();
-        samples.add(62_000, metrics(taps, "600"));
+        samples.add(62_000, tapsOnOneDisk(600));
         assertThat(own(US, US_2)).isEmpty();
 
-        samples.add(65_000, metrics(taps, "700"));
+        samples.add(65_000, tapsOnOneDisk(700));
         assertThat(own(US, US_2)).extracting(HealthIssue::danger).containsExactly(Danger.AT_RISK);
-    }
-
-    @Test
-    void ratesCoverOnlyTheLastMinute() {
-        List<MetricSample> refused = metrics("_tokens_refused_total reason=key ?", "500");
-        samples.add(0, List.of());
-        samples.add(2_000, refused);
-        samples.add(61_000, refused);
-
-        assertThat(own(US)).isEmpty();
     }
 
     @Test
     void suggestedCommandDependsOnTheCauseAndIsQuoted() {
         samples.add(0, List.of());
 
-        assertThat(own(Optional.of("any message"), Cause.DISK_FULL, US).get(0).steps())
+        assertThat(notWritable("DISK_FULL").get(0).steps())
                 .extracting(Step::command)
                 .containsExactly("df -h '/srv/my likes' && du -sh '/srv/my likes'/*");
-        assertThat(own(Optional.of("any message"), Cause.DISK_GONE, US).get(0).danger())
-                .isEqualTo(Danger.AT_RISK);
+        assertThat(notWritable("DISK_GONE").get(0).danger()).isEqualTo(Danger.AT_RISK);
     }
 
     private static HealthReport report(ReplicaId of, List<HealthIssue> issues, ReplicaId... linked) {
@@ -258,9 +185,7 @@ class ChecksTest {
     @Test
     void damagedNodeWithADonorIsNotAdvisedToAcceptALoss() {
         Standing standing = new Standing(Standing.Obstacle.DAMAGED, List.of(US_2), List.of(), List.of(EU), List.of());
-        HealthIssue issue = new StandingChecks(machine(US), CONFIG.data(), members(US, US_2, EU), standing)
-                .obstacle("000012.sst")
-                .orElseThrow();
+        HealthIssue issue = TestIssues.obstacle(machine(US), CONFIG.data(), members(US, US_2, EU), standing);
 
         assertThat(issue.advice()).contains("rebuilds itself from eu/eu-1");
         assertThat(issue.steps()).isEmpty();
@@ -318,7 +243,7 @@ class ChecksTest {
     @Test
     void dataIsCalledSafeOnlyIfAMemberServesACompleteCopy() {
         samples.add(0, List.of());
-        List<HealthIssue> joining = own(Optional.of("joining"), Cause.JOINING, US, EU);
+        List<HealthIssue> joining = notWritable("JOINING");
         HealthReport us = new HealthReport(machine(US), List.of(EU.toString()), joining, false);
         HealthReport eu = new HealthReport(machine(EU), List.of(US.toString()), joining, false);
 
@@ -337,9 +262,9 @@ class ChecksTest {
         "JOINING, SAFE, false",
         "REBOOTSTRAPPING, UNKNOWN, false"
     })
-    void promisesOfANodeThatRejectsWritesDependOnTheCause(Cause cause, Danger danger, boolean resumes) {
+    void promisesOfANodeThatRejectsWritesDependOnTheCause(String cause, Danger danger, boolean resumes) {
         samples.add(0, List.of());
-        Health health = evaluate(members(US), Map.of(US, report(US, own(Optional.of("reason"), cause, US))));
+        Health health = evaluate(members(US), Map.of(US, report(US, notWritable(cause))));
 
         assertThat(health.danger()).isEqualTo(danger);
         assertThat(health.issues().get(0).advice().contains("automatically")).isEqualTo(resumes);

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.Runbooks;
 import dev.likewise.node.Runbooks.Runbook;
-import dev.likewise.node.api.Health.Danger;
-import dev.likewise.node.api.Health.HealthIssue;
-import dev.likewise.node.ops.health.Alert.Notice;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.Health.Danger;
+import dev.likewise.node.telemetry.Health.HealthIssue;
+import dev.likewise.node.telemetry.Notice;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

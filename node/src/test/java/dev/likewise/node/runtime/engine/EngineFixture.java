@@ -4,6 +4,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.api.Writes.SubmitResult;
 import dev.likewise.node.config.Settings.EngineSettings;
+import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.driver.Effects.ShardSend;
 import dev.likewise.replication.replica.Replica.StartMode;
@@ -43,17 +44,18 @@ final class EngineFixture implements AutoCloseable {
                 SELF,
                 clock,
                 steppers,
-                store,
-                disk::reopen,
-                new EngineListener() {
+                new EngineStore.Source() {
+                    private EngineStore current = store;
+
                     @Override
-                    public void send(List<ShardSend> messages) {
-                        EngineFixture.this.send(messages);
+                    public EngineStore current() {
+                        return current;
                     }
 
                     @Override
-                    public void quarantined(String reason) {
-                        quarantined.set(reason);
+                    public EngineStore reopen() {
+                        current = disk.reopen();
+                        return current;
                     }
                 },
                 supervisor);
@@ -85,8 +87,18 @@ final class EngineFixture implements AutoCloseable {
     }
 
     void start() {
-        engine.start();
-        engine.open();
+        engine.start(new EngineListener() {
+            @Override
+            public void send(List<ShardSend> messages) {
+                EngineFixture.this.send(messages);
+            }
+
+            @Override
+            public void quarantined(String reason) {
+                quarantined.set(reason);
+            }
+        });
+        engine.lifecycle().complete(Phase.STARTING);
     }
 
     private synchronized void send(List<ShardSend> sends) {

@@ -21,29 +21,6 @@ class EngineUtilitiesTest {
     }
 
     @Test
-    void availabilityReportsMostSevereCauseUntilAllAreRemoved() {
-        Availability availability = new Availability();
-        assertThat(availability.forWrites()).isEmpty();
-        availability.refuse(Availability.Cause.JOINING, "joining");
-        availability.refuse(Availability.Cause.STORE_FAILED, "no room");
-        assertThat(availability.forWrites()).contains("no room");
-        availability.allow(Availability.Cause.STORE_FAILED);
-        assertThat(availability.forWrites()).contains("joining");
-        availability.allow(Availability.Cause.JOINING);
-        assertThat(availability.forWrites()).isEmpty();
-    }
-
-    @Test
-    void onlyOperatorsSeePathsInARefusal() {
-        String message = "us/n1 cannot write to /srv/us/db (/srv/us/db/1.wal: Input/output error)";
-        Availability availability = new Availability();
-        availability.refuse(Availability.Cause.STORE_FAILED, message);
-
-        assertThat(availability.forWrites()).contains("us/n1 cannot write to [path] ([path]: Input/output error)");
-        assertThat(availability.forOperators()).contains(message);
-    }
-
-    @Test
     void clockOffsetAffectsOnlyTheWallClock() {
         SystemClock clock = new SystemClock();
         long before = clock.wallMicros();

@@ -52,6 +52,6 @@ class OverloadTest {
         like();
 
         assertThat(last.get()).containsExactly(SubmitResult.OVERLOADED, SubmitResult.ACCEPTED);
-        assertThat(node.engine.counters().writesShed()).isOne();
+        assertThat(node.engine.counters().writesShed.sum()).isOne();
     }
 }

@@ -69,7 +69,7 @@ class WritePathTest {
             EngineFixture.responded(taps);
 
             // One sync that was blocked, one for the steps queued behind it, and one or two for the remaining writes.
-            assertThat(node.engine.counters().syncs()).isLessThanOrEqualTo(6);
+            assertThat(node.engine.counters().syncs.sum()).isLessThanOrEqualTo(6);
         }
     }
 
@@ -134,7 +134,7 @@ class WritePathTest {
             node.disk.releaseSyncs();
             EngineFixture.responded(taken);
             await().until(() -> node.engine.waitingInputs() == 0);
-            assertThat(node.engine.counters().writesShed()).isEqualTo(1);
+            assertThat(node.engine.counters().writesShed.sum()).isEqualTo(1);
         }
     }
 
@@ -171,7 +171,7 @@ class WritePathTest {
             EngineFixture.responded(taps);
 
             assertThat(handOvers.get())
-                    .isBetween(1, (int) node.engine.counters().syncs());
+                    .isBetween(1, (int) node.engine.counters().syncs.sum());
         } finally {
             loop.shutdownNow();
         }
@@ -186,7 +186,7 @@ class WritePathTest {
             await().until(() -> node.engine.views().stream()
                     .allMatch(view -> view.includedUntil().micros() > 0));
 
-            assertThat(node.engine.counters().commits()).isLessThan(20);
+            assertThat(node.engine.counters().commits.sum()).isLessThan(20);
         }
     }
 

@@ -74,27 +74,19 @@ final class TestNode implements AutoCloseable, ShardInbox {
         logEndsAt(0);
         MemberTable members = MemberTable.EMPTY.with(self, ClusterMember.UNKNOWN);
         this.links = new PeerLinks(
-                settings,
-                new LocalNode(self, () -> members, () -> views),
-                this::now,
-                (bound, driver) -> new Gossip(
-                        gossip,
-                        self,
-                        new ClusterMember(1, List.of(Addresses.text(bound)), List.of(), false),
-                        members,
-                        () -> views,
-                        new SplittableRandom(1),
-                        driver,
-                        new Region(
-                                Region.RegionSettings.STANDARD,
-                                self,
-                                gossip.placement().shards(),
-                                new FakeHost(() -> views))),
-                this,
-                () -> "",
-                new Supervisor());
+                settings, new LocalNode(self, () -> members, () -> views), this::now, this, new Supervisor());
+        PeerLinks.GossipFactory protocol = (bound, driver) -> new Gossip(
+                gossip,
+                self,
+                new ClusterMember(1, List.of(Addresses.text(bound)), List.of(), false),
+                members,
+                () -> views,
+                new SplittableRandom(1),
+                driver,
+                new Region(
+                        Region.RegionSettings.STANDARD, self, gossip.placement().shards(), new FakeHost(() -> views)));
         try {
-            this.address = Addresses.text(links.start());
+            this.address = Addresses.text(links.start(protocol, () -> ""));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

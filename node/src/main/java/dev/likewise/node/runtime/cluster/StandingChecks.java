@@ -1,17 +1,19 @@
-package dev.likewise.node.ops.health;
+package dev.likewise.node.runtime.cluster;
 
-import static dev.likewise.node.ops.health.Formats.quoted;
+import static dev.likewise.node.telemetry.Formats.quoted;
 
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.api.Health.Danger;
-import dev.likewise.node.api.Health.HealthIssue;
-import dev.likewise.node.api.Health.Level;
-import dev.likewise.node.api.Health.Step;
-import dev.likewise.node.ops.health.Alert.Notice;
-import dev.likewise.node.ops.health.HealthReport.Machine;
 import dev.likewise.node.runtime.disk.DataFiles;
+import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.Formats;
+import dev.likewise.node.telemetry.Health.Danger;
+import dev.likewise.node.telemetry.Health.HealthIssue;
+import dev.likewise.node.telemetry.Health.Level;
+import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.node.telemetry.Machine;
+import dev.likewise.node.telemetry.Notice;
 import dev.likewise.replication.link.Standing;
 import dev.likewise.replication.link.Standing.Conflict;
 import java.nio.file.Path;
@@ -157,7 +159,9 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
                     + " files and reports how much is missing, which you can then take from a backup.";
             steps = acceptLoss("unless you can repair the file", "");
         }
-        return Alert.storeDamaged(machine.node(), reason, advice, steps);
+        return Alert.STORE_DAMAGED
+                .issue(List.of(machine.node()), reason, steps, machine.node())
+                .withAdvice(advice);
     }
 
     private List<Step> acceptLoss(String condition, String options) {

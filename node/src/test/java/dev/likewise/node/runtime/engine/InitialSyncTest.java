@@ -7,31 +7,41 @@ import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.ShardView.TombstoneGauges;
 import dev.likewise.replication.store.ForkTips;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class ShardViewsTest {
+class InitialSyncTest {
     private final AtomicInteger joined = new AtomicInteger();
     private final ShardViews views = new ShardViews(2);
+    private GroupCommit commits;
 
     @BeforeEach
     void watch() {
-        views.afterInitialSync(joined::incrementAndGet);
+        Lifecycle lifecycle = new Lifecycle();
+        lifecycle.require(Lifecycle.Phase.JOINING, "joining");
+        EngineListener listener = new EngineListener() {
+            @Override
+            public void onInitialSyncComplete() {
+                joined.incrementAndGet();
+            }
+        };
+        commits = new GroupCommit(views, new EngineCounters(2), new OwnedRange(), lifecycle, List.of(listener));
     }
 
     @Test
     void initialSyncCompletesWhenEveryShardHasItsSnapshot() {
         publish(0, true);
         publish(1, true);
-        views.checkInitialSync();
+        commits.checkInitialSync();
         publish(1, false);
-        views.checkInitialSync();
+        commits.checkInitialSync();
         assertThat(joined).hasValue(0);
 
         publish(0, false);
-        views.checkInitialSync();
+        commits.checkInitialSync();
         assertThat(joined).hasValue(1);
     }
 
@@ -39,11 +49,11 @@ class ShardViewsTest {
     void initialSyncIsReportedOnce() {
         publish(0, false);
         publish(1, false);
-        views.checkInitialSync();
+        commits.checkInitialSync();
         publish(0, true);
-        views.checkInitialSync();
+        commits.checkInitialSync();
         publish(0, false);
-        views.checkInitialSync();
+        commits.checkInitialSync();
         assertThat(joined).hasValue(1);
     }
 

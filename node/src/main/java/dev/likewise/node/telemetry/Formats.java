@@ -1,5 +1,6 @@
-package dev.likewise.node.ops.health;
+package dev.likewise.node.telemetry;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -8,20 +9,25 @@ import java.util.regex.Pattern;
 /**
  * Formats values for messages and commands. Numbers are rounded coarsely, so that a message does not change constantly.
  */
-final class Formats {
+public final class Formats {
     private static final Pattern PLAIN = Pattern.compile("[\\w./:=@%,+-]+");
     private static final List<String> PREFIXES = List.of("", "Ki", "Mi", "Gi", "Ti");
 
     private Formats() {}
 
     /** Quotes a value as one word for a POSIX shell. */
-    static String quoted(Object word) {
+    public static String quoted(Object word) {
         String text = word.toString();
         return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
+    /** Quotes the absolute form of a path. */
+    public static String path(Path path) {
+        return quoted(path.toAbsolutePath().normalize());
+    }
+
     /** Formats a duration in a single unit: {@code 3 days}, {@code 30 h}, {@code 5 min} or {@code 12 s}. */
-    static String duration(double seconds) {
+    public static String duration(double seconds) {
         Duration duration = Duration.ofSeconds(Math.max(0, (long) seconds));
         if (duration.toDays() >= 2) {
             return duration.toDays() + " days";
@@ -33,7 +39,7 @@ final class Formats {
     }
 
     /** Formats a number of bytes with a binary prefix but without the unit: {@code 1.5 Gi}. */
-    static String binaryPrefixed(double bytes) {
+    public static String binaryPrefixed(double bytes) {
         int prefix = 0;
         double left = bytes;
         for (; left >= 1024 && prefix < PREFIXES.size() - 1; prefix++) {
@@ -42,19 +48,19 @@ final class Formats {
         return decimal(left) + " " + PREFIXES.get(prefix);
     }
 
-    static String percent(double share) {
+    public static String percent(double share) {
         return decimal(100 * share) + "%";
     }
 
     /** Formats a number with one decimal place, which is omitted if it is 0. */
-    static String decimal(double number) {
+    public static String decimal(double number) {
         return String.format(Locale.ROOT, "%.1f", number).replace(".0", "");
     }
 
     /**
      * Returns the command that runs the CLI on this machine. The launcher passes its own path if it is not on the PATH.
      */
-    static String program() {
+    public static String program() {
         return quoted(System.getProperty("likewise.program", "likewise"));
     }
 }

@@ -1,4 +1,4 @@
-package dev.likewise.node.ops.health;
+package dev.likewise.node.ops.metrics;
 
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +44,7 @@ public enum ErrorBudget {
     }
 
     /** Returns the value of the {@code slo} label. */
-    String label() {
+    public String label() {
         return label;
     }
 
@@ -66,7 +66,7 @@ public enum ErrorBudget {
     }
 
     /** Returns the share of requests that may fail, which is also the share that may be slow. */
-    double allowedShare() {
+    public double allowedShare() {
         return allowedShare;
     }
 }

@@ -1,8 +1,12 @@
-package dev.likewise.node.runtime.peer;
+package dev.likewise.node.runtime.cluster;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Siblings;
-import dev.likewise.node.runtime.peer.PeerLinks.LocalNode;
+import dev.likewise.node.runtime.engine.Engine;
+import dev.likewise.node.runtime.peer.PeerLinks;
+import dev.likewise.node.telemetry.EnumCounters;
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.replication.proto.ForwardResponseFrame;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Homes;
@@ -16,36 +20,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the {@link Region} state machine on the links' event loop and exposes it to other threads. Thread-safe. */
-public final class SiblingLinks implements Siblings, Region.Host {
+public final class SiblingLinks implements Siblings, Region.Host, Monitored {
     /** The tick period while anything is pending. A timeout can exceed its configured value by this much. */
     private static final long WAIT_TICK_MILLIS = 10;
-
-    /**
-     * The engine operations that the region needs.
-     *
-     * @param serving whether the node accepts writes
-     * @param responses completes writes; must not block
-     */
-    public record EngineHooks(
-            BooleanSupplier serving, BiConsumer<List<StepOutcome.WriteReply>, Durability> responses) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(SiblingLinks.class);
 
     private final PeerLinks links;
-    private final LocalNode node;
-    private final Supplier<Now> clock;
-    private final EngineHooks engine;
+    private final Engine engine;
     private final Region region;
-    private final AtomicLongArray forwards = new AtomicLongArray(Region.Forwarded.values().length);
+    private final EnumCounters<Region.Forwarded> forwards = new EnumCounters<>(Region.Forwarded.class);
     private volatile Homes homes = new Homes(List.of());
     private volatile List<Region.SiblingStatus> siblings = List.of();
     private volatile Consumer<Region.IncomingForward> home =
@@ -60,15 +49,11 @@ public final class SiblingLinks implements Siblings, Region.Host {
             Region.RegionSettings settings,
             int shards,
             PeerLinks links,
-            LocalNode node,
-            Supplier<Now> clock,
             IdempotencyExchange.Disk idempotencyRecords,
-            EngineHooks engine) {
+            Engine engine) {
         this.links = links;
-        this.node = node;
-        this.clock = clock;
         this.engine = engine;
-        this.region = new Region(settings, node.self(), shards, this, Optional.of(idempotencyRecords));
+        this.region = new Region(settings, engine.self(), shards, this, Optional.of(idempotencyRecords));
     }
 
     /** The state machine, for {@code Gossip}. */
@@ -82,7 +67,7 @@ public final class SiblingLinks implements Siblings, Region.Host {
      * @param blockMillis how long the caller waits for the catch-up; the action may run later
      */
     public void catchUp(Runnable action, long blockMillis) {
-        links.onLoop(() -> region.startCatchUp(clock.get(), node.members(), timedOut -> {
+        links.onLoop(() -> region.startCatchUp(engine.clock().now(), engine::members, timedOut -> {
             if (!timedOut.isEmpty()) {
                 LOG.warn(
                         "Serving although writes or idempotency records from {} may be missing: catch-up stalled",
@@ -108,7 +93,7 @@ public final class SiblingLinks implements Siblings, Region.Host {
                 .allMatch(sibling -> views().stream()
                         .allMatch(view -> view.peers().containsKey(sibling)
                                 && view.peers().get(sibling).ackedSeq()
-                                        >= view.applied().seq(node.self())));
+                                        >= view.applied().seq(engine.self())));
     }
 
     /** The siblings whose link is up. */
@@ -116,10 +101,10 @@ public final class SiblingLinks implements Siblings, Region.Host {
         return siblings;
     }
 
-    /** Returns the number of forwarding attempts that ended with this outcome. */
-    @SuppressWarnings("EnumOrdinal") // an index in memory only
-    public long forwards(Region.Forwarded outcome) {
-        return forwards.get(outcome.ordinal());
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        out.counter("likewise_forwards_total", "Attempts to forward a request to its user's home node, by outcome.")
+                .each("outcome", forwards);
     }
 
     /**
@@ -130,7 +115,7 @@ public final class SiblingLinks implements Siblings, Region.Host {
     public boolean hold(List<StepOutcome> durable) {
         return areLinked()
                 && links.onLoop(() -> {
-                    Now now = clock.get();
+                    Now now = engine.clock().now();
                     durable.forEach(outcome -> region.durable(now, outcome));
                     scheduleTick();
                 });
@@ -145,13 +130,15 @@ public final class SiblingLinks implements Siblings, Region.Host {
     public boolean isHomeOf(String user) {
         return !areLinked()
                 || (isServing()
-                        && homes.of(user, List.of()).filter(node.self()::equals).isPresent());
+                        && homes.of(user, List.of())
+                                .filter(engine.self()::equals)
+                                .isPresent());
     }
 
     @Override
     public void forward(Region.OutgoingForward outgoing) {
         boolean taken = links.onLoop(() -> {
-            region.forward(clock.get(), outgoing);
+            region.forward(engine.clock().now(), outgoing);
             scheduleTick();
         });
         if (!taken) {
@@ -164,7 +151,7 @@ public final class SiblingLinks implements Siblings, Region.Host {
             tickScheduled = true;
             links.onLoopAfter(WAIT_TICK_MILLIS, () -> {
                 tickScheduled = false;
-                region.tick(clock.get());
+                region.tick(engine.clock().now());
                 scheduleTick();
             });
         }
@@ -179,17 +166,17 @@ public final class SiblingLinks implements Siblings, Region.Host {
 
     @Override
     public boolean isServing() {
-        return engine.serving().getAsBoolean();
+        return engine.notReady().isEmpty();
     }
 
     @Override
     public List<ShardView> views() {
-        return node.views().get();
+        return engine.views();
     }
 
     @Override
     public void respond(List<StepOutcome.WriteReply> replies, Durability durability) {
-        engine.responses().accept(replies, durability);
+        engine.respond(replies, durability);
     }
 
     @Override
@@ -208,8 +195,7 @@ public final class SiblingLinks implements Siblings, Region.Host {
     }
 
     @Override
-    @SuppressWarnings("EnumOrdinal") // an index in memory only
     public void count(Region.Forwarded outcome) {
-        forwards.incrementAndGet(outcome.ordinal());
+        forwards.count(outcome);
     }
 }

@@ -1,19 +1,18 @@
-package dev.likewise.node.ops.health;
+package dev.likewise.node.telemetry;
 
-import static dev.likewise.node.api.Health.Danger.AT_RISK;
-import static dev.likewise.node.api.Health.Danger.DAMAGED;
-import static dev.likewise.node.api.Health.Danger.SAFE;
-import static dev.likewise.node.api.Health.Danger.UNKNOWN;
-import static dev.likewise.node.api.Health.Level.CRITICAL;
-import static dev.likewise.node.api.Health.Level.WARNING;
+import static dev.likewise.node.telemetry.Health.Danger.AT_RISK;
+import static dev.likewise.node.telemetry.Health.Danger.DAMAGED;
+import static dev.likewise.node.telemetry.Health.Danger.SAFE;
+import static dev.likewise.node.telemetry.Health.Danger.UNKNOWN;
+import static dev.likewise.node.telemetry.Health.Level.CRITICAL;
+import static dev.likewise.node.telemetry.Health.Level.WARNING;
 import static java.time.Duration.ZERO;
 import static java.time.Duration.ofMinutes;
 
-import dev.likewise.node.api.Health.Danger;
-import dev.likewise.node.api.Health.HealthIssue;
-import dev.likewise.node.api.Health.Level;
-import dev.likewise.node.api.Health.Step;
-import dev.likewise.node.runtime.engine.Availability.Cause;
+import dev.likewise.node.telemetry.Health.Danger;
+import dev.likewise.node.telemetry.Health.HealthIssue;
+import dev.likewise.node.telemetry.Health.Level;
+import dev.likewise.node.telemetry.Health.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * The health model: every condition that needs an operator's attention, with its severity, texts and {@link Threshold
- * thresholds}. {@link LocalChecks} and {@link ClusterChecks} evaluate the conditions on the node. {@code
+ * thresholds}. On the node, each {@link Monitored} component evaluates its own conditions. {@code
  * docker/prometheus/rules/likewise.yml} has a rule for each constant, and {@code AlertRulesTest} fails if a rule
  * differs from its declaration here. A condition that has no metric, and therefore no rule, is a {@link Notice}.
  */
@@ -308,125 +307,12 @@ public enum Alert {
             "Keep that store until the recovery has finished and you have acted on its report.");
 
     /** The window in which an increase of its counter raises {@link #DIGEST_MISMATCH} or {@link #COUNT_REPAIRED}. */
-    static final Duration DIGEST_MISMATCH_WINDOW = ofMinutes(15);
+    public static final Duration DIGEST_MISMATCH_WINDOW = ofMinutes(15);
 
     /** The window to which {@link Threshold#UNKNOWN_KEY_TOKENS} applies. */
-    static final Duration UNKNOWN_KEY_WINDOW = ofMinutes(2);
+    public static final Duration UNKNOWN_KEY_WINDOW = ofMinutes(2);
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{}");
-
-    /** A number with which a check and the Prometheus rules of the listed alerts compare a measurement. */
-    enum Threshold {
-        SINGLE_DISK_SHARE(0.01, DURABILITY_DEGRADED),
-        FAILED_FORWARD_SHARE(0.01, FORWARDS_FAILING),
-        VERIFICATION_AGE_INTERVALS(3, VERIFICATION_OVERDUE),
-        STALENESS_SECONDS(10, VIEW_STALE),
-        /** The busiest shard's tap rate, as a multiple of the median. */
-        SHARD_IMBALANCE_FACTOR(3, SHARD_IMBALANCE),
-        /** Below this total rate, shards differ by chance alone. */
-        SHARD_IMBALANCE_TAPS_PER_SECOND(10, SHARD_IMBALANCE),
-        /** Exhausts a 30-day {@link ErrorBudget} in two days. */
-        FAST_BURN_RATE(14.4, ERROR_BUDGET_FAST, LATENCY_HIGH),
-        /** Exhausts a 30-day {@link ErrorBudget} in five days. */
-        SLOW_BURN_RATE(6, ERROR_BUDGET_SLOW, LATENCY_HIGH),
-        /** Fewer failed or slow requests are ignored, because on a quiet node even one is a large share. */
-        FAILED_REQUESTS(20, ERROR_BUDGET_FAST, ERROR_BUDGET_SLOW, LATENCY_HIGH),
-        /** Half the default {@code max-clock-drift}. */
-        CLOCK_OFFSET_SECONDS(0.25, CLOCK_OFFSET),
-        SHEDS_PER_SECOND(1, SHEDDING),
-        LOG_USED_SHARE(0.9, LOG_NEAR_LIMIT),
-        LOG_LAG_SECONDS(300, LOG_NEAR_LIMIT),
-        /** The age of the last audit, as a multiple of {@code audit-interval} plus the time for a pass. */
-        AUDIT_AGE_INTERVALS(2, AUDIT_OVERDUE),
-        /** The same for a shard's last comparison and {@code anti-entropy-interval}. */
-        ANTI_ENTROPY_AGE_INTERVALS(3, ANTI_ENTROPY_OVERDUE),
-        /** Applies in addition, because a comparison can take longer than a short interval. */
-        ANTI_ENTROPY_AGE_SECONDS(600, ANTI_ENTROPY_OVERDUE),
-        SPLIT_IDLE_SECONDS(600, SPLIT_STUCK),
-        CERTIFICATE_REMAINING_SECONDS(21 * 86_400, CERTIFICATE_EXPIRING),
-        /** Applies in addition, because a short-lived certificate is renewed closer to its expiry. */
-        CERTIFICATE_REMAINING_SHARE(0.2, CERTIFICATE_EXPIRING),
-        UNKNOWN_KEY_TOKENS(10, UNKNOWN_TOKEN_KEYS),
-        BACKUP_AGE_SECONDS(2 * 86_400, BACKUP_OLD);
-
-        private final double value;
-
-        @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
-        private final List<Alert> alerts;
-
-        Threshold(double value, Alert... alerts) {
-            this.value = value;
-            this.alerts = List.of(alerts);
-        }
-
-        double value() {
-            return value;
-        }
-
-        boolean appliesTo(Alert alert) {
-            return alerts.contains(alert);
-        }
-    }
-
-    /** A condition that has no Prometheus rule. It is a warning. */
-    enum Notice {
-        STARTING("{} is starting", "Wait a few seconds.", "a-node-is-not-ready"),
-        CHECKS_STUCK(
-                "{} cannot check its own health",
-                "Its disk may be hanging. Check its log for other causes.",
-                "a-disk-fails"),
-        NO_REPORT(
-                "{} has not reported its health",
-                "It has just connected, or it runs a newer version. If this persists, open its own admin port.",
-                "a-node-has-not-reported-its-health"),
-        STRANGER("{} is being dialed by another cluster", "", "another-cluster-dials-this-one"),
-        DISK_REPLACED(
-                "{} has a new disk, and its previous incarnation is still a member",
-                "The counts' as_of and tombstone garbage collection wait for the previous incarnation. The new node"
-                        + " usually retires it within a minute.",
-                "a-disk-is-lost"),
-        DUPLICATE_NAME(
-                "two running nodes have the name {}",
-                "Stop one once no peer is behind it, retire it, and start it with another name and an empty directory.",
-                "two-nodes-have-the-same-name"),
-        CELL_MISMATCH("{} does not match the cell map of a gateway", "", "a-node-does-not-have-the-data-of-its-cell"),
-        CELL_WITHOUT_USERS("{} is in a cell that has no users", "", "a-node-is-in-a-cell-without-users"),
-        SCRUB_FAILED("{} still has erased ids in its files", "", "a-scrub-fails"),
-        SHARED_RATE_LIMIT("{} is rate-limiting many users as one client", "", "many-users-get-429-behind-a-proxy");
-
-        private final String summary;
-        private final String advice;
-        private final String runbook;
-
-        Notice(String summary, String advice, String runbook) {
-            this.summary = summary;
-            this.advice = advice;
-            this.runbook = runbook;
-        }
-
-        HealthIssue issue(String node, List<Step> steps) {
-            return issue(node, advice, steps);
-        }
-
-        /** Creates an issue whose advice comes from the component that detected it. */
-        HealthIssue issue(String node, String specificAdvice, List<Step> steps) {
-            boolean isHarmless =
-                    this == STRANGER || this == SCRUB_FAILED || this == SHARED_RATE_LIMIT || this == CELL_WITHOUT_USERS;
-            return new HealthIssue(
-                    "",
-                    WARNING,
-                    List.of(node),
-                    format(summary, node),
-                    "",
-                    isHarmless ? SAFE : UNKNOWN,
-                    isHarmless
-                            ? "No stored likes are affected."
-                            : "Whether any likes are affected is unknown, so keep its disks.",
-                    specificAdvice,
-                    steps,
-                    runbook);
-        }
-    }
 
     private final Level level;
     private final Duration pendingPeriod;
@@ -445,28 +331,32 @@ public enum Alert {
     }
 
     /** Returns the name in Prometheus, such as {@code LikewiseNodeDown}. */
-    String title() {
+    public String title() {
         return Stream.of(name().split("_"))
                 .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
                 .collect(Collectors.joining("", "Likewise", ""));
     }
 
-    Level level() {
+    public Level level() {
         return level;
     }
 
     /** Returns how long the condition must hold before Prometheus fires. The node itself reports it immediately. */
-    Duration pendingPeriod() {
+    public Duration pendingPeriod() {
         return pendingPeriod;
     }
 
     /** Returns what is wrong, with the placeholder {@code {}} for each name or number. */
-    String summary() {
+    public String summary() {
         return summary;
     }
 
+    public String advice() {
+        return advice;
+    }
+
     /** Returns the impact on the data, followed by what to do. */
-    String description() {
+    public String description() {
         return impact + " " + advice;
     }
 
@@ -475,53 +365,14 @@ public enum Alert {
      *
      * @param values one for each placeholder in the summary
      */
-    HealthIssue issue(List<String> nodes, String detail, List<Step> steps, Object... values) {
-        return issue(nodes, detail, advice, steps, values);
-    }
-
-    private HealthIssue issue(List<String> nodes, String detail, String remedy, List<Step> steps, Object... values) {
+    public HealthIssue issue(List<String> nodes, String detail, List<Step> steps, Object... values) {
         String runbook = title().toLowerCase(Locale.ROOT);
         return new HealthIssue(
-                title(), level, nodes, format(summary, values), detail, danger, impact, remedy, steps, runbook);
-    }
-
-    /** Creates a {@link #NOT_WRITABLE} issue. Only some causes leave the store intact, and only some end by themselves. */
-    static HealthIssue notWritable(String node, Cause cause, String detail, List<Step> steps) {
-        Danger danger = switch (cause) {
-            case DISK_FULL, CLOCK_WRONG, STARTING, JOINING, CATCHING_UP -> SAFE;
-            default -> NOT_WRITABLE.danger;
-        };
-        String advice = switch (cause) {
-            case DISK_FULL, STORE_FAILED, CLOCK_WRONG ->
-                "Fix the cause that the node reports. It then resumes automatically.";
-            case JOINING ->
-                "Waiting helps only while it has a link to a node that is ready. Otherwise follow the runbook.";
-            case RESTORING -> "It becomes ready once all readable writes are recovered.";
-            case STOPPING -> "Start it again once it has stopped.";
-            case BROKEN -> WORKER_STOPPED.advice;
-            default -> NOT_WRITABLE.advice;
-        };
-        String title = NOT_WRITABLE.title();
-        return new HealthIssue(
-                title,
-                NOT_WRITABLE.level,
-                List.of(node),
-                format(NOT_WRITABLE.summary, node),
-                detail,
-                danger,
-                NOT_WRITABLE.impact,
-                advice,
-                steps,
-                title.toLowerCase(Locale.ROOT));
-    }
-
-    /** Creates a {@link #STORE_DAMAGED} issue, whose remedy depends on the other members. */
-    static HealthIssue storeDamaged(String node, String detail, String advice, List<Step> steps) {
-        return STORE_DAMAGED.issue(List.of(node), detail, advice, steps, node);
+                title(), level, nodes, format(summary, values), detail, danger, impact, advice, steps, runbook);
     }
 
     /** Creates the issue for a cell whose users this cluster holds, although no reachable member has its name. */
-    static HealthIssue cellNotServed(List<String> nodes, String cell) {
+    public static HealthIssue cellNotServed(List<String> nodes, String cell) {
         return new HealthIssue(
                 "",
                 CRITICAL,
@@ -533,11 +384,11 @@ public enum Alert {
                 "The nodes keep the likes that they have.",
                 "Start or reconnect a node of that cell, or correct the cell setting of these nodes.",
                 List.of(),
-                Notice.CELL_WITHOUT_USERS.runbook);
+                "a-node-is-in-a-cell-without-users");
     }
 
     /** Creates the variant of {@link #NOT_WRITABLE} for a deleted data directory, which does put data at risk. */
-    static HealthIssue dataDirectoryGone(String node, String detail, List<Step> steps) {
+    public static HealthIssue dataDirectoryGone(String node, String detail, List<Step> steps) {
         return new HealthIssue(
                 NOT_WRITABLE.title(),
                 NOT_WRITABLE.level,
@@ -551,23 +402,8 @@ public enum Alert {
                 "the-data-directory-is-gone");
     }
 
-    /** Creates the variant of {@link #LINK_DOWN} for a failed handshake with a peer that is not a member. */
-    static HealthIssue linkRefused(String node, String address, String reason, List<Step> steps) {
-        return new HealthIssue(
-                LINK_DOWN.title(),
-                LINK_DOWN.level,
-                List.of(node),
-                format(LINK_DOWN.summary, node, address),
-                "This address is configured as a peer and is reachable, but the handshake failed: " + reason,
-                SAFE,
-                "Both sides keep their likes, and exchange none over this link.",
-                "Correct the configuration of this node or of the peer.",
-                steps,
-                LINK_DOWN.title().toLowerCase(Locale.ROOT));
-    }
-
     /** Creates the critical variant of {@link Notice#CELL_MISMATCH} for an empty or outdated node. */
-    static HealthIssue cellDataMissing(String node, String advice) {
+    public static HealthIssue cellDataMissing(String node, String advice) {
         return new HealthIssue(
                 "",
                 CRITICAL,

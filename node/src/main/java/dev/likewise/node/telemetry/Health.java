@@ -1,4 +1,4 @@
-package dev.likewise.node.api;
+package dev.likewise.node.telemetry;
 
 import java.util.List;
 
@@ -65,7 +65,17 @@ public record Health(
             String data,
             String advice,
             List<Step> steps,
-            String runbook) {}
+            String runbook) {
+        /** Returns this issue with the advice for one particular cause. */
+        public HealthIssue withAdvice(String specific) {
+            return new HealthIssue(alert, level, nodes, summary, detail, danger, data, specific, steps, runbook);
+        }
+
+        /** Returns this issue with the impact of one particular cause. */
+        public HealthIssue withImpact(Danger specific, String impact) {
+            return new HealthIssue(alert, level, nodes, summary, detail, specific, impact, advice, steps, runbook);
+        }
+    }
 
     /**
      * A command for the operator to run.

@@ -1,9 +1,8 @@
-package dev.likewise.node.ops.health;
+package dev.likewise.node.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.security.TlsFiles.PemFile;
-import dev.likewise.node.security.TlsKeyPair.CertificateValidity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +17,7 @@ class CertificateExpiryTest {
     }
 
     private static boolean warns(CertificateValidity term, int daysLeft) {
-        return LocalChecks.isExpiring(term, term.until().minus(Duration.ofDays(daysLeft)));
+        return term.isExpiring(term.until().minus(Duration.ofDays(daysLeft)));
     }
 
     @Test
@@ -39,10 +38,10 @@ class CertificateExpiryTest {
     void warningNamesTheFileTheExpiryAndTheRemedy() {
         CertificateValidity term = ofDays(365);
 
-        assertThat(LocalChecks.expiryWarning(term, term.until().minus(Duration.ofDays(12))))
+        assertThat(term.expiryWarning(term.until().minus(Duration.ofDays(12))))
                 .isEqualTo("tls-cert-file: the certificate in us.pem expires in 12 days, at 2027-01-01T00:00:00Z:"
                         + " replace it; the node reloads it automatically");
-        assertThat(LocalChecks.expiryWarning(term, term.until().plusSeconds(1)))
+        assertThat(term.expiryWarning(term.until().plusSeconds(1)))
                 .contains("expired at 2027-01-01T00:00:00Z, and is rejected by others");
     }
 }

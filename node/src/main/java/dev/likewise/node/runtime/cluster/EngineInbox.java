@@ -1,0 +1,86 @@
+package dev.likewise.node.runtime.cluster;
+
+import dev.likewise.crdt.MemberTable;
+import dev.likewise.node.runtime.disk.ActiveStore;
+import dev.likewise.node.runtime.disk.FileVerifier;
+import dev.likewise.node.runtime.engine.Engine;
+import dev.likewise.node.runtime.engine.Lifecycle.Fault;
+import dev.likewise.node.runtime.peer.LinkLog;
+import dev.likewise.node.runtime.peer.ShardInbox;
+import dev.likewise.replication.link.LinkDriver.LinkEvent;
+import dev.likewise.replication.link.LinkDriver.Successor;
+import dev.likewise.replication.replica.Input;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Passes what arrives from peers to the engine, on the event loop of the links. */
+final class EngineInbox implements ShardInbox {
+    private final Engine engine;
+    private final ActiveStore store;
+    private final FileVerifier verifier;
+    private final Consumer<Successor> onRetired;
+    private final LinkLog log;
+
+    /** @param peers the configured addresses of peers */
+    EngineInbox(
+            List<String> peers,
+            Engine engine,
+            ActiveStore store,
+            FileVerifier verifier,
+            Consumer<Successor> onRetired) {
+        this.engine = engine;
+        this.store = store;
+        this.verifier = verifier;
+        this.onRetired = onRetired;
+        this.log = new LinkLog(
+                address -> peers.contains(address) || isOfMember(address, engine.members()), engine.clock()::ticks);
+    }
+
+    private static boolean isOfMember(String address, MemberTable members) {
+        return members.active().stream()
+                .anyMatch(member -> members.get(member).gossip().contains(address));
+    }
+
+    @Override
+    public void deliver(int shard, Input input) {
+        engine.deliver(shard, input);
+    }
+
+    @Override
+    public void membersChanged(MemberTable members) {
+        engine.membersChanged(members);
+    }
+
+    @Override
+    public void linkEvent(LinkEvent event) {
+        log.logEvent(event);
+    }
+
+    @Override
+    public boolean isIntactSince(long ticks) {
+        return store.damage().isEmpty() && verifier.isIntactSince(ticks);
+    }
+
+    @Override
+    public void replaceWith(Successor successor) {
+        onRetired.accept(successor);
+    }
+
+    @Override
+    public void dialFailed(String address, String reason) {
+        log.dialFailed(address, reason);
+    }
+
+    @Override
+    public void clockVerdictChanged(Optional<String> wrong) {
+        wrong.ifPresentOrElse(
+                reason -> engine.lifecycle().raise(Fault.CLOCK_WRONG, reason),
+                () -> engine.lifecycle().clear(Fault.CLOCK_WRONG));
+    }
+
+    @Override
+    public long pendingBytes() {
+        return engine.waitingDeltaBytes();
+    }
+}

@@ -1,0 +1,78 @@
+package dev.likewise.node.telemetry;
+
+import dev.likewise.node.telemetry.Health.Danger;
+import dev.likewise.node.telemetry.Health.HealthIssue;
+import dev.likewise.node.telemetry.Health.Level;
+import dev.likewise.node.telemetry.Health.Step;
+import java.util.List;
+
+/** A condition that needs an operator, but has no metric and therefore, unlike an {@link Alert}, no Prometheus rule. */
+public enum Notice {
+    STARTING(Danger.UNKNOWN, "{} is starting", "Wait a few seconds.", "a-node-is-not-ready"),
+    CHECKS_STUCK(
+            Danger.UNKNOWN,
+            "{} cannot check its own health",
+            "Its disk may be hanging. Check its log for other causes.",
+            "a-disk-fails"),
+    NO_REPORT(
+            Danger.UNKNOWN,
+            "{} has not reported its health",
+            "It has just connected, or it runs a newer version. If this persists, open its own admin port.",
+            "a-node-has-not-reported-its-health"),
+    STRANGER(Danger.SAFE, "{} is being dialed by another cluster", "", "another-cluster-dials-this-one"),
+    DISK_REPLACED(
+            Danger.UNKNOWN,
+            "{} has a new disk, and its previous incarnation is still a member",
+            "The counts' as_of and tombstone garbage collection wait for the previous incarnation. The new node"
+                    + " usually retires it within a minute.",
+            "a-disk-is-lost"),
+    DUPLICATE_NAME(
+            Danger.UNKNOWN,
+            "two running nodes have the name {}",
+            "Stop one once no peer is behind it, retire it, and start it with another name and an empty directory.",
+            "two-nodes-have-the-same-name"),
+    CELL_MISMATCH(
+            Danger.UNKNOWN,
+            "{} does not match the cell map of a gateway",
+            "",
+            "a-node-does-not-have-the-data-of-its-cell"),
+    CELL_WITHOUT_USERS(Danger.SAFE, "{} is in a cell that has no users", "", "a-node-is-in-a-cell-without-users"),
+    SCRUB_FAILED(Danger.SAFE, "{} still has erased ids in its files", "", "a-scrub-fails"),
+    SHARED_RATE_LIMIT(
+            Danger.SAFE, "{} is rate-limiting many users as one client", "", "many-users-get-429-behind-a-proxy");
+
+    private final Danger danger;
+    private final String summary;
+    private final String advice;
+    private final String runbook;
+
+    Notice(Danger danger, String summary, String advice, String runbook) {
+        this.danger = danger;
+        this.summary = summary;
+        this.advice = advice;
+        this.runbook = runbook;
+    }
+
+    /** Creates a warning about a node, which is named as {@code region/node}. */
+    public HealthIssue issue(String node, List<Step> steps) {
+        return issue(node, advice, steps);
+    }
+
+    /** Creates a warning whose advice comes from the component that detected the condition. */
+    public HealthIssue issue(String node, String specificAdvice, List<Step> steps) {
+        String impact = danger == Danger.SAFE
+                ? "No stored likes are affected."
+                : "Whether any likes are affected is unknown, so keep its disks.";
+        return new HealthIssue(
+                "",
+                Level.WARNING,
+                List.of(node),
+                summary.replace("{}", node),
+                "",
+                danger,
+                impact,
+                specificAdvice,
+                steps,
+                runbook);
+    }
+}

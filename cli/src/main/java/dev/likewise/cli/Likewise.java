@@ -8,9 +8,6 @@ import dev.likewise.cli.command.AuditCommand;
 import dev.likewise.cli.command.BackupCommand;
 import dev.likewise.cli.command.CellsCommand;
 import dev.likewise.cli.command.ChangesCommand;
-import dev.likewise.cli.command.CommentCommand;
-import dev.likewise.cli.command.CommentsCommand;
-import dev.likewise.cli.command.CompareCommand;
 import dev.likewise.cli.command.CompletionCommand;
 import dev.likewise.cli.command.CountCommand;
 import dev.likewise.cli.command.EraseCommand;
@@ -21,17 +18,13 @@ import dev.likewise.cli.command.ImportCommand;
 import dev.likewise.cli.command.LikedCommand;
 import dev.likewise.cli.command.ListCommand;
 import dev.likewise.cli.command.MembersCommand;
-import dev.likewise.cli.command.ModerateCommand;
 import dev.likewise.cli.command.PeersCommand;
 import dev.likewise.cli.command.RebootstrapCommand;
-import dev.likewise.cli.command.RelationCommand;
 import dev.likewise.cli.command.RetireCommand;
 import dev.likewise.cli.command.SplitCommand;
 import dev.likewise.cli.command.StatusCommand;
 import dev.likewise.cli.command.TapCommand;
-import dev.likewise.cli.command.TrendingCommand;
 import dev.likewise.cli.command.VectorCommand;
-import dev.likewise.cli.command.ViewCommand;
 import dev.likewise.cli.command.WaitCommand;
 import dev.likewise.cli.consumer.archive.ArchiveCommand;
 import dev.likewise.cli.consumer.notify.NotifyCommand;
@@ -104,7 +97,7 @@ public final class Likewise extends CommandGroup {
                 .registerConverter(Duration.class, new DurationConverter())
                 .setColorScheme(CommandLine.Help.defaultColorScheme(
                         colour ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF))
-                // Otherwise the comment "@ann" would publish the contents of the file "ann".
+                // Otherwise the id "@ann" would be replaced by the contents of the file "ann".
                 .setExpandAtFiles(false)
                 .setExecutionStrategy(Likewise::execute)
                 .setParameterExceptionHandler(new ErrorReport(shell)::usageError)
@@ -129,20 +122,13 @@ public final class Likewise extends CommandGroup {
                         command(new CountCommand(shell), "Show the like counts of posts"),
                         command(new LikedCommand(shell), "Check whether a user likes posts"),
                         command(new ListCommand.Likers(shell), "List the users who like a post"),
-                        command(new ListCommand.Likes(shell), "List the posts that a user likes"),
-                        command(relation(shell), "Manage follows, saves, blocks and other relations"),
-                        command(new ViewCommand(shell), "Record that a user has viewed posts"),
-                        command(new TrendingCommand(shell), "Show the most liked posts of the last minute"),
-                        command(new CommentCommand(shell), "Write, edit, delete, like, pin or report a comment"),
-                        command(new CommentsCommand(shell), "List the comments of a post"),
-                        command(new ModerateCommand(shell), "Review the moderation queue")));
+                        command(new ListCommand.Likes(shell), "List the posts that a user likes")));
         sections.put(
                 "Inspect",
                 List.of(
                         command(new StatusCommand(shell), "Show the health of the cluster and the state of a node"),
-                        command(new VectorCommand(shell), "Show the PN-counter vector of a post"),
-                        command(new ExplainCommand(shell), "Explain which tap decides whether a user likes a post"),
-                        command(new CompareCommand(shell), "Compare the counters of posts between nodes")));
+                        command(new VectorCommand(shell), "Show the PN-counter vector of a post, or compare nodes"),
+                        command(new ExplainCommand(shell), "Explain which tap decides whether a user likes a post")));
         sections.put(
                 "Stream",
                 List.of(
@@ -185,20 +171,6 @@ public final class Likewise extends CommandGroup {
                         command(new RebootstrapCommand.AcceptLoss(shell), "Continue with what a damaged node can read"))
                 .addSubcommand(command(new AuditCommand(shell), "Verify stored data, or confirm an erasure"))
                 .addSubcommand(command(new WaitCommand(shell), "Wait until nodes have converged"));
-    }
-
-    private static CommandLine relation(Shell shell) {
-        return new CommandLine(new RelationGroup(shell))
-                .addSubcommand(command(new RelationCommand.Declarations(shell), "List the declared relations"))
-                .addSubcommand(command(new RelationCommand.Add(shell), "Add a target, for example follow a user"))
-                .addSubcommand(command(new RelationCommand.Remove(shell), "Remove a target"))
-                .addSubcommand(command(
-                        new RelationCommand.Count(shell), "Count the users of a target, or the targets of a user"))
-                .addSubcommand(command(new RelationCommand.Users(shell), "List the users of a target"))
-                .addSubcommand(command(new RelationCommand.Targets(shell), "List the targets of a user"))
-                .addSubcommand(command(new RelationCommand.Block(shell), "Block a user"))
-                .addSubcommand(command(new RelationCommand.Unblock(shell), "Unblock a user"))
-                .addSubcommand(command(new RelationCommand.Blocked(shell), "List the users whom a user has blocked"));
     }
 
     private static CommandLine cells(Shell shell) {
@@ -268,18 +240,6 @@ public final class Likewise extends CommandGroup {
     private static final class ClusterGroup extends CommandGroup {
 
         ClusterGroup(Shell shell) {
-            super(shell);
-        }
-    }
-
-    @Command(
-            name = "relation",
-            description = "Reads and writes blocks and named relations: shares, saves, and those that the setting"
-                    + " relation declares.",
-            footer = {"", "Examples:", "  likewise relation list", "  likewise relation add shares p1 --user u1"})
-    private static final class RelationGroup extends CommandGroup {
-
-        RelationGroup(Shell shell) {
             super(shell);
         }
     }

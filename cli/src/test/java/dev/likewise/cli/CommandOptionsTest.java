@@ -31,7 +31,6 @@ class CommandOptionsTest {
     private static final String URL = "--url --ca-file --timeout";
     private static final String TOKEN = URL + " --token-file";
     private static final String USER = TOKEN + " --user";
-    private static final String ID = "019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11";
     private static final List<String> ALL = List.of((ADMIN + " " + USER).split(" "));
 
     /** @param arguments with which the command calls a node; {@code null} if it calls none */
@@ -48,28 +47,12 @@ class CommandOptionsTest {
             new Use("liked", USER, "p"),
             new Use("likers", USER, "p"),
             new Use("likes", USER, ""),
-            new Use("relation", "", null),
-            new Use("relation list", USER, ""),
-            new Use("relation add", USER, "saves p"),
-            new Use("relation remove", USER, "saves p"),
-            new Use("relation count", USER, "saves p"),
-            new Use("relation users", USER, "saves p"),
-            new Use("relation targets", USER, "saves"),
-            new Use("relation block", USER, "other"),
-            new Use("relation unblock", USER, "other"),
-            new Use("relation blocked", USER, ""),
-            new Use("view", USER, "p"),
-            new Use("comment", USER, "p text"),
-            new Use("comments", USER, "p"),
             new Use("vector", USER, "p"),
-            new Use("compare", USER, "p --url NODE"),
             new Use("explain", TOKEN, "p u"),
             new Use("changes", TOKEN, ""),
             new Use("notify", TOKEN, "--data DIR/notify --webhook NODE --secret-file DIR/secret"),
             new Use("archive", TOKEN, "--to DIR/archive"),
-            new Use("trending", ADMIN + " " + TOKEN, ""),
             new Use("export", ADMIN + " " + TOKEN, "--scratch DIR"),
-            new Use("moderate", ADMIN + " " + USER, ""),
             new Use("cluster wait", ADMIN, "--converged --admin NODE"),
             new Use("fault", ADMIN, "eu --partition"),
             new Use("cluster audit", ADMIN, ""),
@@ -170,12 +153,12 @@ class CommandOptionsTest {
                 "node --cluster c --region r --name n --data d --url NODE | url",
                 "cells -qv abort --admin NODE | --quiet must come after 'abort'",
                 "like p --user u --token-file t --url NODE | --user has no effect with --token-file",
-                "moderate --admin NODE --token-file t | --admin is for the admin port and --token-file for the public",
-                "moderate --admin NODE --dry-run | --dry-run has no effect without --set",
-                "moderate " + ID + " --set deleted --all --admin NODE | --all has no effect with --set",
+                "export --admin NODE --token-file t | --admin is for the admin port and --token-file for the public",
                 "fault eu --heal --for 1s --admin NODE | --for has no effect with --heal",
                 "vector p --for 1s --url NODE | --for has no effect without --watch",
-                "trending --every 1s --url NODE | --every has no effect without --watch",
+                "vector p --wait 1s --url NODE | --wait has no effect without --compare",
+                "vector p --compare --watch --url NODE | --watch has no effect with --compare",
+                "vector p q --url NODE | specify one, or add --compare",
                 "changes --every 1s --url NODE | --every has no effect without --follow",
                 "salvage d --yes | --yes has no effect without --remove",
                 "restore a/b --backup-dir c --data d | --backup-dir has no effect",

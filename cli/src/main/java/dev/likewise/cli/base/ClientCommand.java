@@ -4,8 +4,6 @@ import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.crdt.Ids;
-import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.feature.comments.CommentIds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -126,15 +124,6 @@ public abstract class ClientCommand extends BaseCommand {
         try {
             return Ids.check(what, id);
         } catch (IllegalArgumentException e) {
-            throw Failure.usage(e.getMessage(), e);
-        }
-    }
-
-    /** Validates a comment id and returns it in lower case. */
-    public static String checkComment(String what, String id) {
-        try {
-            return CommentIds.check(what, id);
-        } catch (ServiceException e) {
             throw Failure.usage(e.getMessage(), e);
         }
     }

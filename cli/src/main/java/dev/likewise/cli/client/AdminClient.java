@@ -133,24 +133,6 @@ public final class AdminClient implements AutoCloseable {
         return caller.send(get("v1", "admin", "health"), Health.class);
     }
 
-    /** Returns a page of the moderation queue. */
-    public NodeResponse<CommentPage> queue(CommentPage.CommentPageRequest pageRequest) {
-        return caller.send(pageRequest.in(get("v1", "admin", "comments", "queue")), CommentPage::of);
-    }
-
-    /** Returns a comment of any status, with its reports. */
-    public NodeResponse<CommentPage.CommentView> review(String id) {
-        return caller.send(get("v1", "admin", "comments", id), CommentPage.CommentView.class);
-    }
-
-    /** Sets the status of a comment. The node refuses if the comment no longer has this version. */
-    public NodeResponse<CommentPage.CommentView> setCommentStatus(String id, String version, String status) {
-        HttpCall call = who.call("PUT", "v1", "admin", "comments", id, "status");
-        return caller.send(
-                call.withJson(JsonText.of(Map.of("status", status, "version", version))),
-                CommentPage.CommentView.class);
-    }
-
     /** Returns the state of the node's links. */
     public NodeResponse<List<PeerStatus>> peers() {
         return caller.send(get("v1", "admin", "peers"), json -> json.list("peers", PeerStatus.class));
@@ -217,12 +199,6 @@ public final class AdminClient implements AutoCloseable {
             }
             throw e;
         }
-    }
-
-    /** Returns the posts with the most taps on this node ({@code GET /v1/trending} on the admin port). */
-    public NodeResponse<List<JsonObject>> trending(int limit) {
-        return caller.send(
-                get("v1", "trending").withQuery("limit", Integer.toString(limit)), json -> json.list("posts"));
     }
 
     /** Returns a setting of the node, or empty if it is unset or unknown. */

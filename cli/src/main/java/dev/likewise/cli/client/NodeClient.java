@@ -9,7 +9,6 @@ import dev.likewise.node.json.JsonText;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +17,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * A client for the public port of one node. Thread-safe. Every call blocks, is idempotent, and throws
@@ -85,52 +83,6 @@ public final class NodeClient implements AutoCloseable {
         return caller.send(call.withJson(JsonText.of(Map.of("reaction", reaction))), TapReceived::of);
     }
 
-    /** Returns a client for the comments of a post. */
-    public CommentClient comments(CallerIdentity who, String post) {
-        return new CommentClient(caller, who, post);
-    }
-
-    /** Returns the declared relations. */
-    public NodeResponse<List<JsonObject>> relations(CallerIdentity who) {
-        return caller.send(who.call("GET", "v1", "relations"), json -> json.list("relations"));
-    }
-
-    /** Returns a client for a named relation. */
-    public RelationClient relation(CallerIdentity who, String name) {
-        return new RelationClient(caller, who, name);
-    }
-
-    /** Blocks or unblocks another user. */
-    public void setBlocked(CallerIdentity who, String other, boolean blocked) {
-        caller.send(who.call(blocked ? "PUT" : "DELETE", "v1", "me", "blocked", other));
-    }
-
-    /** Returns all users whom the user has blocked, ordered by id. A long list takes several requests. */
-    public List<String> blocked(CallerIdentity who) {
-        List<String> users = new ArrayList<>();
-        Optional<String> cursor = Optional.empty();
-        do {
-            HttpCall call = who.call("GET", "v1", "me", "blocked");
-            cursor.ifPresent(at -> call.withQuery("cursor", at));
-            cursor = caller.send(call, page -> {
-                        users.addAll(page.texts("users"));
-                        return page.optionalText("next_cursor");
-                    })
-                    .value();
-        } while (cursor.isPresent());
-        return users;
-    }
-
-    /** Returns a page of the moderation queue. */
-    public NodeResponse<CommentPage> queue(CallerIdentity who, CommentPage.CommentPageRequest pageRequest) {
-        return caller.send(pageRequest.in(who.call("GET", "v1", "moderation", "queue")), CommentPage::of);
-    }
-
-    /** Returns a comment of any status, with its reports. Requires the scope {@code moderate}. */
-    public NodeResponse<CommentPage.CommentView> review(CallerIdentity who, String id) {
-        return caller.send(who.call("GET", "v1", "moderation", "comments", id), CommentPage.CommentView.class);
-    }
-
     /**
      * Returns the counts of posts in the given order, with {@code liked} if the user is known. Long lists are sent in
      * several requests.
@@ -175,22 +127,6 @@ public final class NodeClient implements AutoCloseable {
             throw new IllegalArgumentException("posts: none (expected: at least one)");
         }
         return last.map(counts -> new Counts(all, counts.asOf(), counts.behind()));
-    }
-
-    /** Returns the posts with the most likes in the last minute ({@code GET /v1/trending}). */
-    public NodeResponse<List<JsonObject>> trending(CallerIdentity who, int limit) {
-        return caller.send(
-                who.call("GET", "v1", "trending").withQuery("limit", Integer.toString(limit)),
-                json -> json.list("posts"));
-    }
-
-    /** Sends the user's views of posts, and returns how many the node accepted. */
-    public NodeResponse<Long> view(CallerIdentity who, List<String> posts) {
-        String lines = posts.stream()
-                .map(post -> JsonText.of(Map.of("post", post)) + "\n")
-                .collect(Collectors.joining());
-        HttpCall call = who.call("POST", "v1", "views").withLines(lines.getBytes(StandardCharsets.UTF_8));
-        return caller.send(call, json -> json.number("accepted"));
     }
 
     /** Returns whether the user, who must be known, likes each post. */

@@ -17,6 +17,7 @@ import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,9 +26,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code likewise vector}. */
@@ -41,7 +42,8 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  likewise vector p1",
             "  likewise vector p1 --url http://127.0.0.1:8080 --url http://127.0.0.1:8081",
-            "  likewise vector p1 --watch --every 500ms"
+            "  likewise vector p1 --watch --every 500ms",
+            "  likewise vector p1 p2 --compare --wait 10s --url 127.0.0.1:8080 --url 127.0.0.1:8081"
         })
 public final class VectorCommand extends ClientCommand {
     private static final List<String> LEGEND = List.of(
@@ -49,8 +51,21 @@ public final class VectorCommand extends ClientCommand {
             "P: likes that the region has counted. SUM is all P minus all N.",
             "N: unlikes, and retractions of likes that another replica also counted.");
 
-    @Parameters(paramLabel = "POST", description = "The post.")
-    String post;
+    @Parameters(paramLabel = "POST", arity = "1..*", description = "The post, or several with --compare.")
+    List<String> posts;
+
+    @Option(
+            names = "--compare",
+            description = "Show the counter entries that differ between the nodes. Exits with status 1 if there are"
+                    + " any, if a node is joining, or if the nodes are in different clusters.")
+    boolean compare;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            defaultValue = "0s",
+            description = "With --compare, wait up to this time for the nodes to agree.")
+    Duration atMost;
 
     @Mixin
     WatchOptions watch;
@@ -62,6 +77,7 @@ public final class VectorCommand extends ClientCommand {
     UserOptions identity;
 
     private final Set<URI> unreachable = new HashSet<>();
+    private String post;
 
     public VectorCommand(Shell shell) {
         super(shell);
@@ -70,7 +86,37 @@ public final class VectorCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         rejectUnless(watch.isOn(), "without --watch", "--every", "--for");
-        checkId("post", post);
+        rejectUnless(compare, "without --compare", "--wait");
+        rejectUnless(!compare, "with --compare", "--watch");
+        return compare ? compare(output) : show(output);
+    }
+
+    private int compare(Output output) {
+        List<String> ids = checkPosts(posts);
+        List<NodeClient> nodes = urls.nodes();
+        if (nodes.size() < 2) {
+            throw Failure.usage("--compare needs at least two nodes: specify --url once for each");
+        }
+        CallerIdentity who = identity.who();
+        Polling polling = new Polling(shell.time(), atMost);
+        Set<URI> seen = new HashSet<>();
+        // A node that has responded once may come back, whereas one that never has is probably a wrong URL.
+        VectorComparison comparison = polling.until(
+                one -> one.agree() || !one.missesOnly(seen), () -> VectorComparison.of(nodes, who, ids, seen));
+        if (output.isJson()) {
+            output.json(comparison.json(polling.waited()));
+        } else {
+            comparison.print(output);
+        }
+        comparison.survey().failIfIncomplete();
+        return comparison.agree() ? ExitCode.OK : ExitCode.NO;
+    }
+
+    private int show(Output output) {
+        if (posts.size() > 1) {
+            throw Failure.usage("several posts are given: specify one, or add --compare");
+        }
+        post = checkId("post", posts.get(0));
         CallerIdentity who = identity.who();
         List<NodeClient> nodes = urls.nodes();
         Survey<PostVector> survey = query(nodes, who);
@@ -149,16 +195,8 @@ public final class VectorCommand extends ClientCommand {
             String differ = survey.isComplete() ? "the nodes differ" : "the others differ";
             output.verdict(
                     agreement.holds() && survey.isComplete(),
-                    agreement.holds() ? all : differ + ": see " + compare(survey));
+                    agreement.holds() ? all : differ + ": add --compare to see where");
         }
-    }
-
-    /** Returns the command line that shows the differences. */
-    private String compare(Survey<PostVector> survey) {
-        return "likewise compare " + Text.printable(post)
-                + survey.responses().stream()
-                        .map(response -> " --url " + response.url())
-                        .collect(Collectors.joining());
     }
 
     /** Prints one row for each node, with a pair of columns for each region that has counted the post. */

@@ -67,17 +67,6 @@ public final class Output {
         line(Paint.BOLD.on(Text.printable(text), colour()));
     }
 
-    /**
-     * Prints user-supplied text. Each line on the screen begins with the margin, so that the text cannot be mistaken
-     * for the command's own output.
-     */
-    public void quote(String margin, String words) {
-        int room = shell.columns().orElse(Integer.MAX_VALUE) - Text.width(margin);
-        words.lines()
-                .flatMap(line -> Text.wrapped(Text.printable(line.replace("\t", "    ")), room).stream())
-                .forEach(line -> line(margin + line));
-    }
-
     /** Prints a verdict in green or red. */
     public void verdict(boolean good, String text) {
         line((good ? Paint.GOOD : Paint.BAD).on(text, colour()));

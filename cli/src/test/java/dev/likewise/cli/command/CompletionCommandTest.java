@@ -50,9 +50,7 @@ class CompletionCommandTest {
 
     @Test
     void bashCompletesCommandsAndOptions() throws IOException, InterruptedException {
-        assertThat(offered("likewise", "co").lines())
-                .containsExactlyInAnyOrder("count", "comment", "comments", "compare", "completion");
-        assertThat(offered("likewise", "moderate", "--set", "v").lines()).containsExactly("visible");
+        assertThat(offered("likewise", "co").lines()).containsExactlyInAnyOrder("count", "completion");
         assertThat(offered("likewise", "explain", "--ur").lines()).containsExactly("--url");
         assertThat(offered("likewise", "cluster", "retire", "--dr").lines()).containsExactly("--dry-run");
     }

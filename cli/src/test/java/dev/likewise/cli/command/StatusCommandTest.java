@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code status}, {@code peers} and {@code trending --taps}. */
+/** {@code status} and {@code peers}. */
 public class StatusCommandTest {
     private static final String STATUS = """
             {"cluster":"c","region":"us","node":"us-1","replica":"us/us-1/0c","version":"0.1","started_at":"2026-11-30T20:00:00.000Z",
@@ -59,14 +59,6 @@ public class StatusCommandTest {
     private volatile Reply health = Reply.json(HEALTHY);
     private volatile String members = MEMBERS;
     private volatile Reply metrics = Reply.problem(404, "no such path");
-    private volatile Reply trending = trending("""
-            {"post":"p1","taps_per_second":1250.04,"likes_per_minute":7000,"change":600},
-            {"post":"p\\u001b2","taps_per_second":3,"likes_per_minute":0,"change":-20}
-            """);
-
-    private static Reply trending(String posts) {
-        return Reply.json("{\"posts\":[" + posts + "],\"complete\":true}");
-    }
 
     @BeforeEach
     void respond() {
@@ -86,7 +78,6 @@ public class StatusCommandTest {
             case "/v1/admin/health" -> health;
             case "/v1/admin/peers" -> Reply.json(PEERS);
             case "/v1/admin/members" -> Reply.json(members);
-            case "/v1/trending" -> trending;
             case "/v1/admin/stats" -> metrics;
             default -> Reply.problem(404, "no such path");
         };
@@ -281,7 +272,7 @@ public class StatusCommandTest {
     void unreachableNodeExitsWithStatusThree() {
         us.close();
 
-        for (String command : new String[] {"status", "cluster peers", "cluster members", "trending --taps"}) {
+        for (String command : new String[] {"status", "cluster peers", "cluster members"}) {
             CommandRun run = run(command.split(" "));
             assertThat(run.exitCode()).as(command).isEqualTo(ExitCode.UNREACHABLE);
             assertThat(run.out()).as(command).isEmpty();
@@ -313,7 +304,7 @@ public class StatusCommandTest {
 
     @Test
     void singleNodeCommandsRejectSeveralAddresses() {
-        for (String command : new String[] {"cluster peers", "cluster members", "trending"}) {
+        for (String command : new String[] {"cluster peers", "cluster members"}) {
             CommandRun run = CommandRun.of((command + " --admin http://a:1 --admin http://b:1").split(" "));
             assertThat(run.exitCode()).as(command).isEqualTo(ExitCode.USAGE);
             assertThat(run.err()).isEqualTo("likewise: " + command + " queries one node: specify --admin once\n");
@@ -349,72 +340,5 @@ public class StatusCommandTest {
                 .anySatisfy(line -> assertThat(line).contains("…"));
         assertThat(CommandRun.with(narrow, "cluster", "peers").out())
                 .isEqualTo(run("cluster", "peers").out());
-    }
-
-    @Test
-    void trendingByTapsShowsTheHottestPosts() {
-        CommandRun run = run("trending", "--taps", "-n", "2");
-
-        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
-        assertThat(run.lines())
-                .containsExactly(
-                        "POST   TAPS/S  LIKES/MIN  CHANGE",
-                        "p1    1,250.0      7,000    +600",
-                        "p\uFFFD2       3.0          0     -20");
-        assertThat(run.err()).isEqualTo("taps at us/us-1 in the last 10 s; likes in all regions\n");
-        assertThat(us.onlyRequest().query()).isEqualTo("limit=2");
-        assertThat(run("trending", "--taps", "-q").lines()).containsExactly("p1", "p\uFFFD2");
-        assertThat(us.requests().get(1).query()).isEqualTo("limit=10");
-    }
-
-    @Test
-    void trendingJsonIncludesTheNodeName() {
-        JsonObject json = run("trending", "--taps", "--json").json();
-
-        assertThat(json.members().keySet()).containsExactly("posts", "complete", "region", "node");
-        assertThat(json.list("posts").get(0).decimal("taps_per_second")).isEqualTo(1250.04);
-    }
-
-    @Test
-    void trendingWithoutTapsSaysSo() {
-        trending = trending("");
-
-        assertThat(run("trending", "--taps").out())
-                .isEqualTo("no likes in the last minute, and no taps at us/us-1 in the last 10 s\n");
-    }
-
-    @Test
-    void trendingWatchSurvivesABriefOutage() {
-        us.respondOnceWith(trending);
-        us.respondOnceWith(trending);
-        us.respondOnceWith(Reply.problem(503, "stopping"));
-        us.respondOnceWith(Reply.problem(503, "stopping"));
-        us.respondOnceWith(trending(""));
-
-        CommandRun run = run("trending", "--taps", "--watch", "--for", "6s", "--json");
-
-        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
-        assertThat(run.lines()).hasSize(3);
-        assertThat(run.lines().get(1)).startsWith("{\"posts\":[],");
-        assertThat(run.lines().get(2)).isEqualTo(run.lines().get(0));
-        assertThat(run.err()).contains("503: stopping").hasLineCount(1);
-    }
-
-    @Test
-    void tapRatesAreNotAskedOfThePublicPort() {
-        CommandRun run = run("trending", "--taps", "--url", us.url());
-
-        assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(us.requests()).isEmpty();
-    }
-
-    @Test
-    void invalidLimitIsRejectedBeforeAnyRequest() {
-        for (String n : new String[] {"0", "101"}) {
-            CommandRun run = run("trending", "--taps", "-n", n);
-            assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
-            assertThat(run.err()).isEqualTo("likewise: -n: " + n + " (expected: 1 to 100)\n");
-        }
-        assertThat(us.requests()).isEmpty();
     }
 }

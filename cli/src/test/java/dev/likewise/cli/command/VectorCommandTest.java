@@ -92,8 +92,7 @@ class VectorCommandTest {
         assertThat(CommandRun.of(command).lines()).endsWith("all 2 nodes agree");
         eu.likes().count("eu", "p1", 1, 0);
         CommandRun run = CommandRun.of(command);
-        assertThat(run.lines())
-                .endsWith("the nodes differ: see likewise compare p1 --url " + us.url() + " --url " + eu.url());
+        assertThat(run.lines()).endsWith("the nodes differ: add --compare to see where");
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
     }
 

@@ -132,8 +132,7 @@ class DevCellsTest {
     @Test
     void nodeCommandsSentToAGatewayPointToTheNodes() {
         String gateway = banner("us +http.*", 2);
-        for (String command :
-                List.of("cells list", "cluster peers", "trending", "export", "cluster audit", "backup monday")) {
+        for (String command : List.of("cells list", "cluster peers", "export", "cluster audit", "backup monday")) {
             CommandRun refused = run(command + " --admin " + gateway);
 
             assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(ExitCode.REFUSED);

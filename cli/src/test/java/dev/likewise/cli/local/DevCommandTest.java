@@ -140,11 +140,11 @@ class DevCommandTest {
             run("like p1 --user u1 --url " + us);
             run("like p1 --user u1 --url " + eu);
             run("like p1 --user u2 --url " + eu);
-            assertThat(run("compare p1 --url " + us + " --url " + eu).exitCode())
+            assertThat(run("vector --compare p1 --url " + us + " --url " + eu).exitCode())
                     .isEqualTo(ExitCode.NO);
 
             run("fault us --heal --admin " + nodes.get(1).text("admin"));
-            CommandRun healed = run("compare p1 --wait 60s --url " + us + " --url " + eu);
+            CommandRun healed = run("vector --compare p1 --wait 60s --url " + us + " --url " + eu);
             assertThat(healed.exitCode()).as(healed.toString()).isEqualTo(ExitCode.OK);
             CommandRun converged = run("cluster wait --converged --admin "
                     + nodes.get(0).text("admin") + " --admin " + nodes.get(1).text("admin"));

@@ -122,7 +122,6 @@ class EraseCommandTest {
                 "cluster retire no/such/replica --yes",
                 "cluster audit p --accept-loss",
                 "fault eu --heal",
-                "moderate 019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11 --set deleted",
                 "cells urls a http://a:7080",
                 "cells split --into b --cell-url http://b:7080",
                 "cells abort"

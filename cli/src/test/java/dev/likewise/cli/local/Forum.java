@@ -99,11 +99,17 @@ public final class Forum implements AutoCloseable {
 
     /** Sends a request like {@code "PUT /v1/me/likes/p"}, which must succeed. */
     public String call(String user, String request, String json) {
+        return call(node, user, request, json);
+    }
+
+    static String call(Node node, String user, String request, String json) {
         String[] parts = request.split(" ");
         HttpResponse<String> response = HTTP.sendAsync(
-                        HttpRequest.newBuilder(URI.create(url() + parts[1]))
+                        HttpRequest.newBuilder(URI.create(NodeCommand.url(node.httpAddress()) + parts[1]))
                                 .header("X-User-Id", user)
-                                .header("Content-Type", "application/json")
+                                .header(
+                                        "Content-Type",
+                                        parts[1].equals("/v1/views") ? "application/x-ndjson" : "application/json")
                                 .method(parts[0], BodyPublishers.ofString(json))
                                 .build(),
                         BodyHandlers.ofString())

@@ -118,22 +118,22 @@ class MovingTest {
         Node from = start(config("us").with("relation", "follows"));
         Node to = start(config("eu").with("relation", "bookmarks", "follows"));
         String file = dir.resolve("follows.csv").toString();
-        ok(run(from, "relation", "add", "follows", "ann", "--user", "bob"));
-        ok(run(from, "relation", "add", "follows", "ann", "--user", "cy"));
-        ok(run(from, "relation", "remove", "follows", "ann", "--user", "cy"));
+        Forum.call(from, "bob", "PUT /v1/me/relations/follows/ann", "");
+        Forum.call(from, "cy", "PUT /v1/me/relations/follows/ann", "");
+        Forum.call(from, "cy", "DELETE /v1/me/relations/follows/ann", "");
 
         ok(run(from, "export", file));
         ok(run(to, "import", file, "--strict"));
 
-        assertThat(ok(run(to, "relation", "count", "follows", "ann")).lines()).containsExactly("1");
-        assertThat(ok(run(to, "relation", "count", "follows", "--of", "bob")).lines())
-                .containsExactly("1");
-        assertThat(ok(run(to, "relation", "users", "follows", "ann", "--user", "cy", "-q"))
-                        .lines())
-                .containsExactly("bob");
-        assertThat(ok(run(to, "relation", "targets", "follows", "--user", "bob", "-q"))
-                        .lines())
-                .containsExactly("ann");
+        assertThat(Forum.call(to, "cy", "GET /v1/relations/follows/ann", "")).contains("\"count\":1,");
+        assertThat(Forum.call(to, "cy", "GET /v1/users/bob/relations/follows/count", ""))
+                .contains("\"count\":1,");
+        assertThat(Forum.call(to, "cy", "GET /v1/relations/follows/ann/users", ""))
+                .containsOnlyOnce("\"at\":")
+                .contains("\"user\":\"bob\"");
+        assertThat(Forum.call(to, "bob", "GET /v1/me/relations/follows", ""))
+                .containsOnlyOnce("\"at\":")
+                .contains("\"target\":\"ann\"");
         assertThat(run(start(config("ap")), "import", file).err()).contains("--relation follows:target=user");
     }
 

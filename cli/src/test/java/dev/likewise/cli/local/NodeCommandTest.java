@@ -174,7 +174,8 @@ class NodeCommandTest {
             String urls = " --url " + NodeCommand.url(us.httpAddress()) + " --url " + NodeCommand.url(eu.httpAddress());
             String admins =
                     " --admin " + NodeCommand.url(us.adminAddress()) + " --admin " + NodeCommand.url(eu.adminAddress());
-            for (String line : List.of("compare p" + urls, "cluster wait --converged" + admins, "status" + admins)) {
+            for (String line :
+                    List.of("vector --compare p" + urls, "cluster wait --converged" + admins, "status" + admins)) {
                 CommandRun run = CommandRun.of(line.split(" "));
 
                 assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);

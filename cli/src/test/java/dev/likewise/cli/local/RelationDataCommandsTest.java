@@ -9,7 +9,6 @@ import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Named relations in {@code import} and {@code erase}, and blocks. */
+/** Named relations in {@code import} and {@code erase}. */
 @Slow
 class RelationDataCommandsTest {
     private static final String HEADER = "record_type,post,user,record_key\n";
@@ -42,10 +41,6 @@ class RelationDataCommandsTest {
 
     private static CommandRun admin(String command) {
         return CommandRun.withNodes((command + " --admin " + node.text("admin")).split(" ", -1));
-    }
-
-    private static CommandRun user(String command) {
-        return CommandRun.withNodes((command + " --url " + node.text("http")).split(" ", -1));
     }
 
     private static CommandRun importing(String lines, String options) throws IOException {
@@ -75,24 +70,6 @@ class RelationDataCommandsTest {
         Path table = Files.writeString(dir.resolve("follows.csv"), "follower_id,followee_id\nbob,ann\n");
 
         assertThat(admin("import " + table).err()).contains("record_type", "docs/how-to/integrate/relations.md");
-    }
-
-    @Test
-    void blockHidesALikerUntilItEnds() {
-        user("like picnic --user tom");
-
-        assertThat(user("relation block tom --user dee").out()).isEqualTo("tom is blocked\n");
-        assertThat(user("likers picnic -q --user dee").out()).isEmpty();
-        assertThat(user("relation unblock tom --user dee").out()).isEqualTo("tom is not blocked\n");
-        assertThat(user("likers picnic -q --user dee").out()).isEqualTo("tom\n");
-    }
-
-    @Test
-    void blockedListsEveryPage() {
-        List<String> others = IntStream.range(100, 220).mapToObj(i -> "u" + i).toList();
-        others.forEach(other -> user("relation block " + other + " --user eve"));
-
-        assertThat(user("relation blocked --user eve").lines()).isEqualTo(others);
     }
 
     @Test

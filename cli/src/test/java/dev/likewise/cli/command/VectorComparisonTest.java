@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class CompareCommandTest {
+class VectorComparisonTest {
     private final FakeNode us = new FakeNode("us");
     private final FakeNode eu = new FakeNode("eu");
 
@@ -26,7 +26,7 @@ class CompareCommandTest {
         us.likes().count("us", "p1", 3, 1);
         eu.likes().count("us", "p1", 3, 1);
 
-        CommandRun run = CommandRun.of("compare", "p1", "--url", us.url(), "--url", eu.url());
+        CommandRun run = CommandRun.of("vector", "--compare", "p1", "--url", us.url(), "--url", eu.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
         assertThat(run.lines())
@@ -41,7 +41,7 @@ class CompareCommandTest {
         us.likes().count("us", "p1", 3, 1);
         eu.likes().count("us", "p1", 2, 0);
 
-        CommandRun run = CommandRun.of("compare", "p1", "p2", "--url", us.url(), "--url", eu.url());
+        CommandRun run = CommandRun.of("vector", "--compare", "p1", "p2", "--url", us.url(), "--url", eu.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
         assertThat(run.lines())
@@ -57,7 +57,7 @@ class CompareCommandTest {
     void jsonNamesTheDifferingEntries() {
         us.likes().count("us", "p1", 3, 1);
 
-        JsonObject json = CommandRun.of("compare", "p1", "--json", "--url", us.url(), "--url", eu.url())
+        JsonObject json = CommandRun.of("vector", "--compare", "p1", "--json", "--url", us.url(), "--url", eu.url())
                 .json();
 
         assertThat(json.members().keySet()).containsExactly("agree", "waited_ms", "nodes", "posts", "unreachable");
@@ -78,7 +78,8 @@ class CompareCommandTest {
             return null;
         });
 
-        CommandRun run = CommandRun.of("compare", "p1", "--wait", "10s", "--url", us.url(), "--url", eu.url());
+        CommandRun run =
+                CommandRun.of("vector", "--compare", "p1", "--wait", "10s", "--url", us.url(), "--url", eu.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
         assertThat(looks).hasValue(4);
@@ -88,8 +89,8 @@ class CompareCommandTest {
     void waitEnds() {
         us.likes().count("us", "p1", 1, 0);
 
-        CommandRun run =
-                CommandRun.of("compare", "p1", "--wait", "10s", "--json", "--url", us.url(), "--url", eu.url());
+        CommandRun run = CommandRun.of(
+                "vector", "--compare", "p1", "--wait", "10s", "--json", "--url", us.url(), "--url", eu.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
         assertThat(run.json().number("waited_ms")).isEqualTo(10_000);
@@ -97,16 +98,16 @@ class CompareCommandTest {
 
     @Test
     void oneNodeCannotBeCompared() {
-        CommandRun run = CommandRun.of("compare", "p1", "--url", us.url());
+        CommandRun run = CommandRun.of("vector", "--compare", "p1", "--url", us.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).isEqualTo("likewise: compare needs at least two nodes: specify --url once for each\n");
+        assertThat(run.err()).isEqualTo("likewise: --compare needs at least two nodes: specify --url once for each\n");
     }
 
     @Test
     void twoNodesOfOneRegionAreToldApart() {
         try (FakeNode other = new FakeNode("us", "us-2", us.likes())) {
-            assertThat(CommandRun.of("compare", "p1", "--url", us.url(), "--url", other.url())
+            assertThat(CommandRun.of("vector", "--compare", "p1", "--url", us.url(), "--url", other.url())
                             .lines()
                             .get(0))
                     .isEqualTo("POST  FIELD  us/us-1  us/us-2");
@@ -115,9 +116,9 @@ class CompareCommandTest {
 
     @Test
     void aNodeIsNotComparedWithItself() {
-        CommandRun twice = CommandRun.of("compare", "p1", "--url", us.url(), "--url", us.url());
+        CommandRun twice = CommandRun.of("vector", "--compare", "p1", "--url", us.url(), "--url", us.url());
         String otherName = us.url().replace("127.0.0.1", "localhost");
-        CommandRun byAnotherName = CommandRun.of("compare", "p1", "--url", us.url(), "--url", otherName);
+        CommandRun byAnotherName = CommandRun.of("vector", "--compare", "p1", "--url", us.url(), "--url", otherName);
 
         assertThat(twice.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(twice.err()).isEqualTo("likewise: " + us.url() + " is given twice: these are the same node\n");
@@ -135,7 +136,9 @@ class CompareCommandTest {
             us.responding(request -> request.path().equals("/v1/regions")
                     ? Reply.json("{\"self\":\"us\",\"regions\":[{\"region\":\"eu\",\"http\":[\"" + gone + "\"]}]}")
                     : null);
-            String[] command = {"compare", "p1", "--wait", "1h", "--url", ap.url(), "--url", gone, "--url", us.url()};
+            String[] command = {
+                "vector", "--compare", "p1", "--wait", "1h", "--url", ap.url(), "--url", gone, "--url", us.url()
+            };
 
             CommandRun run = CommandRun.of(command);
 
@@ -158,7 +161,7 @@ class CompareCommandTest {
         String gone = eu.url();
         eu.close();
 
-        CommandRun run = CommandRun.of("compare", "p1", "--json", "--url", us.url(), "--url", gone);
+        CommandRun run = CommandRun.of("vector", "--compare", "p1", "--json", "--url", us.url(), "--url", gone);
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
         assertThat(run.json().flag("agree")).isFalse();
@@ -172,7 +175,7 @@ class CompareCommandTest {
         us.close();
         eu.close();
 
-        CommandRun run = CommandRun.of("compare", "p1", "--url", us.url(), "--url", eu.url());
+        CommandRun run = CommandRun.of("vector", "--compare", "p1", "--url", us.url(), "--url", eu.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
         assertThat(run.out()).isEmpty();
@@ -185,7 +188,7 @@ class CompareCommandTest {
         String regions = "{\"regions\":[{\"region\":\"us\",\"http\":[\"" + us.url() + "\",\"" + gone + "\"]}]}";
         us.responding(request -> request.path().equals("/v1/regions") ? FakeNode.Reply.json(regions) : null);
 
-        assertThat(CommandRun.of("compare", "p1", "--url", us.url(), "--url", gone)
+        assertThat(CommandRun.of("vector", "--compare", "p1", "--url", us.url(), "--url", gone)
                         .lines())
                 .contains(gone + " in us unreachable (connection refused)");
     }

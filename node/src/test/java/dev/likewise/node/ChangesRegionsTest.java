@@ -10,7 +10,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.feature.changes.Change;
-import dev.likewise.node.json.JsonObject;
+import dev.likewise.node.http.TestJson;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
@@ -44,8 +44,10 @@ class ChangesRegionsTest {
         Map<String, Long> counts() {
             Map<String, Long> counts = new TreeMap<>();
             lines.lines()
-                    .map(line -> JsonObject.read(line.getBytes(StandardCharsets.UTF_8)))
-                    .forEach(line -> counts.put(line.text("post"), line.number("count")));
+                    .map(line -> TestJson.tree(line))
+                    .forEach(line -> counts.put(
+                            line.required("post").textValue(),
+                            line.required("count").longValue()));
             return counts;
         }
     }

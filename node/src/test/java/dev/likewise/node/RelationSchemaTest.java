@@ -64,7 +64,8 @@ class RelationSchemaTest {
     private static final Map<Relation, Body> BODIES = Map.of(
             Relation.COMMENT, TEXT.body(1),
             Relation.REPLY, TEXT.body(1),
-            Relation.COMMENT_SETTINGS, new PostPolicy("off", true, "hide").toBody(),
+            Relation.COMMENT_SETTINGS,
+                    new PostPolicy(PostPolicy.WhoComments.OFF, true, PostPolicy.DeletedComments.HIDE).toBody(),
             Relation.HIDDEN_WORDS, HiddenWords.toBody(List.of("spam")),
             Relation.REPORT, new CommentReport("rude", 0).body(),
             Relation.REPORTED_TEXT, REPORTED.body(),

@@ -3,7 +3,6 @@ package dev.likewise.cli.consumer;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.feature.changes.Change;
 import dev.likewise.node.feature.transfer.DumpLine;
-import dev.likewise.node.json.JsonException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
@@ -32,7 +31,7 @@ public final class DumpConverter {
         Optional<DumpLine> line;
         try {
             line = DumpLine.of(change, locations);
-        } catch (IllegalArgumentException | JsonException invalid) {
+        } catch (IllegalArgumentException invalid) {
             skipped++;
             return;
         }

@@ -9,7 +9,7 @@ import ch.qos.logback.core.encoder.EncoderBase;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.node.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -113,8 +113,6 @@ final class Logs implements AutoCloseable {
      * searches cannot read, and region and node cannot be top-level members.
      */
     static final class JsonEncoder extends EncoderBase<ILoggingEvent> {
-        private static final DateTimeFormatter TIME =
-                new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
         private static final byte[] NOTHING = {};
 
         private final String region;
@@ -128,7 +126,7 @@ final class Logs implements AutoCloseable {
         @Override
         public byte[] encode(ILoggingEvent event) {
             Map<String, Object> line = new LinkedHashMap<>();
-            line.put("time", TIME.format(Instant.ofEpochMilli(event.getTimeStamp())));
+            line.put("time", Instant.ofEpochMilli(event.getTimeStamp()));
             line.put("level", event.getLevel().toString());
             line.put("logger", event.getLoggerName());
             line.put("message", event.getFormattedMessage());
@@ -137,7 +135,7 @@ final class Logs implements AutoCloseable {
             if (event.getThrowableProxy() != null) {
                 line.put("error", ThrowableProxyUtil.asString(event.getThrowableProxy()));
             }
-            return (JsonText.of(line) + "\n").getBytes(StandardCharsets.UTF_8);
+            return (Json.text(line) + "\n").getBytes(StandardCharsets.UTF_8);
         }
 
         @Override

@@ -1,14 +1,20 @@
 package dev.likewise.node.api;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.node.json.JsonText.Omit;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
@@ -84,7 +90,7 @@ public record AuditReport(
             VersionVector vector,
             long subjects,
             long registers,
-            @Omit(when = "0") long baseLikes) {}
+            @JsonInclude(NON_DEFAULT) long baseLikes) {}
 
     /**
      * The numbers of findings, including those that are not listed.
@@ -137,11 +143,11 @@ public record AuditReport(
      */
     public record AuditFinding(
             FindingKind kind,
-            @Omit(when = "-1") int shard,
+            int shard,
             Optional<Subject> post,
-            @Omit String of,
-            @Omit String user,
-            @Omit Optional<ReplicaId> replica,
+            @JsonInclude(NON_EMPTY) String of,
+            @JsonInclude(NON_EMPTY) String user,
+            @JsonInclude(NON_ABSENT) Optional<ReplicaId> replica,
             long expected,
             long found,
             boolean repaired,
@@ -173,6 +179,12 @@ public record AuditReport(
             UNREADABLE,
             /** The register of a comment does not contain a valid comment. */
             DAMAGED_COMMENT
+        }
+
+        @JsonProperty("shard")
+        @JsonInclude(NON_ABSENT)
+        OptionalInt shardIfAny() {
+            return shard == NO_SHARD ? OptionalInt.empty() : OptionalInt.of(shard);
         }
 
         /** Returns a copy of this finding with a different detail. */

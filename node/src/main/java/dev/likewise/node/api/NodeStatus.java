@@ -1,6 +1,8 @@
 package dev.likewise.node.api;
 
-import dev.likewise.node.json.JsonText.Omit;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.replication.region.Region.SiblingStatus;
 import dev.likewise.replication.replica.ShardView.TombstoneGauges;
 import java.time.Instant;
@@ -27,8 +29,8 @@ import java.util.Map;
  */
 public record NodeStatus(
         String cluster,
-        @Omit(when = "") String clusterId,
-        @Omit(when = "") String cell,
+        @JsonInclude(NON_EMPTY) String clusterId,
+        @JsonInclude(NON_EMPTY) String cell,
         String region,
         String node,
         String replica,

@@ -1,11 +1,15 @@
 package dev.likewise.node.api;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.node.json.JsonText.Omit;
 import dev.likewise.node.telemetry.Health;
 import dev.likewise.replication.link.Standing;
 import dev.likewise.replication.region.Region;
@@ -145,8 +149,8 @@ public interface NodeView extends ServerView {
             long clockOffsetMicros,
             long bytesIn,
             long bytesOut,
-            @Omit(always = true) long registersIn,
-            @Omit(always = true) long registersOut) {
+            @JsonIgnore long registersIn,
+            @JsonIgnore long registersOut) {
         public boolean isUp() {
             return state.equals("up");
         }
@@ -178,8 +182,8 @@ public interface NodeView extends ServerView {
     /** The digests of all shards: the response of {@code /v1/admin/state}. */
     record Digests(
             String replica,
-            @Omit(when = "") String clusterId,
-            @Omit(when = "false") boolean joining,
+            @JsonInclude(NON_EMPTY) String clusterId,
+            @JsonInclude(NON_DEFAULT) boolean joining,
             List<ShardDigest> shards) {}
 
     String cluster();

@@ -1,7 +1,2 @@
-/**
- * JSON for the admin API. Records are serialized and bound by their components, so the node and the command line share
- * one type for each response.
- *
- * <p>Jackson Core does the parsing and generation. ADR 0018 explains why no data binding library is used.
- */
+/** The configuration of Jackson Databind, which maps JSON to records and back (ADR 0018). */
 package dev.likewise.node.json;

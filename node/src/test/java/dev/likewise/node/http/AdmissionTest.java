@@ -17,7 +17,7 @@ import dev.likewise.node.feature.likes.NewPostOutcome;
 import dev.likewise.node.feature.likes.SessionToken;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.auth.TestTokens;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.node.json.Json;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.testkit.Slow;
 import io.netty.handler.codec.http.HttpMethod;
@@ -83,7 +83,7 @@ class AdmissionTest {
         hook.createContext("/", call -> {
             String hookRequest = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             hookRequests.add(hookRequest);
-            byte[] verdict = Ids.utf8(JsonText.of(Map.of("verdict", refuses.test(hookRequest) ? "refuse" : "pass")));
+            byte[] verdict = Json.bytes(Map.of("verdict", refuses.test(hookRequest) ? "refuse" : "pass"));
             call.sendResponseHeaders(200, verdict.length);
             call.getResponseBody().write(verdict);
             call.close();
@@ -203,7 +203,7 @@ class AdmissionTest {
 
     private static HttpResponse<String> view(RunningNode node, String user, String... posts) {
         String lines =
-                Stream.of(posts).map(post -> JsonText.of(Map.of("post", post))).collect(Collectors.joining("\n"));
+                Stream.of(posts).map(post -> Json.text(Map.of("post", post))).collect(Collectors.joining("\n"));
         return send(node, user, "POST /v1/views", lines);
     }
 
@@ -222,12 +222,12 @@ class AdmissionTest {
                 node,
                 account,
                 "POST /v1/me/adopt",
-                JsonText.of(Map.of("visitor_token", VisitorCases.TOKEN, "visitor_session", session, "posts", posts)));
+                Json.text(Map.of("visitor_token", VisitorCases.TOKEN, "visitor_session", session, "posts", posts)));
     }
 
     private static SocketClient socket(RunningNode node, String user) {
         SocketClient socket = SocketClient.to(node, "", "likewise.v1");
-        socket.send(JsonText.of(Map.of("type", "auth", "token", TestTokens.longLived(user, ""))))
+        socket.send(Json.text(Map.of("type", "auth", "token", TestTokens.longLived(user, ""))))
                 .next("hello");
         return socket;
     }
@@ -300,10 +300,7 @@ class AdmissionTest {
 
     private static HttpResponse<String> batchLike(RunningNode node, String post) {
         return send(
-                node,
-                "app",
-                "POST /v1/likes:batch",
-                JsonText.of(Map.of("post", post, "user", "bob", "action", "like")));
+                node, "app", "POST /v1/likes:batch", Json.text(Map.of("post", post, "user", "bob", "action", "like")));
     }
 
     @Test

@@ -15,8 +15,8 @@ import dev.likewise.node.http.server.Dispatcher;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.HttpServer.EventLoops;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.JsonBytes;
-import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Request;
@@ -237,6 +237,6 @@ class RequestAccountingTest {
     void longMemberNameIsRejectedBeforeTheParserKeepsIt() {
         byte[] body = ("{\"" + "n".repeat(1_000) + "\":1}").getBytes(StandardCharsets.US_ASCII);
 
-        assertThatThrownBy(() -> JsonFields.read(body)).hasMessageContaining("up to 128 bytes");
+        assertThatThrownBy(() -> JsonBody.read(body, JsonBody.NoFields.class)).hasMessageContaining("up to 128 bytes");
     }
 }

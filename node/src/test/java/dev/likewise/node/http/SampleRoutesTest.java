@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.Ids;
-import dev.likewise.node.json.JsonObject;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.node.json.Json;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +36,7 @@ class SampleRoutesTest {
     }
 
     private void setAuthor(String author, boolean hidesCount) {
-        send("PUT", "/v1/posts/p/settings", author, JsonText.of(Map.of("author", author, "hide_count", hidesCount)));
+        send("PUT", "/v1/posts/p/settings", author, Json.text(Map.of("author", author, "hide_count", hidesCount)));
     }
 
     private void block(String user, String other) {
@@ -51,8 +49,10 @@ class SampleRoutesTest {
 
     static List<String> users(HttpResponse<String> response, String list) {
         assertThat(response.body()).contains("\"" + list + "\":[");
-        return JsonObject.read(Ids.utf8(response.body())).list(list).stream()
-                .map(liker -> liker.text("user"))
+        return TestJson.tree(response.body())
+                .required(list)
+                .valueStream()
+                .map(liker -> liker.required("user").textValue())
                 .toList();
     }
 

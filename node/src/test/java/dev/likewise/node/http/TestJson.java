@@ -1,29 +1,41 @@
 package dev.likewise.node.http;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
-/** Reads JSON into maps, lists, strings, longs, doubles, booleans and nulls. */
-final class TestJson {
-    private static final JsonFactory FACTORY = new JsonFactory();
+/** Reads responses independently of the node's mapper. Duplicate fields and trailing content are errors. */
+public final class TestJson {
+    private static final ObjectMapper MAPPER = new ObjectMapper()
+            .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final TypeReference<Map<String, Object>> MAP = new TypeReference<>() {};
 
     private TestJson() {}
 
+    public static JsonNode tree(String text) {
+        try {
+            return MAPPER.readTree(text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(text, e);
+        }
+    }
+
+    public static Map<String, Object> members(JsonNode object) {
+        return MAPPER.convertValue(object, MAP);
+    }
+
+    /** Reads maps, lists, strings, longs, doubles, booleans and nulls. */
     static Map<String, Object> object(String text) {
-        try (JsonParser json = FACTORY.createParser(text)) {
-            json.nextToken();
-            Map<String, Object> read = readObject(json);
-            if (json.nextToken() != null) {
-                throw new AssertionError("trailing content: " + text);
-            }
-            return read;
+        try {
+            return MAPPER.readerFor(MAP)
+                    .with(DeserializationFeature.USE_LONG_FOR_INTS)
+                    .readValue(text);
         } catch (IOException e) {
             throw new UncheckedIOException(text, e);
         }
@@ -36,37 +48,5 @@ final class TestJson {
             value = ((Map<?, ?>) value).get(name);
         }
         return value;
-    }
-
-    private static Map<String, Object> readObject(JsonParser json) throws IOException {
-        Map<String, Object> members = new LinkedHashMap<>();
-        while (json.nextToken() != JsonToken.END_OBJECT) {
-            String name = json.currentName();
-            json.nextToken();
-            if (members.put(name, readValue(json)) != null) {
-                throw new AssertionError("duplicate member: " + name);
-            }
-        }
-        return members;
-    }
-
-    private static Object readValue(JsonParser json) throws IOException {
-        return switch (json.currentToken()) {
-            case START_OBJECT -> readObject(json);
-            case START_ARRAY -> readArray(json);
-            case VALUE_STRING -> json.getText();
-            case VALUE_NUMBER_INT -> json.getLongValue();
-            case VALUE_NUMBER_FLOAT -> json.getDoubleValue();
-            case VALUE_NULL -> null;
-            default -> json.getBooleanValue();
-        };
-    }
-
-    private static List<Object> readArray(JsonParser json) throws IOException {
-        List<Object> items = new ArrayList<>();
-        while (json.nextToken() != JsonToken.END_ARRAY) {
-            items.add(readValue(json));
-        }
-        return items;
     }
 }

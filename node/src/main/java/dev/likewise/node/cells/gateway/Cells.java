@@ -10,7 +10,6 @@ import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
@@ -425,10 +424,11 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
     }
 
     /** Calls an internal route in every cell, and returns the JSON responses. */
-    public CompletableFuture<List<JsonObject>> requestFromAll(String path, List<String> posts) {
+    public <T extends Record> CompletableFuture<List<T>> requestFromAll(
+            String path, List<String> posts, Class<T> type) {
         ForwardedRead call = InternalRoutes.call(path, posts).build();
         return withMap(map -> CellResponses.all(map.cells().stream()
-                .map(cell -> request(cell, null, call).thenApply(InternalRoutes::json))
+                .map(cell -> request(cell, null, call).thenApply(response -> InternalRoutes.read(response, type)))
                 .toList()));
     }
 }

@@ -1,22 +1,21 @@
 package dev.likewise.node.cells.link;
 
 import com.google.protobuf.ByteString;
-import dev.likewise.crdt.Ids;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Dispatcher;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.json.JsonObject;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.node.json.Json;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -26,7 +25,11 @@ import java.util.function.Function;
  * in one call. These routes reveal hidden values and check no scope, so only gateway links can reach them.
  */
 public final class InternalRoutes {
-    private static final String POSTS = "posts";
+
+    private record PostIds(List<String> posts) {}
+
+    /** A response with a string for each post that has one. */
+    public record ByPost(Map<String, String> posts) {}
 
     private InternalRoutes() {}
 
@@ -35,12 +38,12 @@ public final class InternalRoutes {
         return ForwardedRead.newBuilder()
                 .setMethod(HttpMethod.GET.name())
                 .setTarget(target)
-                .setBody(ByteString.copyFromUtf8(JsonText.of(Map.of(POSTS, posts))));
+                .setBody(ByteString.copyFromUtf8(Json.text(new PostIds(List.copyOf(posts)))));
     }
 
     /** Parses the body of a response. */
-    public static JsonObject json(ForwardedReadResponse response) {
-        return JsonObject.read(response.getBody().toByteArray());
+    public static <T extends Record> T read(ForwardedReadResponse response, Class<T> type) {
+        return Json.read(response.getBody().toByteArray(), type);
     }
 
     /** Returns the path of the route with this name. */
@@ -49,20 +52,19 @@ public final class InternalRoutes {
     }
 
     /** Returns a route that computes its response on a read thread, and sends it as JSON. */
-    public static RouteSpec route(String path, Services services, Function<Request, Object> response) {
+    public static RouteSpec route(String path, Services services, Function<Request, Record> response) {
         return RouteSpec.get(
                 path,
                 (request, responder) -> services.respondFromDisk(
-                        responder,
-                        () -> Response.json(HttpResponseStatus.OK, Ids.utf8(JsonText.of(response.apply(request))))));
+                        responder, () -> Response.uncached(HttpResponseStatus.OK, response.apply(request))));
     }
 
     /** Computes a string for each post of a call, and omits the posts for which there is none. */
-    public static Map<String, String> forEachPost(Request request, Function<String, Optional<String>> response) {
+    public static ByPost forEachPost(Request request, Function<String, Optional<String>> response) {
         Map<String, String> responses = new HashMap<>();
-        for (String post : JsonFields.read(request.body()).strings(POSTS, Integer.MAX_VALUE)) {
-            response.apply(Query.checkedInternalId(POSTS, post)).ifPresent(text -> responses.put(post, text));
+        for (String post : JsonBody.read(request.body(), PostIds.class).posts()) {
+            response.apply(Query.checkedInternalId("posts", post)).ifPresent(text -> responses.put(post, text));
         }
-        return responses;
+        return new ByPost(responses);
     }
 }

@@ -8,7 +8,7 @@ import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.HttpUrl;
 import dev.likewise.node.host.Feature;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -17,12 +17,13 @@ import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
-import java.util.Set;
 
 /** The admin routes that show and update this node's cell map. */
 public record CellRoutes(OwnCell cell, ReadPool pool) implements Feature {
     private static final String URLS = "urls";
     private static final int RETRY_SECONDS = 1;
+
+    private record CellUrls(List<String> urls) {}
 
     @Override
     public List<RouteSpec> adminRoutes() {
@@ -39,9 +40,8 @@ public record CellRoutes(OwnCell cell, ReadPool pool) implements Feature {
     /** {@code PUT /v1/admin/cells/{cell}/urls}: responds once the new map is durable. */
     void changeUrls(Request request, Responder responder) {
         String name = request.pathId("cell");
-        JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(URLS));
-        List<String> urls = urls(fields);
+        List<String> urls =
+                checkedUrls(JsonBody.read(request.body(), CellUrls.class).urls());
         pool.run(responder, () -> {
             CellMap map = cell.map();
             requireOwn(name, map);
@@ -57,8 +57,8 @@ public record CellRoutes(OwnCell cell, ReadPool pool) implements Feature {
     }
 
     /** @throws ServiceException 400 unless the body lists URLs, all of which a gateway can use */
-    static List<String> urls(JsonFields fields) {
-        List<String> urls = fields.ids(URLS, CellMap.URLS_MAX);
+    static List<String> checkedUrls(List<String> urls) {
+        JsonBody.checkedIds(URLS, urls, CellMap.URLS_MAX);
         if (urls.isEmpty()) {
             throw ServiceException.field(URLS, URLS + ": none (expected: the admin port of each node of the cell)");
         }

@@ -5,7 +5,7 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Splits;
 import dev.likewise.node.host.Feature;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -14,7 +14,6 @@ import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
@@ -23,11 +22,11 @@ import java.util.concurrent.CompletionStage;
  * continues in the background.
  */
 public record SplitRoutes(Splits splits) implements Feature {
-    private static final String INTO = "into";
-    private static final String URLS = "urls";
-    private static final String ALLOW_EMPTY = "allow_empty";
-    private static final String REVEAL_HIDDEN = "reveal_hidden";
     private static final int RETRY_SECONDS = 1;
+
+    private record SplitBody(String into, List<String> urls) {}
+
+    private record RecoverBody(boolean allowEmpty, boolean revealHidden) {}
 
     @Override
     public List<RouteSpec> adminRoutes() {
@@ -45,23 +44,20 @@ public record SplitRoutes(Splits splits) implements Feature {
 
     /** {@code POST /v1/admin/cells:split}. */
     void split(Request request, Responder responder) {
-        JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(INTO, URLS));
-        String into = fields.text(INTO);
-        respond(responder, splits.split(into, CellRoutes.urls(fields)));
+        SplitBody body = JsonBody.read(request.body(), SplitBody.class);
+        respond(responder, splits.split(body.into(), CellRoutes.checkedUrls(body.urls())));
     }
 
     /** {@code POST /v1/admin/cells:abort}. */
     void abort(Request request, Responder responder) {
-        JsonFields.read(request.body()).requireOnly(Set.of());
+        JsonBody.read(request.body(), JsonBody.NoFields.class);
         respond(responder, splits.abort());
     }
 
     /** {@code POST /v1/admin/cells:recover}. */
     void recover(Request request, Responder responder) {
-        JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(ALLOW_EMPTY, REVEAL_HIDDEN));
-        respond(responder, splits.recover(fields.flag(ALLOW_EMPTY, false), fields.flag(REVEAL_HIDDEN, false)));
+        RecoverBody body = JsonBody.read(request.body(), RecoverBody.class);
+        respond(responder, splits.recover(body.allowEmpty(), body.revealHidden()));
     }
 
     private static void respond(Responder responder, CompletionStage<? extends Record> result) {

@@ -14,8 +14,8 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.IdType;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.json.Json;
 import dev.likewise.node.json.JsonException;
-import dev.likewise.node.json.JsonText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -92,10 +92,10 @@ public record Change(
 
     /** Returns the time of the version, as RFC 3339 with milliseconds. */
     public String at() {
-        return JsonText.time(Instant.ofEpochMilli(version.time().millis()));
+        return Json.time(Instant.ofEpochMilli(version.time().millis()));
     }
 
-    /** Encodes changes as NDJSON in UTF-8. */
+    /** Encodes changes as NDJSON in UTF-8. It streams, because it runs for every write and consumer. */
     public static byte[] encode(List<Change> changes) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(USUAL_BYTES * changes.size());
         try (JsonGenerator json = JSON.createGenerator(bytes).setRootValueSeparator(null)) {

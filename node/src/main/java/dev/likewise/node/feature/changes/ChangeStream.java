@@ -1,6 +1,5 @@
 package dev.likewise.node.feature.changes;
 
-import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Budget.Lease;
@@ -12,7 +11,7 @@ import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Sink;
 import dev.likewise.node.http.server.StreamedBody;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.node.json.Json;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -186,7 +185,7 @@ final class ChangeStream implements StreamedBody {
     private JsonBytes checkpoint(JsonBytes events) {
         Checkpoint checkpoint = new Checkpoint(page.more(), page.isBehind(), page.missingCells());
         events.plain("id: ").plain(page.cursor()).plain("\nevent: checkpoint\ndata: ");
-        return events.raw(Ids.utf8(JsonText.of(checkpoint))).raw(END);
+        return events.raw(Json.bytes(checkpoint)).raw(END);
     }
 
     /** Sends the current checkpoint as a heartbeat. The cursor may advance for a long time without a change. */

@@ -14,17 +14,18 @@ import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.cells.link.InternalRoutes;
+import dev.likewise.node.feature.changes.FeedQuery.CountLine;
 import dev.likewise.node.feature.changes.FeedQuery.FeedContent;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
-import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.node.json.Json;
 import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.GoneException;
@@ -112,7 +113,7 @@ public final class ChangesFeature implements Feature {
      * @param counts for each post that a user in the range has ever liked, the count among those users
      * @param cursor replaces the cursor of the request, because the counts may include later writes
      */
-    private record CellCounts(Map<String, String> counts, String cursor) {}
+    record CellCounts(Map<String, String> counts, String cursor) {}
 
     /**
      * Returns the target of an internal request for counts, whose response is a {@link CellCounts}.
@@ -132,10 +133,11 @@ public final class ChangesFeature implements Feature {
                 .orElseThrow(() ->
                         new ServiceException(ErrorCode.MISDIRECTED, "this node does not own the user range " + range));
         return InternalRoutes.forEachPost(
-                request,
-                post -> Optional.of(reads.storedEntries(Subject.post(post)))
-                        .filter(entries -> !entries.isEmpty())
-                        .map(counterEntries -> Long.toString(counterEntries.raw())));
+                        request,
+                        post -> Optional.of(reads.storedEntries(Subject.post(post)))
+                                .filter(entries -> !entries.isEmpty())
+                                .map(counterEntries -> Long.toString(counterEntries.raw())))
+                .posts();
     }
 
     @Override
@@ -388,18 +390,18 @@ public final class ChangesFeature implements Feature {
      * values.
      */
     private byte[] counts(Collection<Subject> subjects) {
-        JsonBytes json = new JsonBytes(64 * subjects.size());
+        List<CountLine> lines = new ArrayList<>();
         for (Subject subject : subjects) {
             if (FeedContent.COUNTS.has(subject)) {
                 try {
-                    FeedQuery.appendCount(json, subject.id(), likes.reader().storedCount(subject));
+                    lines.add(new CountLine(subject.id(), likes.reader().storedCount(subject)));
                 } catch (UnreadableRowException e) {
                     // Already reported by the store. The consumer keeps this post's previous count and receives the
                     // others.
                 }
             }
         }
-        return json.toBytes();
+        return Json.lines(lines);
     }
 
     /** Encodes a cursor of the change feed. Must be called after the rest of the response has been read. */

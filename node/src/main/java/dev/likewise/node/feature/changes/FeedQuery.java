@@ -8,8 +8,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.HeaderBlock;
-import dev.likewise.node.http.server.JsonBytes;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -71,6 +70,11 @@ public record FeedQuery(
 
     private static final HeaderBlock LINES = HeaderBlock.of(
             "Content-Type", "application/x-ndjson", "Cache-Control", "no-store", "Vary", "Accept, Authorization");
+
+    /** A line of {@code of=counts}. */
+    record CountLine(String post, long count) {}
+
+    private record Cursors(Optional<String> after, Optional<String> notBefore) {}
 
     /** Which data a consumer reads. */
     public enum FeedContent {
@@ -139,9 +143,11 @@ public record FeedQuery(
         if (request.query().has(name)) {
             throw ServiceException.field(name, name + ": in the query of a POST (expected: in its body)");
         }
-        JsonFields body = JsonFields.read(request.body());
-        body.requireOnly(request.template().equals(EXPORT) ? Set.of(AFTER, NOT_BEFORE) : Set.of(AFTER));
-        return body.has(name) ? Optional.of(body.text(name)) : Optional.empty();
+        Cursors body = JsonBody.read(request.body(), Cursors.class);
+        if (body.notBefore().isPresent() && !request.template().equals(EXPORT)) {
+            throw ServiceException.field(NOT_BEFORE, "not_before: not known (expected: after)");
+        }
+        return name.equals(AFTER) ? body.after() : body.notBefore();
     }
 
     /** Returns a route as a POST, for the cursors of many cells or nodes, which do not fit into a request line. */
@@ -217,11 +223,6 @@ public record FeedQuery(
         return Response.of(HttpResponseStatus.OK, LINES, lines)
                 .with(CURSOR, cursor)
                 .with(MORE, Boolean.toString(more));
-    }
-
-    /** Appends a line of {@code of=counts}. */
-    public static void appendCount(JsonBytes lines, String post, long likes) {
-        lines.plain("{\"post\":").string(post).plain(",\"count\":" + likes + "}\n");
     }
 
     /** Returns the 400 error for an invalid change feed cursor. */

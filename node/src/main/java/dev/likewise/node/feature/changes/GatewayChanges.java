@@ -10,15 +10,17 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.cells.gateway.CellResponses;
 import dev.likewise.node.cells.gateway.Cells;
 import dev.likewise.node.cells.link.InternalRoutes;
+import dev.likewise.node.cells.link.InternalRoutes.ByPost;
+import dev.likewise.node.feature.changes.ChangesFeature.CellCounts;
+import dev.likewise.node.feature.changes.FeedQuery.CountLine;
 import dev.likewise.node.feature.changes.FeedQuery.FeedContent;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
-import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.json.JsonObject;
+import dev.likewise.node.json.Json;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
 import java.time.Duration;
@@ -55,8 +57,6 @@ public final class GatewayChanges implements Feature {
      */
     public static final Duration AUTHORS_TIMEOUT = Duration.ofMinutes(5);
 
-    private static final int USUAL_BYTES_PER_COUNT = 64;
-
     private final Cells cells;
     private final Services services;
     private final LongSupplier nanos;
@@ -89,7 +89,7 @@ public final class GatewayChanges implements Feature {
             return response.getBody()
                     .toStringUtf8()
                     .lines()
-                    .map(line -> JsonObject.read(Ids.utf8(line)).text("post"));
+                    .map(line -> Json.read(Ids.utf8(line), CountLine.class).post());
         }
     }
 
@@ -327,14 +327,13 @@ public final class GatewayChanges implements Feature {
         if (posts.isEmpty()) {
             return Change.encode(changes);
         }
-        JsonObject authors = InternalRoutes.json(CellResponses.await(cells.request(
-                first, null, InternalRoutes.call(ChangesFeature.AUTHORS, posts).build())));
+        ForwardedRead call = InternalRoutes.call(ChangesFeature.AUTHORS, posts).build();
+        ByPost authors = InternalRoutes.read(CellResponses.await(cells.request(first, null, call)), ByPost.class);
         authorsUnavailableSinceNanos.set(OptionalLong.empty());
         return Change.encode(changes.stream()
                 .map(change -> change.key().subject().isLikesOfPost()
-                        ? authors.optionalText(change.key().subject().id())
-                                .map(change::withAuthor)
-                                .orElse(change)
+                        ? change.withAuthor(authors.posts()
+                                .getOrDefault(change.key().subject().id(), change.author()))
                         : change)
                 .toList());
     }
@@ -403,7 +402,7 @@ public final class GatewayChanges implements Feature {
             return new Lines(new byte[0], cursor);
         }
         FeedCursor unmarked = cursor.unmarked();
-        List<JsonObject> responses = CellResponses.await(CellResponses.all(map.cells().stream()
+        List<CellCounts> responses = CellResponses.await(CellResponses.all(map.cells().stream()
                 .map(cell -> cells.request(
                                 cell,
                                 null,
@@ -411,31 +410,29 @@ public final class GatewayChanges implements Feature {
                                                 ChangesFeature.countsTarget(cell.range(), part(unmarked, cell)),
                                                 cellsByPost.keySet())
                                         .build())
-                        .thenApply(InternalRoutes::json))
+                        .thenApply(response -> InternalRoutes.read(response, CellCounts.class)))
                 .toList()));
         FeedCursor next = cursor;
         for (int i = 0; i < responses.size(); i++) {
             Cell cell = map.cells().get(i);
             String marker = part(cursor, cell).startsWith(FeedCursor.COMPLETE) ? FeedCursor.COMPLETE : "";
-            next = next.with(cell.range().from(), marker + responses.get(i).text("cursor"));
+            next = next.with(cell.range().from(), marker + responses.get(i).cursor());
         }
-        List<JsonObject> cellCounts =
-                responses.stream().map(response -> response.object("counts")).toList();
-        JsonBytes lines = new JsonBytes(USUAL_BYTES_PER_COUNT * cellsByPost.size());
+        List<CountLine> lines = new ArrayList<>();
         cellsByPost.forEach((post, reportingCells) -> {
-            int[] cellsWithPost = IntStream.range(0, cellCounts.size())
-                    .filter(i -> cellCounts.get(i).has(post))
+            int[] cellsWithPost = IntStream.range(0, responses.size())
+                    .filter(i -> responses.get(i).counts().containsKey(post))
                     .toArray();
             if (!once
                     || (cellsWithPost.length > 0
                             && reportingCells.contains(map.cells().get(cellsWithPost[0])))) {
                 long sum = IntStream.of(cellsWithPost)
-                        .mapToLong(i -> Long.parseLong(cellCounts.get(i).text(post)))
+                        .mapToLong(i -> Long.parseLong(responses.get(i).counts().get(post)))
                         .sum();
-                FeedQuery.appendCount(lines, post, Math.max(0, sum));
+                lines.add(new CountLine(post, Math.max(0, sum)));
             }
         });
-        return new Lines(lines.toBytes(), next);
+        return new Lines(Json.lines(lines), next);
     }
 
     /** Divides the page limit among the cells. */

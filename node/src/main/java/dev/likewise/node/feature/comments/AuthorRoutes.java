@@ -14,6 +14,7 @@ import dev.likewise.node.feature.likes.PostPolicy;
 import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.KeyedLock;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -57,7 +58,7 @@ final class AuthorRoutes {
     void putPolicy(Request request, Responder responder) {
         Discussion discussion =
                 CommentRequests.discussion(likes, request, request.caller().user());
-        PostPolicy policy = PostPolicy.parse(request.body());
+        PostPolicy policy = JsonBody.read(request.body(), PostPolicy.class);
         services.pool().run(responder, () -> {
             requireAuthor(request, discussion);
             write(

@@ -1,5 +1,8 @@
 package dev.likewise.node.feature.comments;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.RegisterKey;
@@ -13,9 +16,9 @@ import dev.likewise.node.feature.likes.FilterHook;
 import dev.likewise.node.feature.likes.FilterHook.FilterVerdict;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.PostPolicy;
+import dev.likewise.node.feature.likes.PostPolicy.WhoComments;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Request;
-import dev.likewise.node.json.JsonText.Omit;
 import dev.likewise.node.telemetry.EnumCounters;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -75,7 +78,7 @@ final class CommentAdmission {
             String type,
             String post,
             String comment,
-            @Omit String parent,
+            @JsonInclude(NON_EMPTY) String parent,
             String user,
             String text,
             String version,
@@ -108,12 +111,12 @@ final class CommentAdmission {
     }
 
     private void requireOpen(Draft draft, String user) {
-        String commenters = draft.policy().comments();
+        WhoComments commenters = draft.policy().comments();
         Optional<String> author = draft.postAuthor();
-        if (commenters.equals("off")) {
+        if (commenters == WhoComments.OFF) {
             throw closed("comments are closed on this post");
         }
-        if (commenters.equals("followers")
+        if (commenters == WhoComments.FOLLOWERS
                 && !author.equals(Optional.of(user))
                 && !draft.follows().test(author.orElse(""))) {
             throw closed("only followers of the author can comment on this post");

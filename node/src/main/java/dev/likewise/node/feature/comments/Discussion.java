@@ -16,6 +16,7 @@ import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.feature.likes.PostPolicy;
 import dev.likewise.node.http.server.JsonBytes;
+import dev.likewise.node.json.Json;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.UnreadableRowException;
@@ -443,6 +444,6 @@ public final class Discussion {
     }
 
     private static void appendTime(JsonBytes json, long millis) {
-        json.string(LikeResponses.rfc3339(Instant.ofEpochMilli(millis)));
+        json.string(Json.time(Instant.ofEpochMilli(millis)));
     }
 }

@@ -8,6 +8,7 @@ import dev.likewise.node.cells.gateway.CellResponses;
 import dev.likewise.node.cells.gateway.Cells;
 import dev.likewise.node.cells.gateway.FetchedValues;
 import dev.likewise.node.cells.link.InternalRoutes;
+import dev.likewise.node.cells.link.InternalRoutes.ByPost;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.PostExtra;
@@ -16,13 +17,12 @@ import dev.likewise.node.feature.likes.TapRoute;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.limit.RateLimits;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
 import java.util.List;
@@ -104,7 +104,9 @@ public final class GatewayComments implements Feature, Route, PostExtra {
         return switch (request.spec().template()) {
             case CommentsFeature.COMMENTS ->
                 TapRoute.idempotencyKey(request).isPresent()
-                        && WriteRoutes.id(JsonFields.read(request.body()), "id").isEmpty();
+                        && JsonBody.read(request.body(), WriteRoutes.CommentBody.class)
+                                .id()
+                                .isEmpty();
             case CommentsFeature.COMMENT_LIKE -> new TapRoute(likes, true).dependsOnKey(request);
             default -> false;
         };
@@ -118,13 +120,14 @@ public final class GatewayComments implements Feature, Route, PostExtra {
             call.setSession(SessionToken.encode(user, session)).setHidesCounts(reader.hidesAllCounts(user));
         }
         long bytes = (long) posts.size() * PREVIEW_BYTES;
-        JsonObject previews = FetchedValues.of(reader.reads())
+        ByPost previews = FetchedValues.of(reader.reads())
                 .await(
                         this,
                         bytes,
                         result -> bytes,
-                        () -> callFirstCell(user, call).thenApply(InternalRoutes::json));
-        return (json, index, hidden) -> json.raw(Ids.utf8(previews.text(posts.get(index))));
+                        () -> callFirstCell(user, call)
+                                .thenApply(response -> InternalRoutes.read(response, ByPost.class)));
+        return (json, index, hidden) -> json.raw(Ids.utf8(previews.posts().get(posts.get(index))));
     }
 
     private CompletableFuture<ForwardedReadResponse> callFirstCell(String user, ForwardedRead.Builder call) {

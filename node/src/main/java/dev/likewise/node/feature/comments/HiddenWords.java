@@ -1,19 +1,21 @@
 package dev.likewise.node.feature.comments;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.text.Phrases;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Set;
 
 /** Parses and encodes an author's list of hidden words. {@link Phrases} searches a comment for them. */
 public final class HiddenWords {
     private static final String WORDS = "words";
     private static final int WORDS_MAX = 200;
+
+    private record WordsBody(@JsonProperty(required = true) List<String> words) {}
 
     private HiddenWords() {}
 
@@ -23,11 +25,9 @@ public final class HiddenWords {
      * @throws ServiceException 400 unless the body is a valid list of words
      */
     public static List<String> parse(byte[] json) {
-        JsonFields body = JsonFields.read(json);
-        body.requireOnly(Set.of(WORDS));
-        body.require(WORDS);
+        List<String> words = JsonBody.read(json, WordsBody.class).words();
         // A word has the same limits as an id: 128 bytes and no line breaks.
-        List<String> words = body.ids(WORDS, WORDS_MAX);
+        JsonBody.checkedIds(WORDS, words, WORDS_MAX);
         CommentText.plainText(WORDS, String.join("", words), Comment.TEXT_BYTES_MAX);
         if (!words.stream().allMatch(Phrases::isSearchable)) {
             throw ServiceException.field(

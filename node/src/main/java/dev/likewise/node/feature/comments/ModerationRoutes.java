@@ -14,17 +14,14 @@ import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.feature.likes.SessionToken;
 import dev.likewise.node.host.Services;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -50,9 +47,7 @@ final class ModerationRoutes {
         /** The verdict for {@code DELETE}, which applies to any version. */
         private static final Verdict DELETION = new Verdict(CommentStatus.DELETED, Optional.empty(), false);
 
-        private static final String STATUS = "status";
         private static final String VERSION = "version";
-        private static final String LOCKED = "locked";
         private static final Pattern VERSION_PATTERN = Pattern.compile("[0-9a-f]{32}");
 
         /**
@@ -61,20 +56,14 @@ final class ModerationRoutes {
          * @throws ServiceException 400 if it is not a valid verdict
          */
         static Verdict parse(Request request) {
-            JsonFields body = JsonFields.read(request.body());
-            body.requireOnly(Set.of(STATUS, VERSION, LOCKED));
-            body.require(STATUS);
-            String[] labels = Arrays.stream(CommentStatus.values())
-                    .map(CommentStatus::label)
-                    .toArray(String[]::new);
-            CommentStatus status =
-                    CommentStatus.valueOf(body.oneOf(STATUS, "", labels).toUpperCase(Locale.ROOT));
-            String version = body.text(VERSION);
-            if (!VERSION_PATTERN.matcher(version).matches()) {
+            record VerdictBody(CommentStatus status, String version, Optional<Boolean> locked) {}
+            VerdictBody body = JsonBody.read(request.body(), VerdictBody.class);
+            if (!VERSION_PATTERN.matcher(body.version()).matches()) {
                 throw ServiceException.field(
                         VERSION, "version: malformed (expected: the version of the comment as you read it)");
             }
-            return new Verdict(status, Optional.of(version), body.flag(LOCKED, true) && status.canBeLocked());
+            boolean locked = body.locked().orElse(true) && body.status().canBeLocked();
+            return new Verdict(body.status(), Optional.of(body.version()), locked);
         }
 
         RegisterMutator change() {
@@ -281,10 +270,8 @@ final class ModerationRoutes {
         if (request.body().length == 0) {
             return "";
         }
-        JsonFields body = JsonFields.read(request.body());
-        body.requireOnly(Set.of("reason"));
-        return body.has("reason")
-                ? CommentText.plainText("reason", body.text("reason"), CommentText.REASON_BYTES_MAX)
-                : "";
+        record ReportBody(Optional<String> reason) {}
+        ReportBody body = JsonBody.read(request.body(), ReportBody.class);
+        return CommentText.plainText("reason", body.reason().orElse(""), CommentText.REASON_BYTES_MAX);
     }
 }

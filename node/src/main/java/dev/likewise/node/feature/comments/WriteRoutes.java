@@ -1,5 +1,7 @@
 package dev.likewise.node.feature.comments;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
@@ -20,7 +22,7 @@ import dev.likewise.node.feature.likes.PostPolicy;
 import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.feature.likes.TapRoute;
 import dev.likewise.node.host.Services;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.KeyedLock;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -33,7 +35,6 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -47,7 +48,6 @@ final class WriteRoutes {
 
     private static final String TEXT = "text";
     private static final String PARENT = "parent";
-    private static final String FOLLOWER = "follower";
 
     private final LikeServices likes;
     private final Services services;
@@ -61,6 +61,19 @@ final class WriteRoutes {
 
     /** A user's idempotency key. */
     private record Claim(String user, IdempotencyKey key) {}
+
+    record CommentBody(
+            String text,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) Optional<String> parent,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) Optional<String> id,
+            boolean follower) {
+        CommentBody {
+            parent = parent.map(sent -> CommentIds.check(PARENT, sent));
+            id = id.map(sent -> CommentIds.check("id", sent));
+        }
+    }
+
+    private record EditBody(String text) {}
 
     /** A parsed request to add a comment. */
     private record NewComment(
@@ -94,18 +107,16 @@ final class WriteRoutes {
     /** {@code POST /v1/posts/{post}/comments}. */
     void add(Request request, Responder responder) {
         String user = services.credentials().requireAccount(request);
-        JsonFields body = JsonFields.read(request.body());
-        body.requireOnly(Set.of(TEXT, PARENT, "id", FOLLOWER));
+        CommentBody body = JsonBody.read(request.body(), CommentBody.class);
         NewComment newComment = new NewComment(
                 request,
                 CommentRequests.discussion(likes, request, user),
-                text(body),
-                id(body, PARENT),
-                follows(request, body));
+                CommentText.commentText(TEXT, body.text()),
+                body.parent(),
+                follows(request, body.follower()));
         // Only the application may choose an id freely, because a user could take the id of another user's comment.
         boolean trusted = request.caller().has(PostPolicy.WRITE_SCOPE);
-        Optional<String> id =
-                id(body, "id").map(sent -> trusted ? sent : newComment.idFor(CommentIds.millis(sent), sent));
+        Optional<String> id = body.id().map(sent -> trusted ? sent : newComment.idFor(CommentIds.millis(sent), sent));
         Optional<IdempotencyKey> key = TapRoute.idempotencyKey(request);
         if (id.isPresent()) {
             services.pool().run(responder, () -> addIfAbsent(newComment, id.get(), Optional.empty(), responder));
@@ -120,23 +131,11 @@ final class WriteRoutes {
         }
     }
 
-    static Optional<String> id(JsonFields body, String field) {
-        return body.has(field) ? body.idOrNull(field).map(text -> CommentIds.check(field, text)) : Optional.empty();
-    }
-
-    /**
-     * @throws ServiceException 400 if the text is blank, too long, or not plain text
-     */
-    private static String text(JsonFields body) {
-        return CommentText.commentText(TEXT, body.text(TEXT));
-    }
-
     /**
      * Returns a test of whether the user follows an author. Besides the relation, the application can assert that
      * as a scope in the user's token, or as a flag in its own request. The test may block.
      */
-    private Predicate<String> follows(Request request, JsonFields body) {
-        boolean asserted = body.flag(FOLLOWER, false);
+    private Predicate<String> follows(Request request, boolean asserted) {
         if (asserted) {
             services.credentials().requireScope(request, PostPolicy.WRITE_SCOPE);
         }
@@ -274,9 +273,8 @@ final class WriteRoutes {
         String user = services.credentials().requireAccount(request);
         Discussion discussion = CommentRequests.discussion(likes, request, user);
         String id = CommentRequests.id(request);
-        JsonFields body = JsonFields.read(request.body());
-        body.requireOnly(Set.of(TEXT));
-        String text = text(body);
+        EditBody body = JsonBody.read(request.body(), EditBody.class);
+        String text = CommentText.commentText(TEXT, body.text());
         services.pool().run(responder, () -> {
             CommentRow row = discussion.require(
                     id, found -> discussion.isWrittenByViewer(found) || discussion.canSeeUndeleted(found));

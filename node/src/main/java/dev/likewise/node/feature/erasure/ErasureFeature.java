@@ -6,7 +6,7 @@ import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.HttpServer;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
@@ -18,19 +18,24 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** The admin routes that erase users and posts. Ids are sent only in request bodies, because proxies log paths. */
 public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature {
     private static final String USERS = "users";
-    private static final String POSTS = "posts";
-    private static final String DRY_RUN = "dry_run";
-    private static final String RANGE_FROM = "range_from";
-    private static final String RANGE_TO = "range_to";
     private static final String PROOFS = "proofs";
-    private static final String SCRUB = "scrub";
     private static final int RETRY_SECONDS = 1;
+
+    private record EraseBody(
+            List<String> users, List<String> posts, boolean dryRun, Optional<Long> rangeFrom, Optional<Long> rangeTo) {
+        EraseBody {
+            JsonBody.requireAtMost(USERS, users, Erasures.REQUESTS_MAX);
+            users.forEach(user -> Query.checkedAccountOrVisitor(USERS, user));
+            JsonBody.checkedIds("posts", posts, Erasures.REQUESTS_MAX);
+        }
+    }
+
+    private record ProofsBody(List<String> proofs, boolean scrub) {}
 
     @Override
     public List<RouteSpec> adminRoutes() {
@@ -51,44 +56,40 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
 
     /** {@code POST /v1/admin/erasures}: responds once the requests are durable. */
     void erase(Request request, Responder responder) {
-        JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(USERS, POSTS, DRY_RUN, RANGE_FROM, RANGE_TO));
+        EraseBody body = JsonBody.read(request.body(), EraseBody.class);
         List<Erasure> all = new ArrayList<>();
-        fields.strings(USERS, Erasures.REQUESTS_MAX)
-                .forEach(user ->
-                        all.add(new Erasure(Erasure.ErasureKind.USER, Query.checkedAccountOrVisitor(USERS, user))));
-        fields.ids(POSTS, Erasures.REQUESTS_MAX).forEach(post -> all.add(new Erasure(Erasure.ErasureKind.POST, post)));
+        body.users().forEach(user -> all.add(new Erasure(Erasure.ErasureKind.USER, user)));
+        body.posts().forEach(post -> all.add(new Erasure(Erasure.ErasureKind.POST, post)));
         if (all.isEmpty()) {
             throw ServiceException.field(USERS, "users, posts: both are empty (expected: at least one id)");
         }
-        boolean dryRun = fields.flag(DRY_RUN, false);
-        requireRightCell(fields);
-        CompletionStage<?> result = dryRun ? erasures.status(all) : erasures.erase(all);
+        requireRightCell(body);
+        CompletionStage<?> result = body.dryRun() ? erasures.status(all) : erasures.erase(all);
         result.whenComplete((response, failure) -> responder.guard(() -> {
             // The cell may have split while the request was waiting.
-            requireRightCell(fields);
-            respond(responder, result, dryRun ? ErrorCode.NOT_READABLE : ErrorCode.NOT_WRITABLE);
+            requireRightCell(body);
+            respond(responder, result, body.dryRun() ? ErrorCode.NOT_READABLE : ErrorCode.NOT_WRITABLE);
         }));
     }
 
-    private static Optional<UserRange> statedRange(JsonFields fields) {
-        if (!fields.has(RANGE_FROM) && !fields.has(RANGE_TO)) {
+    private static Optional<UserRange> statedRange(EraseBody body) {
+        if (body.rangeFrom().isEmpty() && body.rangeTo().isEmpty()) {
             return Optional.empty();
         }
         try {
             return Optional.of(
-                    new UserRange(fields.integer(RANGE_FROM, 0), fields.integer(RANGE_TO, UserRange.POSITIONS)));
+                    new UserRange(body.rangeFrom().orElse(0L), body.rangeTo().orElse(UserRange.POSITIONS)));
         } catch (IllegalArgumentException e) {
-            throw ServiceException.field(RANGE_FROM, e.getMessage());
+            throw ServiceException.field("range_from", e.getMessage());
         }
     }
 
-    private void requireRightCell(JsonFields fields) {
+    private void requireRightCell(EraseBody body) {
         cell.outsideInstallation().ifPresent(reason -> {
             throw cell.misdirected("the erasure would be incomplete: " + reason);
         });
         UserRange own = cell.range();
-        Optional<UserRange> stated = statedRange(fields);
+        Optional<UserRange> stated = statedRange(body);
         if (!Erasure.isForCell(own, stated)) {
             throw cell.misdirected("this cell has only the users " + own + ", so the erasure would be incomplete: run"
                     + " 'likewise erase', or send the request to every cell with the current range_from and range_to"
@@ -98,14 +99,13 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
 
     /** {@code POST /v1/admin/erasures:audit}: responds once the node has scanned its whole store. */
     void audit(Request request, Responder responder) {
-        JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(PROOFS, SCRUB));
-        List<String> proofs = fields.ids(PROOFS, Erasures.PROOFS_MAX);
+        ProofsBody body = JsonBody.read(request.body(), ProofsBody.class);
+        List<String> proofs = JsonBody.checkedIds(PROOFS, body.proofs(), Erasures.PROOFS_MAX);
         if (proofs.isEmpty() || !proofs.stream().allMatch(Erasure.PROOF.asMatchPredicate())) {
             throw ServiceException.field(
                     PROOFS, PROOFS + ": not erasure proofs (expected: user- or post-, then 32 hexadecimal digits)");
         }
-        respond(responder, erasures.audit(proofs, fields.flag(SCRUB, false)), ErrorCode.NOT_READABLE);
+        respond(responder, erasures.audit(proofs, body.scrub()), ErrorCode.NOT_READABLE);
     }
 
     private static void respond(Responder responder, CompletionStage<?> result, ErrorCode failureCode) {

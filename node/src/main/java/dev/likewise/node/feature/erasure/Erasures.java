@@ -1,6 +1,8 @@
 package dev.likewise.node.feature.erasure;
 
-import dev.likewise.node.json.JsonText.Omit;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -74,8 +76,8 @@ public interface Erasures {
             String proof,
             ErasureState state,
             long likes,
-            @Omit(when = "0") long comments,
-            @Omit(when = "0") long relations) {}
+            @JsonInclude(NON_DEFAULT) long comments,
+            @JsonInclude(NON_DEFAULT) long relations) {}
 
     /**
      * The response to {@code POST /v1/admin/erasures:audit}.

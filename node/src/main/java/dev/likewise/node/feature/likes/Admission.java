@@ -1,5 +1,8 @@
 package dev.likewise.node.feature.likes;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.node.api.Requester;
@@ -12,7 +15,6 @@ import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Request;
-import dev.likewise.node.json.JsonText.Omit;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.telemetry.MetricWriter;
 import java.io.IOException;
@@ -207,12 +209,12 @@ public final class Admission {
     /** What the filter hook receives for a write. It has a post, a comment, or a relation with its target. */
     private record FilterRequest(
             String type,
-            @Omit String post,
-            @Omit String comment,
-            @Omit String relation,
-            @Omit String target,
+            @JsonInclude(NON_EMPTY) String post,
+            @JsonInclude(NON_EMPTY) String comment,
+            @JsonInclude(NON_EMPTY) String relation,
+            @JsonInclude(NON_EMPTY) String target,
             String user,
-            @Omit String reaction) {}
+            @JsonInclude(NON_EMPTY) String reaction) {}
 
     private FilterRequest describeTap(RegisterKey key, int reaction) {
         String id = key.subject().id();

@@ -12,21 +12,20 @@ import dev.likewise.node.api.WriteWindow;
 import dev.likewise.node.feature.likes.TapCounters.TapStatus;
 import dev.likewise.node.feature.likes.TapCounters.Via;
 import dev.likewise.node.host.Services;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.node.json.Json;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -111,8 +110,6 @@ final class BatchRoute implements Route {
         static final int WINDOW = 1_024;
 
         private static final int LINES_MAX = 10_000;
-        private static final Set<String> FIELDS =
-                Set.of("user", "post", "action", "key", Reactions.FIELD, TapAges.AGE_FIELD, TapAges.TIME_FIELD);
 
         /**
          * A parsed line.
@@ -171,7 +168,7 @@ final class BatchRoute implements Route {
         void start(byte[] body, TapRequest.Age arrival) {
             try {
                 int number = 0;
-                for (byte[] text : JsonFields.lines(body, LINES_MAX)) {
+                for (byte[] text : JsonBody.lines(body, LINES_MAX)) {
                     number++;
                     if (text.length > 0) {
                         read(number, text, arrival);
@@ -188,7 +185,7 @@ final class BatchRoute implements Route {
         private void read(int number, byte[] text, TapRequest.Age arrival) {
             Line line;
             try {
-                line = new Line(number, tap(JsonFields.read(text), arrival), null);
+                line = new Line(number, tap(JsonBody.read(text, TapLine.class), arrival), null);
             } catch (ServiceException problem) {
                 rejected.put(number, problem);
                 return;
@@ -200,17 +197,14 @@ final class BatchRoute implements Route {
             }
         }
 
-        private TapRequest tap(JsonFields json, TapRequest.Age arrival) {
-            json.requireOnly(FIELDS);
-            String user = Query.checkedAccountOrVisitor("user", json.text("user"));
-            String post = Query.checkedId("post", json.text("post"));
-            json.require("action");
-            boolean like = json.oneOf("action", "", "like", "unlike").equals("like");
-            TapRequest.Age age = ages.age(json, arrival);
-            Optional<IdempotencyKey> key =
-                    json.has("key") ? Optional.of(IdempotencyKeys.parse("key", json.text("key"))) : Optional.empty();
+        private TapRequest tap(TapLine line, TapRequest.Age arrival) {
+            String user = Query.checkedAccountOrVisitor("user", line.user());
+            String post = Query.checkedId("post", line.post());
+            boolean like = line.action() == TapAction.LIKE;
+            TapRequest.Age age = ages.age(line.ageMillis(), line.tappedAt(), arrival);
+            Optional<IdempotencyKey> key = line.key().map(text -> IdempotencyKeys.parse("key", text));
             return new TapRequest(RegisterKey.like(post, user), like, false, null, age, key)
-                    .withReaction(likes.reactions().parseKind(json, like));
+                    .withReaction(likes.reactions().parseKind(line.reaction(), like));
         }
 
         /** Claims the line's idempotency key, and adds the line unless it repeats another or is rejected. */
@@ -392,8 +386,22 @@ final class BatchRoute implements Route {
                             .toList(),
                     highestVersion.equals(Stamp.NEVER) ? Optional.empty() : Optional.of(highestVersion.toString()),
                     (accepted == 0 ? Durability.NODE : weakestDurability).label());
-            return JsonText.of(response).getBytes(StandardCharsets.UTF_8);
+            return Json.bytes(response);
         }
+    }
+
+    private record TapLine(
+            String user,
+            String post,
+            TapAction action,
+            Optional<String> key,
+            Optional<String> reaction,
+            long ageMillis,
+            Optional<Long> tappedAt) {}
+
+    private enum TapAction {
+        LIKE,
+        UNLIKE
     }
 
     private record BatchResponse(

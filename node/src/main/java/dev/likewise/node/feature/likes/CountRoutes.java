@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.likes;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
@@ -13,14 +14,13 @@ import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.EntityTag;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.JsonBytes;
-import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,27 +50,27 @@ final class CountRoutes {
     private final Services services;
     private final List<PostExtra> allExtras;
     private final List<String> extraNames;
-    private final Set<String> lookupFields = new HashSet<>(Set.of(POSTS_FIELD));
     private volatile FreshnessJson lastFreshness = new FreshnessJson(null, "");
 
     /** The JSON members {@code as_of} and {@code behind}, encoded once and shared by many responses. */
     private record FreshnessJson(Freshness freshness, String members) {}
+
+    private record LookupBody(@JsonProperty(required = true) List<String> posts, Optional<List<String>> follows) {}
 
     CountRoutes(LikeServices likes, List<PostExtra> extras) {
         this.likes = likes;
         this.services = likes.services();
         this.allExtras = extras;
         this.extraNames = extras.stream().map(PostExtra::name).toList();
-        extras.forEach(extra -> lookupFields.addAll(extra.parameters()));
     }
 
-    private List<PostExtra> requestedExtras(Request request, Optional<JsonFields> body) {
+    private List<PostExtra> requestedExtras(Request request, Optional<List<String>> follows) {
         Set<String> with = request.query().words(WITH, extraNames);
         return with.isEmpty()
                 ? List.of()
                 : allExtras.stream()
                         .filter(extra -> with.contains(extra.name()))
-                        .map(extra -> extra.forRequest(request, body))
+                        .map(extra -> extra.forRequest(request, follows))
                         .toList();
     }
 
@@ -149,22 +149,20 @@ final class CountRoutes {
 
     /** {@code POST /v1/likes:lookup}: like {@link #page}, for ids that do not fit into a query string. */
     void lookup(Request request, Responder responder) {
-        JsonFields body = JsonFields.read(request.body());
-        body.requireOnly(lookupFields);
-        body.require(POSTS_FIELD);
-        List<String> posts = body.ids(POSTS_FIELD, LikesFeature.POSTS_MAX);
+        LookupBody body = JsonBody.read(request.body(), LookupBody.class);
+        List<String> posts = JsonBody.checkedIds(POSTS_FIELD, body.posts(), LikesFeature.POSTS_MAX);
         if (posts.isEmpty()) {
             throw ServiceException.field(
                     POSTS_FIELD, "posts: empty (expected: 1 to " + LikesFeature.POSTS_MAX + " ids)");
         }
         respondPage(
-                request, responder, Optional.of(body), posts.stream().distinct().toList());
+                request, responder, body.follows(), posts.stream().distinct().toList());
     }
 
-    private void respondPage(Request request, Responder responder, Optional<JsonFields> body, List<String> posts) {
+    private void respondPage(Request request, Responder responder, Optional<List<String>> follows, List<String> posts) {
         String user = request.caller().user();
         Session session = SessionToken.of(request, user);
-        List<PostExtra> with = requestedExtras(request, body);
+        List<PostExtra> with = requestedExtras(request, follows);
         for (PostExtra extra : with) {
             if (posts.size() > extra.postsMax()) {
                 throw ServiceException.field(

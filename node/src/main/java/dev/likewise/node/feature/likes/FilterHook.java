@@ -7,8 +7,7 @@ import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.CommentSettings;
-import dev.likewise.node.json.JsonObject;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.node.json.Json;
 import dev.likewise.node.net.ConnectionFailure;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.work.Supervisor;
@@ -18,7 +17,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -168,7 +166,7 @@ public final class FilterHook implements AutoCloseable {
 
     private void requestVerdict(
             Record payload, FilterVerdict onTimeout, Requester requester, Consumer<FilterVerdict> onVerdict) {
-        call(requester.chargedTo(), JsonText.of(payload).getBytes(StandardCharsets.UTF_8))
+        call(requester.chargedTo(), Json.bytes(payload))
                 .thenAccept(response -> requester
                         .executor()
                         .execute(() -> requester.guard(() -> {
@@ -244,7 +242,9 @@ public final class FilterHook implements AutoCloseable {
 
     private Optional<FilterVerdict> parseVerdict(byte[] body) {
         try {
-            return Optional.of(FilterVerdict.of(JsonObject.read(body).text("verdict")));
+            record FilterResponse(String verdict) {}
+            return Optional.of(
+                    FilterVerdict.of(Json.read(body, FilterResponse.class).verdict()));
         } catch (RuntimeException notAVerdict) {
             // The response may quote the comment, so it must not be logged.
             warn("a body without \"verdict\": \"pass\", \"hold\" or \"refuse\"");

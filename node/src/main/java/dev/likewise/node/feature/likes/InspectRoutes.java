@@ -1,5 +1,10 @@
 package dev.likewise.node.feature.likes;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.MemberTable;
@@ -14,7 +19,7 @@ import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.json.JsonText.Omit;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -39,15 +44,15 @@ final class InspectRoutes {
     /** The counter of a post. If it is hidden, {@code count}, {@code raw} and {@code regions} are omitted. */
     private record VectorView(
             String post,
-            @Omit(when = "false") boolean hidden,
-            @Omit Optional<Long> count,
-            @Omit Optional<Long> raw,
-            @Omit Optional<Map<String, RegionCounts>> regions,
-            @Omit(when = "0") int baseCount,
+            @JsonInclude(NON_DEFAULT) boolean hidden,
+            @JsonInclude(NON_ABSENT) Optional<Long> count,
+            @JsonInclude(NON_ABSENT) Optional<Long> raw,
+            @JsonInclude(NON_ABSENT) Optional<Map<String, RegionCounts>> regions,
+            @JsonInclude(NON_DEFAULT) int baseCount,
             Map<String, String> applied,
             Map<String, Long> lagMillis,
-            @Omit(when = "") String clusterId,
-            @Omit(when = "false") boolean joining) {}
+            @JsonInclude(NON_EMPTY) String clusterId,
+            @JsonInclude(NON_DEFAULT) boolean joining) {}
 
     private record RegionCounts(long likes, long unlikes, long net, Map<ReplicaId, ReplicaCounts> replicas) {}
 
@@ -59,10 +64,10 @@ final class InspectRoutes {
             String user,
             boolean present,
             Optional<String> version,
-            @Omit Optional<String> at,
-            @Omit Optional<Integer> counter,
-            @Omit Optional<String> region,
-            @Omit Optional<String> replica,
+            @JsonInclude(NON_ABSENT) Optional<Instant> at,
+            @JsonInclude(NON_ABSENT) Optional<Integer> counter,
+            @JsonInclude(NON_ABSENT) Optional<String> region,
+            @JsonInclude(NON_ABSENT) Optional<String> replica,
             Map<ReplicaId, Integer> credits) {}
 
     private record RegionList(String self, List<RegionView> regions) {}
@@ -159,7 +164,7 @@ final class InspectRoutes {
                 key.element(),
                 register.present(),
                 stamp.map(Stamp::toString),
-                stamp.map(Stamp::time).map(LikeResponses::rfc3339),
+                stamp.map(Stamp::time).map(time -> Instant.ofEpochMilli(time.millis())),
                 stamp.map(Stamp::time).map(HybridTimestamp::counter),
                 stamp.map(Stamp::replica).map(ReplicaId::region),
                 stamp.map(Stamp::replica).map(ReplicaId::toString),

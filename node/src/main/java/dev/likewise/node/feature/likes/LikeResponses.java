@@ -1,7 +1,5 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
@@ -11,12 +9,10 @@ import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.node.json.Json;
 import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
 
 /**
@@ -78,14 +74,11 @@ public final class LikeResponses {
     private static final long APPROXIMATE_FROM = 10_000;
     private static final String SUFFIXES = "KMBT";
 
-    private static final DateTimeFormatter RFC_3339 =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
-
     private LikeResponses() {}
 
-    /** Returns a 200 response whose body is a record, serialized by {@link JsonText}. Not for the hot path. */
+    /** Returns a 200 response whose body is a record, serialized by {@link Json}. Not for the hot path. */
     public static Response ok(HeaderBlock headers, Record body) {
-        return Response.of(HttpResponseStatus.OK, headers, Ids.utf8(JsonText.of(body)));
+        return Response.of(HttpResponseStatus.OK, headers, Json.bytes(body));
     }
 
     /** Returns a 204 response that must not be cached. */
@@ -132,7 +125,7 @@ public final class LikeResponses {
 
     /** Appends {@code ,"as_of":…,"behind":[…]}. */
     public static JsonBytes freshness(JsonBytes json, Freshness freshness) {
-        json.plain(",\"as_of\":").string(rfc3339(freshness.asOf()));
+        json.plain(",\"as_of\":").string(Json.time(freshness.asOf()));
         return strings(json.plain(",\"behind\":"), List.copyOf(freshness.behind()));
     }
 
@@ -205,16 +198,6 @@ public final class LikeResponses {
             json.string(values.get(i));
         }
         return json.raw(']');
-    }
-
-    /** Formats a time like {@code 2026-01-31T09:30:00.123Z}. */
-    public static String rfc3339(Instant instant) {
-        return RFC_3339.format(instant);
-    }
-
-    /** Formats the physical part of a timestamp, truncated to milliseconds. */
-    public static String rfc3339(HybridTimestamp time) {
-        return rfc3339(Instant.ofEpochMilli(time.millis()));
     }
 
     /** Returns whether the {@linkplain #display display form} of a count omits digits. */

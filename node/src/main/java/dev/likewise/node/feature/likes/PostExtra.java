@@ -3,11 +3,9 @@ package dev.likewise.node.feature.likes;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.server.JsonBytes;
-import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Request;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Additional data about posts that a count response includes on request, as with {@code ?with=comments}. */
 public interface PostExtra {
@@ -19,17 +17,13 @@ public interface PostExtra {
         return LikesFeature.POSTS_MAX;
     }
 
-    /** Returns the names of the members that it accepts in the body of a request. */
-    default Set<String> parameters() {
-        return Set.of();
-    }
-
     /**
      * Returns the extra that serves one request, if that depends on the caller or on parameters. Never blocks.
      *
+     * @param follows the users whom the caller follows according to the request's body, not yet validated
      * @throws dev.likewise.node.api.ServiceException 400 if a parameter is invalid
      */
-    default PostExtra forRequest(Request request, Optional<JsonFields> body) {
+    default PostExtra forRequest(Request request, Optional<List<String>> follows) {
         return this;
     }
 

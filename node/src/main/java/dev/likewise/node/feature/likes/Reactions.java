@@ -9,9 +9,9 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.http.server.JsonBytes;
-import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.text.UnicodeText;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -69,14 +69,14 @@ public final class Reactions {
      *
      * @throws ServiceException 400 if the name is unknown, or if an unlike has a reaction
      */
-    public int parseKind(JsonFields tap, boolean like) {
-        if (!tap.has(FIELD)) {
+    public int parseKind(Optional<String> reaction, boolean like) {
+        if (reaction.isEmpty()) {
             return TapRequest.NO_REACTION;
         }
         if (!like) {
             throw ServiceException.field(FIELD, FIELD + ": not allowed in an unlike, which removes any reaction");
         }
-        return kind(tap.text(FIELD));
+        return kind(reaction.get());
     }
 
     /**

@@ -1,12 +1,16 @@
 package dev.likewise.node.feature.likes;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.host.Services;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.KeyedLock;
+import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
@@ -14,7 +18,6 @@ import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The routes for settings. {@code /v1/posts/{post}/settings} has a post's author and whether its count is hidden, and
@@ -22,9 +25,6 @@ import java.util.Set;
  * that replicate like taps, so the last PUT wins in every region.
  */
 final class SettingsRoutes {
-    private static final String AUTHOR = "author";
-    private static final String HIDE_COUNT = "hide_count";
-    private static final String HIDE_COUNTS = "hide_counts";
 
     private final LikeServices likes;
     private final Services services;
@@ -33,6 +33,15 @@ final class SettingsRoutes {
     private record PostSettings(String post, Optional<String> author, boolean hideCount) {}
 
     private record UserSettings(String user, boolean hideCounts) {}
+
+    private record PostSettingsBody(
+            @JsonProperty(required = true) @JsonSetter(nulls = Nulls.AS_EMPTY)
+            Optional<String> author,
+
+            @JsonProperty(required = true) boolean hideCount) {}
+
+    private record UserSettingsBody(
+            @JsonProperty(required = true) boolean hideCounts) {}
 
     SettingsRoutes(LikeServices likes) {
         this.likes = likes;
@@ -50,11 +59,9 @@ final class SettingsRoutes {
     void putPostSettings(Request request, Responder responder) {
         String post = request.pathId("post");
         services.credentials().requireScope(request, PostPolicy.WRITE_SCOPE);
-        JsonFields body = JsonFields.read(request.body());
-        body.requireOnly(Set.of(AUTHOR, HIDE_COUNT));
-        Optional<String> author = body.idOrNull(AUTHOR);
-        body.require(HIDE_COUNT);
-        boolean hide = body.flag(HIDE_COUNT, false);
+        PostSettingsBody body = JsonBody.read(request.body(), PostSettingsBody.class);
+        Optional<String> author = body.author().map(id -> Query.checkedId("author", id));
+        boolean hide = body.hideCount();
         // Without the lock, two requests could each remove the other's author.
         locks.acquire(post, responder, releasing -> {
             Runnable change =
@@ -97,10 +104,7 @@ final class SettingsRoutes {
 
     void putUserSettings(Request request, Responder responder) {
         String user = services.credentials().requireUser(request);
-        JsonFields body = JsonFields.read(request.body());
-        body.requireOnly(Set.of(HIDE_COUNTS));
-        body.require(HIDE_COUNTS);
-        boolean hide = body.flag(HIDE_COUNTS, false);
+        boolean hide = JsonBody.read(request.body(), UserSettingsBody.class).hideCounts();
         RegisterUpdate change = RegisterUpdate.set(RegisterKey.hideAllCounts(user), hide);
         write(request, List.of(change), responder, userResponse(user, hide));
     }

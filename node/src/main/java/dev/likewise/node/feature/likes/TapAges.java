@@ -3,18 +3,12 @@ package dev.likewise.node.feature.likes;
 import dev.likewise.node.api.ServerView;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest.Age;
-import dev.likewise.node.http.server.JsonFields;
 import java.time.Clock;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Validates the age that a client reports for a delayed tap, for example one that it queued while offline. */
 public final class TapAges {
-
-    /** The JSON member with a tap's age, in milliseconds. */
-    public static final String AGE_FIELD = "age_ms";
-
-    /** The JSON member with a tap's time, in milliseconds since the Unix epoch. */
-    public static final String TIME_FIELD = "tapped_at";
 
     /** Clients know the node's clock only to the second, so a smaller difference does not indicate a delay. */
     private static final long CLOCK_TOLERANCE_MILLIS = 2_000;
@@ -42,14 +36,14 @@ public final class TapAges {
     /**
      * Returns the age of a tap that arrived as a JSON object.
      *
+     * @param tappedAt the tap's time, in milliseconds since the Unix epoch
      * @throws ServiceException 400 if the age or time is invalid
      */
-    public Age age(JsonFields fields, Age arrival) {
-        long millis = fields.integer(AGE_FIELD, 0);
-        requireValidAge(AGE_FIELD, millis);
-        return fields.has(TIME_FIELD)
-                ? ageByTime(TIME_FIELD, fields.integer(TIME_FIELD, 0), millis, arrival)
-                : arrival.withMillis(millis);
+    public Age age(long ageMillis, Optional<Long> tappedAt, Age arrival) {
+        requireValidAge("age_ms", ageMillis);
+        return tappedAt.isPresent()
+                ? ageByTime("tapped_at", tappedAt.get(), ageMillis, arrival)
+                : arrival.withMillis(ageMillis);
     }
 
     /** Returns the age of a tap that states its time. Such an age already includes network and socket delays. */

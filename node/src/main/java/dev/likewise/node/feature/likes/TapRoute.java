@@ -10,8 +10,8 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.feature.likes.TapCounters.Via;
 import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.server.HeaderNames;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.JsonBytes;
-import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
@@ -24,7 +24,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -60,6 +59,8 @@ public final class TapRoute implements Route {
                     "x-http-method-override", "x-http-method", "x-method-override")
             .map(AsciiString::cached)
             .toList();
+
+    private record TapBody(Optional<String> action, Optional<String> reaction) {}
 
     private final Credentials credentials;
     private final TapService taps;
@@ -183,11 +184,22 @@ public final class TapRoute implements Route {
                 like ? "this request is a like; use DELETE to unlike" : "this request is an unlike; use POST to like";
         request.query().requireOnly(request.hasPath(POST) ? USER_ONLY : USER_AND_POST, hint);
 
-        if (request.body().length > 0
-                && !JsonFields.read(request.body())
-                        .without(Reactions.FIELD)
-                        .isWithin(Map.of("action", like ? "like" : "unlike"))) {
+        if (request.body().length > 0 && !agreesWithMethod(request.body())) {
             throw ServiceException.field("body", "body: contradicts the request (" + hint + ")");
+        }
+    }
+
+    private boolean agreesWithMethod(byte[] body) {
+        try {
+            return JsonBody.read(body, TapBody.class)
+                    .action()
+                    .map(action -> action.equals(like ? "like" : "unlike"))
+                    .orElse(true);
+        } catch (ServiceException e) {
+            if (e.isInvalidField("body") || e.isInvalidField(Reactions.FIELD)) {
+                throw e;
+            }
+            return false;
         }
     }
 
@@ -203,7 +215,8 @@ public final class TapRoute implements Route {
     private int reaction(Request request) {
         return request.body().length == 0
                 ? TapRequest.NO_REACTION
-                : reactions.parseKind(JsonFields.read(request.body()), like);
+                : reactions.parseKind(
+                        JsonBody.readPart(request.body(), TapBody.class).reaction(), like);
     }
 
     /** Returns whether the {@code Prefer} header includes {@code handling=strict} (RFC 7240). */

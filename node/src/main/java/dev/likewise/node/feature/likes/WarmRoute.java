@@ -1,14 +1,13 @@
 package dev.likewise.node.feature.likes;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.host.Services;
-import dev.likewise.node.http.auth.Credentials;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Route;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -27,29 +26,24 @@ public final class WarmRoute implements Route {
      *
      * @param seconds how long a gateway stays subscribed to the posts
      */
-    public record WarmRequest(List<String> posts, long seconds) {
+    public record WarmRequest(
+            List<String> posts,
+            @JsonProperty(defaultValue = "600") long seconds) {
         private static final String POSTS = "posts";
-        private static final String SECONDS = "seconds";
         private static final int POSTS_MAX = 50;
-        private static final long SECONDS_DEFAULT = 600;
         private static final long SECONDS_MAX = 86_400;
 
-        /**
-         * @throws ServiceException 401 or 403 without the required scope, or 400 if the body is invalid
-         */
-        static WarmRequest of(Request request, Credentials credentials) {
-            credentials.requireScope(request, PostPolicy.WRITE_SCOPE);
-            JsonFields body = JsonFields.read(request.body());
-            body.requireOnly(Set.of(POSTS, SECONDS));
-            List<String> posts = body.ids(POSTS, POSTS_MAX);
+        public WarmRequest {
+            posts = JsonBody.checkedIds(POSTS, posts, POSTS_MAX).stream()
+                    .distinct()
+                    .toList();
             if (posts.isEmpty()) {
                 throw ServiceException.field(POSTS, "posts: empty (expected: 1 to " + POSTS_MAX + " ids)");
             }
-            long seconds = body.integer(SECONDS, SECONDS_DEFAULT);
             if (seconds < 1 || seconds > SECONDS_MAX) {
-                throw ServiceException.field(SECONDS, "seconds: " + seconds + " (expected: 1 to " + SECONDS_MAX + ")");
+                throw ServiceException.field(
+                        "seconds", "seconds: " + seconds + " (expected: 1 to " + SECONDS_MAX + ")");
             }
-            return new WarmRequest(posts.stream().distinct().toList(), seconds);
         }
     }
 
@@ -70,7 +64,8 @@ public final class WarmRoute implements Route {
     /** Runs as bulk work, so that no read waits while the comments of many posts are ranked. */
     @Override
     public void handle(Request request, Responder responder) {
-        WarmRequest warmRequest = WarmRequest.of(request, services.credentials());
+        services.credentials().requireScope(request, PostPolicy.WRITE_SCOPE);
+        WarmRequest warmRequest = JsonBody.read(request.body(), WarmRequest.class);
         services.pool().runBulk(responder, () -> {
             Warmed warmed = nodes.apply(warmRequest);
             counts.warm(warmRequest.posts());

@@ -12,10 +12,7 @@ import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.feature.likes.IdempotencyKeys;
 import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.Reactions;
-import dev.likewise.node.feature.likes.Relations;
 import dev.likewise.node.feature.likes.SessionToken;
-import dev.likewise.node.feature.likes.TapAges;
 import dev.likewise.node.feature.likes.TapCallback;
 import dev.likewise.node.feature.likes.TapCounters;
 import dev.likewise.node.feature.likes.TapCounters.Via;
@@ -25,7 +22,7 @@ import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Caller;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.KeyedLock;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
@@ -52,14 +49,6 @@ import org.slf4j.LoggerFactory;
  * taps on the same post reach {@link TapService} in arrival order. Confined to the event loop.
  */
 final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Requester {
-    /** The members that each message type may have; see {@code docs/live.schema.json}. */
-    private static final Map<String, Set<String>> MEMBERS = Map.of(
-            "auth", Set.of("type", "token"),
-            "subscribe", Set.of("type", "posts", Relations.FIELD, "targets", "on", "with"),
-            "unsubscribe", Set.of("type", "posts", Relations.FIELD, "targets"),
-            "like", Set.of("type", "post", "id", Reactions.FIELD, TapAges.AGE_FIELD, TapAges.TIME_FIELD),
-            "unlike", Set.of("type", "post", "id", TapAges.AGE_FIELD, TapAges.TIME_FIELD),
-            "session", Set.of("type", "session"));
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveSocket.class);
     private static final String GATEWAY_SCOPE = "live:gateway";
@@ -186,7 +175,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     public void message(byte[] text) {
         try {
             rates.countSocketMessage(request);
-            dispatch(JsonFields.read("message", text));
+            dispatch(JsonBody.read("message", text, ClientMessage.class));
         } catch (ServiceException problem) {
             refuse(problem, idOf(text));
         }
@@ -195,55 +184,68 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     /** Returns the id of a rejected message, or {@code null} if it has no valid id. */
     private static String idOf(byte[] text) {
         try {
-            JsonFields message = JsonFields.read("message", text);
-            return message.has("id") ? Query.checkedInternalId("id", message.text("id")) : null;
+            record Identified(String id) {}
+            return Query.checkedInternalId(
+                    "id", JsonBody.readPart(text, Identified.class).id());
         } catch (ServiceException e) {
             return null;
         }
     }
 
-    private void dispatch(JsonFields message) {
-        message.require("type");
-        String type = message.oneOf("type", "", "auth", "subscribe", "unsubscribe", "like", "unlike", "session");
-        message.requireOnly(MEMBERS.get(type));
-        if (tokenMissing && !type.equals("auth")) {
+    private void dispatch(ClientMessage message) {
+        if (message instanceof ClientMessage.Authenticate auth) {
+            authenticate(auth.token());
+        } else if (tokenMissing) {
             socket.close(WebSocket.UNAUTHORIZED, "no token received (expected: auth as the first message)");
-            return;
-        }
-        if (!type.equals("auth") && closeIfTokenInvalid()) {
-            return;
-        }
-        switch (type) {
-            case "auth" -> authenticate(message.text("token"));
-            case "subscribe" ->
-                subscribe(
-                        subjectsOf(message),
-                        message.oneOf("on", "count", "count", "display").equals("display"),
-                        extrasOf(message));
-            case "unsubscribe" -> subjectsOf(message).forEach(client::unwatch);
-            case "session" ->
-                session = SessionToken.decode("session", message.text("session"), credentials.requireUser(request));
-            default -> tap(message, type.equals("like"));
+        } else if (!closeIfTokenInvalid()) {
+            execute(message);
         }
     }
 
-    /** A message has either posts, or a relation and its targets. */
-    private List<Subject> subjectsOf(JsonFields message) {
-        boolean named = message.has(Relations.FIELD);
-        String ids = named ? "targets" : "posts";
-        message.requireOnly(Set.of("type", ids, "on", named ? Relations.FIELD : "with"));
-        message.require(ids);
-        Relation relation = named ? likes.relations().requireLive(message.text(Relations.FIELD)) : Relation.LIKE;
-        return message.ids(ids, postsMax()).stream()
+    private void execute(ClientMessage message) {
+        if (message instanceof ClientMessage.LikePost like) {
+            tap(like.post(), like.id(), true, like.reaction(), age(like.ageMillis(), like.tappedAt()));
+        } else if (message instanceof ClientMessage.UnlikePost unlike) {
+            tap(unlike.post(), unlike.id(), false, Optional.empty(), age(unlike.ageMillis(), unlike.tappedAt()));
+        } else if (message instanceof ClientMessage.Subscribe to) {
+            subscribe(
+                    subjects(to.posts(), to.relation(), to.targets()),
+                    to.on() == ClientMessage.PushOn.DISPLAY,
+                    extrasOf(to));
+        } else if (message instanceof ClientMessage.Unsubscribe from) {
+            subjects(from.posts(), from.relation(), from.targets()).forEach(client::unwatch);
+        } else if (message instanceof ClientMessage.ResumeSession resume) {
+            session = SessionToken.decode("session", resume.session(), credentials.requireUser(request));
+        }
+    }
+
+    private List<Subject> subjects(
+            Optional<List<String>> postIds, Optional<String> name, Optional<List<String>> targets) {
+        boolean named = name.isPresent();
+        if ((named ? postIds : targets).isPresent()) {
+            throw misplaced(named ? "posts" : "targets");
+        }
+        String field = named ? "targets" : "posts";
+        List<String> ids = JsonBody.require(field, named ? targets : postIds);
+        Relation relation = name.map(likes.relations()::requireLive).orElse(Relation.LIKE);
+        return JsonBody.checkedIds(field, ids, postsMax()).stream()
                 .map(id -> new Subject(relation, id))
                 .toList();
     }
 
-    private Set<String> extrasOf(JsonFields message) {
-        if (!message.has("with")) {
-            return message.has(Relations.FIELD) ? Set.of() : defaultExtras;
+    private static ServiceException misplaced(String field) {
+        return ServiceException.field(
+                field, field + ": not known here (expected: posts and with, or relation and targets)");
+    }
+
+    private Set<String> extrasOf(ClientMessage.Subscribe message) {
+        if (message.with().isEmpty()) {
+            return message.relation().isPresent() ? Set.of() : defaultExtras;
         }
-        List<String> with = message.ids("with", Integer.MAX_VALUE);
+        if (message.relation().isPresent()) {
+            throw misplaced("with");
+        }
+        List<String> with = message.with().get();
         if (!LiveCount.EXTRAS.containsAll(with)) {
             throw ServiceException.field(
                     "with", "with: unknown value (expected: " + String.join(", ", LiveCount.EXTRAS) + ")");
@@ -328,12 +330,14 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         }
     }
 
-    private void tap(JsonFields message, boolean like) {
+    private Age age(long ageMillis, Optional<Long> tappedAt) {
+        return likes.ages().age(ageMillis, tappedAt, new Age(0, socket.readAfter(), System.nanoTime()));
+    }
+
+    private void tap(String post, String id, boolean like, Optional<String> reactionName, Age age) {
         String user = credentials.requireUser(request);
-        String post = Query.checkedId("post", message.text("post"));
-        String id = message.text("id");
-        Age age = likes.ages().age(message, new Age(0, socket.readAfter(), System.nanoTime()));
-        int reaction = likes.reactions().parseKind(message, like);
+        Query.checkedId("post", post);
+        int reaction = likes.reactions().parseKind(reactionName, like);
         tapsInFlight++;
         updateReading();
         TapOrder order = orders.computeIfAbsent(post, unused -> new TapOrder());

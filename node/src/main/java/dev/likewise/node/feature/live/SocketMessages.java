@@ -1,6 +1,8 @@
 package dev.likewise.node.feature.live;
 
-import dev.likewise.crdt.Ids;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ServerView;
 import dev.likewise.node.api.ServiceException;
@@ -10,8 +12,7 @@ import dev.likewise.node.feature.likes.Reactions;
 import dev.likewise.node.feature.likes.TapResponse;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Problems;
-import dev.likewise.node.json.JsonText;
-import dev.likewise.node.json.JsonText.Omit;
+import dev.likewise.node.json.Json;
 import java.util.Optional;
 
 /**
@@ -34,7 +35,7 @@ final class SocketMessages {
             String type,
             String region,
             String node,
-            @Omit Optional<String> user,
+            @JsonInclude(NON_ABSENT) Optional<String> user,
             long tickMillis,
             long beatMillis,
             int postsMax,
@@ -46,7 +47,7 @@ final class SocketMessages {
 
     /** @param user {@code null} for an anonymous client */
     static byte[] hello(ServerView view, String user, LiveSettings settings, int postsMax) {
-        return Ids.utf8(JsonText.of(new Hello(
+        return Json.bytes(new Hello(
                 "hello",
                 view.regionName(),
                 view.name(),
@@ -54,7 +55,7 @@ final class SocketMessages {
                 settings.tickMillis(),
                 settings.heartbeatMillis(),
                 postsMax,
-                settings.messageBytesMax())));
+                settings.messageBytesMax()));
     }
 
     /**
@@ -109,6 +110,6 @@ final class SocketMessages {
     }
 
     static byte[] bye(int retryMillis) {
-        return Ids.utf8(JsonText.of(new Bye("bye", retryMillis)));
+        return Json.bytes(new Bye("bye", retryMillis));
     }
 }

@@ -15,7 +15,6 @@ import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.json.JsonText.Omit;
 import dev.likewise.replication.store.ElementRow;
 import java.time.Instant;
 import java.util.List;
@@ -34,10 +33,7 @@ final class RelationLists {
     private final Relations relations;
     private final Pages pages;
 
-    private record UsersPage(
-            List<UserEntry> users,
-            Optional<String> nextCursor,
-            @Omit boolean hidden) {}
+    private record UsersPage(List<UserEntry> users, Optional<String> nextCursor, boolean hidden) {}
 
     private record TargetEntry(String target, Instant at) {}
 

@@ -11,8 +11,8 @@ import dev.likewise.node.feature.likes.Pages.UserEntry;
 import dev.likewise.node.feature.likes.PostExtra;
 import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.server.Caller;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.JsonBytes;
-import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.replication.proto.SampleQuery;
 import java.time.Instant;
@@ -21,7 +21,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 /** {@code with=sample} on a node or a gateway: decides what a caller may see, and writes the result. Immutable. */
 public final class SampleExtra implements LikerSample {
@@ -72,15 +71,10 @@ public final class SampleExtra implements LikerSample {
     }
 
     @Override
-    public Set<String> parameters() {
-        return Set.of(FOLLOWS);
-    }
-
-    @Override
-    public PostExtra forRequest(Request request, Optional<JsonFields> body) {
-        Optional<List<String>> follows = body.filter(fields -> fields.has(FOLLOWS))
-                .map(fields ->
-                        fields.ids(FOLLOWS, Follows.MAX).stream().distinct().toList());
+    public PostExtra forRequest(Request request, Optional<List<String>> inBody) {
+        Optional<List<String>> follows = inBody.map(ids -> JsonBody.checkedIds(FOLLOWS, ids, Follows.MAX).stream()
+                .distinct()
+                .toList());
         if (follows.isEmpty() && request.query().has(FOLLOWS)) {
             follows = Optional.of(request.query().ids(FOLLOWS, Follows.MAX));
         }

@@ -15,8 +15,8 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.feature.changes.Change;
 import dev.likewise.node.feature.transfer.DumpValues.CommentValue;
+import dev.likewise.node.json.Json;
 import dev.likewise.node.json.JsonException;
-import dev.likewise.node.json.JsonText;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -281,10 +281,10 @@ public record DumpLine(
         json.put("record_key", recordKey);
         json.put("record_value", recordValue);
         json.values().removeIf(""::equals);
-        return JsonText.of(json);
+        return Json.text(json);
     }
 
-    /** Encodes lines as NDJSON in UTF-8. */
+    /** Encodes lines as NDJSON in UTF-8. It streams, because an import runs it several times for every like. */
     public static byte[] encode(List<DumpLine> lines) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(80 * lines.size());
         try (JsonGenerator json = JSON.createGenerator(bytes).setRootValueSeparator(null)) {

@@ -1,5 +1,10 @@
 package dev.likewise.node.feature.transfer;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
@@ -13,15 +18,12 @@ import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.comments.CommentText;
 import dev.likewise.node.feature.comments.HiddenWords;
 import dev.likewise.node.feature.likes.PostPolicy;
-import dev.likewise.node.http.server.JsonFields;
-import dev.likewise.node.json.JsonText;
-import dev.likewise.node.json.JsonText.Omit;
+import dev.likewise.node.http.server.JsonBody;
+import dev.likewise.node.json.Json;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Base64;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -32,48 +34,44 @@ import java.util.function.Function;
  * <p>The parsing methods throw {@link dev.likewise.node.api.ServiceException} or {@link IllegalArgumentException}.
  */
 final class DumpValues {
-    private static final String STATUS = "status";
-    private static final String TEXT = "text";
-    private static final String PARENT = "parent";
-    private static final String REPLY_TO = "reply_to";
-    private static final String EDITED = "edited_ms";
-    private static final String LOCKED = "locked";
-    private static final String RANK = "rank";
-    private static final String REASON = "reason";
-    private static final String SKETCH = "sketch";
-    private static final String WORDS = "words";
 
     private static final Map<Relation, Codec> CODECS = Map.of(
             Relation.COMMENT_SETTINGS,
             new Codec(
                     body -> new String(body.bytes(), StandardCharsets.UTF_8),
-                    value -> PostPolicy.parse(Ids.utf8(value)).toBody()),
+                    value -> parse(value, PostPolicy.class).toBody()),
             Relation.HIDDEN_WORDS,
             new Codec(
-                    body -> JsonText.of(Map.of(WORDS, HiddenWords.fromBody(body))),
+                    body -> Json.text(Map.of("words", HiddenWords.fromBody(body))),
                     value -> HiddenWords.toBody(HiddenWords.parse(Ids.utf8(value)))),
             Relation.REPORT,
             new Codec(body -> value(CommentReport.in(body).orElse(new CommentReport("", 0))), DumpValues::reportBody),
             Relation.VIEWERS,
             new Codec(
-                    body -> JsonText.of(Map.of(SKETCH, Base64.getEncoder().encodeToString(body.bytes()))),
+                    body -> Json.text(new SketchJson(Base64.getEncoder().encodeToString(body.bytes()))),
                     value -> Body.of(
                             Body.UNRANKED,
-                            Base64.getDecoder().decode(fields(value, SKETCH).text(SKETCH)))));
+                            Base64.getDecoder()
+                                    .decode(parse(value, SketchJson.class).sketch()))));
 
     private record Codec(Function<Body, String> toValue, Function<String, Body> toBody) {}
 
+    @JsonInclude(NON_ABSENT)
     private record CommentJson(
-            String status,
-            @Omit String text,
-            @Omit String parent,
-            @Omit String replyTo,
-            @Omit(when = "0") long editedMillis,
-            @Omit(when = "false") boolean locked,
-            @Omit(when = "1") long rank) {}
+            @JsonProperty(defaultValue = "visible") CommentStatus status,
+            Optional<String> text,
+            Optional<String> parent,
+            Optional<String> replyTo,
+            @JsonInclude(NON_DEFAULT) long editedMillis,
+            @JsonInclude(NON_DEFAULT) boolean locked,
+            Optional<Long> rank) {}
+
+    private record SketchJson(String sketch) {}
+
+    private record TextJson(String text) {}
 
     private record ReportJson(
-            String reason, @Omit(when = "0") long editedMillis) {}
+            String reason, @JsonInclude(NON_DEFAULT) long editedMillis) {}
 
     private DumpValues() {}
 
@@ -86,39 +84,44 @@ final class DumpValues {
     record CommentValue(Comment comment, String parent, long rank) {
         /** @param author the user of the line; empty for a deleted comment */
         static CommentValue read(String author, String value) {
-            JsonFields fields = fields(value, STATUS, TEXT, PARENT, REPLY_TO, EDITED, LOCKED, RANK);
-            String[] labels = Arrays.stream(CommentStatus.values())
-                    .map(CommentStatus::label)
-                    .toArray(String[]::new);
-            CommentStatus status = CommentStatus.valueOf(
-                    fields.oneOf(STATUS, CommentStatus.VISIBLE.label(), labels).toUpperCase(Locale.ROOT));
-            String parent = fields.has(PARENT) ? CommentIds.check(PARENT, fields.text(PARENT)) : "";
-            if (status == CommentStatus.DELETED) {
-                fields.requireOnly(Set.of(STATUS, PARENT));
+            CommentJson json = parse(value, CommentJson.class);
+            String parent =
+                    json.parent().map(id -> CommentIds.check("parent", id)).orElse("");
+            if (json.status() == CommentStatus.DELETED) {
+                CommentJson bare =
+                        new CommentValue(Comment.DELETED, json.parent().orElse(""), Body.FINAL).json();
+                require(
+                        json.equals(bare),
+                        "record_value: too many fields for a deleted comment (expected: status, parent)");
                 require(author.isEmpty(), "user: a deleted comment has none");
                 return new CommentValue(Comment.DELETED, parent, Body.FINAL);
             }
-            String text = CommentText.commentText(TEXT, fields.text(TEXT));
-            String replyTo = fields.has(REPLY_TO) ? CommentIds.check(REPLY_TO, fields.text(REPLY_TO)) : "";
-            long edited = editedMillis(fields);
-            long rank = fields.integer(RANK, 1);
+            String text = CommentText.commentText("text", JsonBody.require("text", json.text()));
+            String replyTo =
+                    json.replyTo().map(id -> CommentIds.check("reply_to", id)).orElse("");
+            long edited = checkedEditTime(json.editedMillis());
+            long rank = json.rank().orElse(1L);
             require(!author.isEmpty(), "user: missing");
             require(!author.startsWith(Relation.VISITOR_PREFIX), "user: a visitor cannot write a comment");
             require(replyTo.isEmpty() || !parent.isEmpty(), "reply_to: only a reply has one");
             require(rank >= 1 && rank < Body.FINAL, "rank: out of range (expected: the exported value, or none)");
             return new CommentValue(
-                    new Comment(status, author, text, replyTo, edited, fields.flag(LOCKED, false)), parent, rank);
+                    new Comment(json.status(), author, text, replyTo, edited, json.locked()), parent, rank);
         }
 
         String value() {
-            return JsonText.of(new CommentJson(
-                    comment.status().label(),
-                    comment.text(),
-                    parent,
-                    comment.replyTo(),
+            return Json.text(json());
+        }
+
+        private CommentJson json() {
+            return new CommentJson(
+                    comment.status(),
+                    unlessEmpty(comment.text()),
+                    unlessEmpty(parent),
+                    unlessEmpty(comment.replyTo()),
                     comment.editedMillis(),
                     comment.locked(),
-                    rank == Body.FINAL ? 1 : rank));
+                    rank == 1 || rank == Body.FINAL ? Optional.empty() : Optional.of(rank));
         }
     }
 
@@ -136,18 +139,19 @@ final class DumpValues {
     }
 
     private static String value(CommentReport report) {
-        return JsonText.of(new ReportJson(report.reason(), report.editedMillis()));
+        return Json.text(new ReportJson(report.reason(), report.editedMillis()));
     }
 
     /** Returns the value for a reported text. Its author goes into the line's {@code user} field. */
     static String value(ReportedText copy) {
-        return JsonText.of(Map.of(TEXT, copy.text()));
+        return Json.text(new TextJson(copy.text()));
     }
 
     /** The inverse of {@link #value(ReportedText)}. */
     static ReportedText reportedText(String author, String value) {
         return new ReportedText(
-                author, CommentText.commentText(TEXT, fields(value, TEXT).text(TEXT)));
+                author,
+                CommentText.commentText("text", parse(value, TextJson.class).text()));
     }
 
     /** The inverse of {@link #value(Relation, Body)}. */
@@ -156,23 +160,24 @@ final class DumpValues {
     }
 
     private static Body reportBody(String value) {
-        JsonFields fields = fields(value, REASON, EDITED);
-        String reason = CommentText.plainText(REASON, fields.text(REASON), CommentText.REASON_BYTES_MAX);
-        return new CommentReport(reason, editedMillis(fields)).body();
+        ReportJson json = parse(value, ReportJson.class);
+        String reason = CommentText.plainText("reason", json.reason(), CommentText.REASON_BYTES_MAX);
+        return new CommentReport(reason, checkedEditTime(json.editedMillis())).body();
     }
 
-    private static long editedMillis(JsonFields fields) {
-        long edited = fields.integer(EDITED, 0);
+    private static long checkedEditTime(long edited) {
         require(
                 edited >= 0 && edited <= HybridTimestamp.MAX_MICROS / 1_000,
                 "edited_ms: out of range (expected: milliseconds since 1970)");
         return edited;
     }
 
-    private static JsonFields fields(String value, String... known) {
-        JsonFields fields = JsonFields.read("record_value", Ids.utf8(value));
-        fields.requireOnly(Set.of(known));
-        return fields;
+    private static <T> T parse(String value, Class<T> type) {
+        return JsonBody.read("record_value", Ids.utf8(value), type);
+    }
+
+    private static Optional<String> unlessEmpty(String text) {
+        return text.isEmpty() ? Optional.empty() : Optional.of(text);
     }
 
     private static void require(boolean condition, String message) {

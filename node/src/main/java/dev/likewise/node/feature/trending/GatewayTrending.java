@@ -8,7 +8,6 @@ import dev.likewise.node.feature.trending.HotPosts.Trend;
 import dev.likewise.node.feature.trending.HotPosts.Trends;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.json.JsonObject;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -50,15 +49,14 @@ public final class GatewayTrending implements Feature {
     private synchronized CompletableFuture<Trends> trends() {
         long now = System.nanoTime();
         if (trends == null || now - trendsNanos > TRENDS_AGE_MAX.toNanos()) {
-            trends = cells.requestFromAll(TrendingFeature.TRENDS, List.of()).thenApply(GatewayTrending::sum);
+            trends = cells.requestFromAll(TrendingFeature.TRENDS, List.of(), Trends.class)
+                    .thenApply(GatewayTrending::sum);
             trendsNanos = now;
         }
         return trends;
     }
 
-    private static Trends sum(List<JsonObject> responses) {
-        List<Trends> cellTrends =
-                responses.stream().map(json -> json.as(Trends.class)).toList();
+    private static Trends sum(List<Trends> cellTrends) {
         Map<String, Trend> sums = new HashMap<>();
         for (Trends oneCell : cellTrends) {
             oneCell.posts().forEach(trend -> sums.merge(trend.post(), trend, Trend::plus));

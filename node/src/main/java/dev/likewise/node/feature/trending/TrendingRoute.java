@@ -1,6 +1,9 @@
 package dev.likewise.node.feature.trending;
 
-import dev.likewise.crdt.Ids;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikeResponses;
@@ -14,8 +17,7 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.json.JsonText;
-import dev.likewise.node.json.JsonText.Omit;
+import dev.likewise.node.json.Json;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -98,7 +100,7 @@ public final class TrendingRoute implements Route {
                 trends.complete(),
                 freshness.asOf(),
                 List.copyOf(freshness.behind()));
-        return Response.of(HttpResponseStatus.OK, LikeResponses.PRIVATE, Ids.utf8(JsonText.of(body)));
+        return Response.of(HttpResponseStatus.OK, LikeResponses.PRIVATE, Json.bytes(body));
     }
 
     /**
@@ -128,8 +130,8 @@ public final class TrendingRoute implements Route {
 
     private record TrendingPost(
             String post,
-            @Omit Optional<Double> tapsPerSecond,
-            @Omit(when = "false") boolean hidden,
-            @Omit Optional<Long> likesPerMinute,
-            @Omit Optional<Long> change) {}
+            @JsonInclude(NON_ABSENT) Optional<Double> tapsPerSecond,
+            @JsonInclude(NON_DEFAULT) boolean hidden,
+            @JsonInclude(NON_ABSENT) Optional<Long> likesPerMinute,
+            @JsonInclude(NON_ABSENT) Optional<Long> change) {}
 }

@@ -9,6 +9,7 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.gateway.CellResponses;
 import dev.likewise.node.cells.gateway.Cells;
 import dev.likewise.node.cells.gateway.FetchedValues;
+import dev.likewise.node.cells.link.InternalRoutes.ByPost;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.PostExtra;
 import dev.likewise.node.host.Feature;
@@ -19,7 +20,6 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
 import java.util.ArrayList;
@@ -127,7 +127,7 @@ public final class GatewayViewers implements Feature, Route, PostExtra {
 
     /** Returns the estimated number of unique viewers of each post. The unions take too long for an event loop. */
     private CompletableFuture<long[]> viewers(List<String> posts, Client client) {
-        return cells.requestFromAll(ViewersFeature.SKETCHES, posts)
+        return cells.requestFromAll(ViewersFeature.SKETCHES, posts, ByPost.class)
                 .thenApplyAsync(cellSketches -> estimates(posts, cellSketches), unions -> {
                     if (!services.pool().offer(client, unions)) {
                         throw new ServiceException(ErrorCode.OVERLOADED, "too many reads are waiting").retryAfter(1);
@@ -135,10 +135,11 @@ public final class GatewayViewers implements Feature, Route, PostExtra {
                 });
     }
 
-    private static long[] estimates(List<String> posts, List<JsonObject> cellSketches) {
+    private static long[] estimates(List<String> posts, List<ByPost> cellSketches) {
         return posts.stream()
                 .mapToLong(post -> ViewersFeature.estimateUnion(cellSketches.stream()
-                        .map(sketches -> Base64.getDecoder().decode(sketches.text(post)))
+                        .map(sketches ->
+                                Base64.getDecoder().decode(sketches.posts().get(post)))
                         .toList()))
                 .toArray();
     }

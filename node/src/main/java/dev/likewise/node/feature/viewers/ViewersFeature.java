@@ -1,6 +1,5 @@
 package dev.likewise.node.feature.viewers;
 
-import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
@@ -18,16 +17,16 @@ import dev.likewise.node.feature.viewers.ViewBuffer.View;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.HttpServer;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.json.JsonText;
 import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.json.Json;
 import dev.likewise.node.telemetry.MetricWriter;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -35,7 +34,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.ObjIntConsumer;
 
 /** Unique viewers on a node: accepts views and estimates how many people have seen a post. Thread-safe. */
@@ -48,7 +46,6 @@ public final class ViewersFeature implements Feature, PostExtra {
     /** The internal route that returns each post's sketch in Base64. */
     static final String SKETCHES = InternalRoutes.path("sketches");
 
-    private static final Set<String> FIELDS = Set.of("post", "viewer");
     private static final int LINES_MAX = 10_000;
 
     private final LikeServices likes;
@@ -194,7 +191,7 @@ public final class ViewersFeature implements Feature, PostExtra {
             boolean backEnd = request.caller().has(VIEWS_SCOPE);
             List<View> views = new ArrayList<>();
             int number = 0;
-            for (byte[] line : JsonFields.lines(request.body(), backEnd ? LINES_MAX : LikesFeature.POSTS_MAX)) {
+            for (byte[] line : JsonBody.lines(request.body(), backEnd ? LINES_MAX : LikesFeature.POSTS_MAX)) {
                 number++;
                 if (line.length > 0) {
                     views.add(view(request, number, line));
@@ -207,20 +204,17 @@ public final class ViewersFeature implements Feature, PostExtra {
             // A back end's request that a gateway has forwarded still carries the back end's address.
             buffer.add(request.caller().has(VIEWS_SCOPE) ? Client.TRUSTED : request.chargedTo(), views);
             return Response.of(
-                    HttpResponseStatus.ACCEPTED,
-                    LikeResponses.PRIVATE,
-                    Ids.utf8(JsonText.of(new ViewsResponse(views.size()))));
+                    HttpResponseStatus.ACCEPTED, LikeResponses.PRIVATE, Json.bytes(new ViewsResponse(views.size())));
         }
 
         private View view(Request request, int number, byte[] line) {
             String post;
             String viewer;
             try {
-                JsonFields json = JsonFields.read(line);
-                json.requireOnly(FIELDS);
-                post = Query.checkedId("post", json.text("post"));
-                viewer = json.has("viewer") || request.caller().user() == null
-                        ? Query.checkedAccountOrVisitor("viewer", json.text("viewer"))
+                ViewLine view = JsonBody.read(line, ViewLine.class);
+                post = Query.checkedId("post", view.post());
+                viewer = view.viewer().isPresent() || request.caller().user() == null
+                        ? Query.checkedAccountOrVisitor("viewer", JsonBody.require("viewer", view.viewer()))
                         : request.caller().user();
             } catch (ServiceException invalid) {
                 throw ServiceException.field("body", "line " + number + ": " + invalid.getMessage());
@@ -231,6 +225,8 @@ public final class ViewersFeature implements Feature, PostExtra {
             return new View(post, viewer);
         }
     }
+
+    private record ViewLine(String post, Optional<String> viewer) {}
 
     private record ViewsResponse(int accepted) {}
 }

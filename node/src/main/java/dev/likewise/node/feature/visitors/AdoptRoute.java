@@ -1,7 +1,6 @@
 package dev.likewise.node.feature.visitors;
 
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -22,13 +21,13 @@ import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.SessionToken;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.VisitorTokens;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.KeyedLock;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.node.json.Json;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
@@ -71,15 +70,13 @@ final class AdoptRoute implements Route {
     /** The maximum concurrent admissions per request, because all users share a small number of filter hook calls. */
     private static final int ADMISSIONS_MAX = 8;
 
-    private static final String TOKEN = "visitor_token";
-    private static final String SESSION = "visitor_session";
-    private static final String POSTS = "posts";
-
     private final LikeServices likes;
     private final Services services;
     private final EnumCounters<VisitorEvent> events;
     private final LikeReader reader;
     private final KeyedLock<String> visitors = new KeyedLock<>();
+
+    private record AdoptBody(String visitorToken, Optional<String> visitorSession, List<String> posts) {}
 
     AdoptRoute(LikeServices likes, EnumCounters<VisitorEvent> events) {
         this.likes = likes;
@@ -93,12 +90,11 @@ final class AdoptRoute implements Route {
         VisitorTokens tokens = services.credentials().requireVisitors();
         String account = services.credentials().requireAccount(request);
         Session session = SessionToken.of(request, account);
-        JsonFields body = JsonFields.read(request.body());
-        body.requireOnly(Set.of(TOKEN, SESSION, POSTS));
-        String visitor =
-                tokens.visitorOf(TOKEN, body.text(TOKEN), services.clock().instant());
-        Session recent = recentTaps(body, visitor);
-        List<String> listedPosts = body.ids(POSTS, Integer.MAX_VALUE);
+        AdoptBody body = JsonBody.read(request.body(), AdoptBody.class);
+        String visitor = tokens.visitorOf(
+                "visitor_token", body.visitorToken(), services.clock().instant());
+        Session recent = recentTaps(body.visitorSession().orElse(""), visitor);
+        List<String> listedPosts = JsonBody.checkedIds("posts", body.posts(), Integer.MAX_VALUE);
         // Without the lock, two accounts could both find the visitor unclaimed.
         visitors.acquire(visitor, responder, locked -> {
             Adoption adoption = new Adoption(request, visitor, recent, account, session, locked);
@@ -111,11 +107,10 @@ final class AdoptRoute implements Route {
      * they could restore a like whose unlike has been purged. A corrupt session is treated as empty, because the client
      * cannot repair it.
      */
-    private Session recentTaps(JsonFields body, String visitor) {
-        String text = body.has(SESSION) ? body.text(SESSION) : "";
+    private Session recentTaps(String token, String visitor) {
         long oldest = services.clock().millis() - services.view().tapAgeLimitMillis();
         try {
-            return new Session(SessionToken.decode(SESSION, text, visitor).taps().stream()
+            return new Session(SessionToken.decode("visitor_session", token, visitor).taps().stream()
                     .filter(tap -> tap.time().millis() > oldest)
                     .toList());
         } catch (ServiceException corrupt) {
@@ -333,7 +328,7 @@ final class AdoptRoute implements Route {
             if (adopted > 0 && !more) {
                 events.count(VisitorEvent.ADOPTED);
             }
-            byte[] body = Ids.utf8(JsonText.of(new AdoptResponse(adopted, more)));
+            byte[] body = Json.bytes(new AdoptResponse(adopted, more));
             responder.respond(Response.of(HttpResponseStatus.OK, LikeResponses.TAP, body)
                     .with(LikeResponses.SESSION, SessionToken.encode(account, session)));
         }

@@ -1,6 +1,5 @@
 package dev.likewise.node.feature.visitors;
 
-import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.RateSettings;
@@ -8,29 +7,28 @@ import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.limit.RateLimits;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.node.json.Json;
 import dev.likewise.node.telemetry.EnumCounters;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.ObjIntConsumer;
 
 /** {@code POST /v1/visitors}: issues an identity to a browser, or renews its token. Writes nothing to the store. */
 final class VisitorRoute implements Route {
-    private static final String CHALLENGE = "challenge";
-    private static final String NONCE = "nonce";
 
     private final Services services;
     private final EnumCounters<VisitorEvent> events;
     private final ObjIntConsumer<Request> limit;
+
+    private record Solution(Optional<String> challenge, Optional<String> nonce) {}
 
     private record TokenResponse(String token, Instant expiresAt) {}
 
@@ -59,7 +57,7 @@ final class VisitorRoute implements Route {
         responder.respond(Response.of(
                 isRenewal ? HttpResponseStatus.OK : HttpResponseStatus.CREATED,
                 LikeResponses.TAP,
-                Ids.utf8(JsonText.of(new TokenResponse(issued.token(), issued.expiresAt())))));
+                Json.bytes(new TokenResponse(issued.token(), issued.expiresAt()))));
     }
 
     /**
@@ -83,10 +81,8 @@ final class VisitorRoute implements Route {
         if (request.body().length == 0) {
             return Optional.empty();
         }
-        JsonFields body = JsonFields.read(request.body());
-        body.requireOnly(Set.of(CHALLENGE, NONCE));
-        String challenge = body.has(CHALLENGE) ? body.text(CHALLENGE) : "";
-        return tokens.verifySolution(challenge, body.has(NONCE) ? body.text(NONCE) : "", now);
+        Solution body = JsonBody.read(request.body(), Solution.class);
+        return tokens.verifySolution(body.challenge().orElse(""), body.nonce().orElse(""), now);
     }
 
     private String newVisitor(Request request, VisitorTokens tokens, Optional<String> solvedVisitor, Instant now) {
@@ -96,7 +92,7 @@ final class VisitorRoute implements Route {
                             ErrorCode.WORK_REQUIRED,
                             "no solved challenge (expected: challenge and nonce, so that the SHA-256 of"
                                     + " challenge:nonce begins with " + tokens.workBits() + " zero bits)")
-                    .withDetail(CHALLENGE, tokens.challenge(now))
+                    .withDetail("challenge", tokens.challenge(now))
                     .withDetail("bits", tokens.workBits());
         }
         limit.accept(request, 1);

@@ -8,7 +8,6 @@ import dev.likewise.node.config.Limits;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.Arrays;
-import java.util.Map;
 
 /**
  * A request body as it arrives. Its bytes are always counted, but retained only if the route reads them. Retained and
@@ -136,8 +135,12 @@ final class Body {
         byte[] sent = bytes.length > length ? Arrays.copyOf(bytes, length) : bytes;
         bytes = EMPTY;
         byte[] plain = isCompressed() ? Gzip.inflate(sent, this::reserveInflated) : sent;
-        if (kind == RouteSpec.BodyMode.NONE && !JsonFields.read(plain).isWithin(Map.of())) {
-            throw ServiceException.field("body", "body: this request takes no body (expected: none, or {})");
+        if (kind == RouteSpec.BodyMode.NONE) {
+            try {
+                JsonBody.read(plain, JsonBody.NoFields.class);
+            } catch (ServiceException e) {
+                throw ServiceException.field("body", "body: this request takes no body (expected: none, or {})");
+            }
         }
         return plain;
     }

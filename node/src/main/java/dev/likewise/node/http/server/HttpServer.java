@@ -283,6 +283,7 @@ public final class HttpServer implements AutoCloseable {
         /** @param threads at least 1 */
         public EventLoops(int threads, Supervisor supervisor) {
             this.supervisor = supervisor;
+            JsonBody.warmUp();
             IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
             acceptor = supervisor.eventLoops("accept", 1, io);
             group = supervisor.eventLoops("http", threads, io);

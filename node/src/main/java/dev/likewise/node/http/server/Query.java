@@ -21,6 +21,8 @@ public final class Query {
     /** No parameters. */
     static final Query NONE = new Query("");
 
+    private static final int SHOWN_CHARS_MAX = 32;
+
     private final String raw;
 
     Query(String raw) {
@@ -130,10 +132,15 @@ public final class Query {
         for (String pair : raw.split("&", -1)) {
             String name = pair.split("=", 2)[0];
             if (!name.isEmpty() && !known.contains(name)) {
-                String shown = JsonFields.shown(name);
+                String shown = shown(name);
                 throw ServiceException.field(shown, shown + ": not a parameter here (" + reason + ")");
             }
         }
+    }
+
+    /** Shortens a name that a client has sent, for an error message. */
+    static String shown(String name) {
+        return name.length() <= SHOWN_CHARS_MAX ? name : name.substring(0, SHOWN_CHARS_MAX) + "…";
     }
 
     /** All values of a parameter, decoded. */

@@ -3,10 +3,9 @@ package dev.likewise.node.http.server;
 import com.google.protobuf.ByteString;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.ShedReason;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.node.json.Json;
 import dev.likewise.replication.proto.ForwardedReadResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,7 +25,6 @@ public final class Response {
 
     private static final byte[] NO_BODY = new byte[0];
     private static final int SPARE_BYTES_MAX = 16 << 10;
-    private static final HeaderBlock JSON = HeaderBlock.of("Content-Type", "application/json");
 
     private final HttpResponseStatus status;
     private final HeaderBlock fixed;
@@ -84,11 +82,6 @@ public final class Response {
                 .addAllHeaders(extra)
                 .setBody(ByteString.copyFrom(body, 0, length))
                 .build();
-    }
-
-    /** Returns a response of type {@code application/json}. */
-    public static Response json(HttpResponseStatus status, byte[] body) {
-        return of(status, JSON, body);
     }
 
     /**
@@ -181,6 +174,6 @@ public final class Response {
 
     /** Returns a record or a map as JSON that must not be cached. */
     public static Response uncached(HttpResponseStatus status, Object body) {
-        return of(status, UNCACHED_JSON, JsonText.of(body).getBytes(StandardCharsets.UTF_8));
+        return of(status, UNCACHED_JSON, Json.bytes(body));
     }
 }

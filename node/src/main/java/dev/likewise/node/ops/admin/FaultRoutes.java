@@ -1,12 +1,13 @@
 package dev.likewise.node.ops.admin;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Faults;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
@@ -16,23 +17,15 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
 /** The routes that inject faults into links, the clock and the disk. A field that a request omits means no fault. */
 record FaultRoutes(NodeView view, Faults faults) {
-    private static final Set<String> LINK_FIELDS =
-            Set.of("direction", "state", "delay_ms", "jitter_ms", "loss", "bytes_per_second", "for_ms");
-    private static final String OFFSET = "offset_ms";
     /** A century. A larger offset could overflow. */
     private static final long OFFSET_MILLIS_MAX = 3_155_760_000_000L;
-
-    private static final String FSYNC_DELAY = "fsync_delay_ms";
-    private static final String FAIL = "fail";
 
     /** Returns the routes. If chaos mode is disabled, they respond with 404 and explain how to enable it. */
     static List<RouteSpec> routes(NodeView view, Optional<Faults> faults) {
@@ -71,7 +64,7 @@ record FaultRoutes(NodeView view, Faults faults) {
 
     private void putLink(Request request, Responder responder) {
         String peer = request.pathText("peer");
-        LinkFault fault = linkFault(JsonFields.read(request.body()));
+        LinkFault fault = linkFault(JsonBody.read(request.body(), LinkFaultJson.class));
         orNotFound(() -> faults.putLinkFault(peer, fault));
         respondLink(responder, peer);
     }
@@ -82,19 +75,16 @@ record FaultRoutes(NodeView view, Faults faults) {
         respondLink(responder, peer);
     }
 
-    private static LinkFault linkFault(JsonFields fields) {
-        fields.requireOnly(LINK_FIELDS);
-        String direction = fields.oneOf("direction", "both", "in", "out", "both");
-        String state = fields.oneOf("state", "open", "open", "partitioned");
+    private static LinkFault linkFault(LinkFaultJson body) {
         try {
             return new LinkFault(
-                    LinkFault.Direction.valueOf(direction.toUpperCase(Locale.ROOT)),
-                    state.equals("partitioned"),
-                    fields.integer("delay_ms", 0),
-                    fields.integer("jitter_ms", 0),
-                    fields.number("loss", 0),
-                    fields.integer("bytes_per_second", 0),
-                    fields.integer("for_ms", 0));
+                    body.direction(),
+                    body.state() == FaultState.PARTITIONED,
+                    body.delayMillis(),
+                    body.jitterMillis(),
+                    body.loss(),
+                    body.bytesPerSecond(),
+                    body.forMillis());
         } catch (IllegalArgumentException e) {
             String message = e.getMessage();
             throw ServiceException.field(message.split(":", 2)[0], message);
@@ -146,19 +136,26 @@ record FaultRoutes(NodeView view, Faults faults) {
     private record PeerFaults(String peer, List<LinkFaultJson> faults) {}
 
     private record LinkFaultJson(
-            LinkFault.Direction direction,
-            String state,
+            @JsonProperty(defaultValue = "both") LinkFault.Direction direction,
+            @JsonProperty(defaultValue = "open") FaultState state,
             long delayMillis,
             long jitterMillis,
             double loss,
             long bytesPerSecond,
             long forMillis) {}
 
+    private enum FaultState {
+        OPEN,
+        PARTITIONED
+    }
+
+    private record ClockFault(@JsonProperty(required = true) long offsetMillis) {}
+
     private static List<LinkFaultJson> json(List<LinkFault> list) {
         return list.stream()
                 .map(fault -> new LinkFaultJson(
                         fault.direction(),
-                        fault.partitioned() ? "partitioned" : "open",
+                        fault.partitioned() ? FaultState.PARTITIONED : FaultState.OPEN,
                         fault.delayMillis(),
                         fault.jitterMillis(),
                         fault.loss(),
@@ -168,17 +165,14 @@ record FaultRoutes(NodeView view, Faults faults) {
     }
 
     private void clock(Request request, Responder responder) {
-        respond(responder, Map.of(OFFSET, faults.clockOffsetMillis()));
+        respond(responder, new ClockFault(faults.clockOffsetMillis()));
     }
 
     private void putClock(Request request, Responder responder) {
-        JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(OFFSET));
-        fields.require(OFFSET);
-        long offset = fields.integer(OFFSET, 0);
+        long offset = JsonBody.read(request.body(), ClockFault.class).offsetMillis();
         if (Math.abs(offset) > OFFSET_MILLIS_MAX || offset == Long.MIN_VALUE) {
             throw ServiceException.field(
-                    OFFSET, OFFSET + ": " + offset + " (expected: up to " + OFFSET_MILLIS_MAX + " either way)");
+                    "offset_ms", "offset_ms: " + offset + " (expected: up to " + OFFSET_MILLIS_MAX + " either way)");
         }
         faults.setClockOffsetMillis(offset);
         clock(request, responder);
@@ -189,14 +183,7 @@ record FaultRoutes(NodeView view, Faults faults) {
     }
 
     private void putDisk(Request request, Responder responder) {
-        JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(FSYNC_DELAY, FAIL));
-        boolean fail = fields.flag(FAIL, false);
-        try {
-            faults.putDiskFault(new DiskFault(fields.integer(FSYNC_DELAY, 0), fail));
-        } catch (IllegalArgumentException e) {
-            throw ServiceException.field(FSYNC_DELAY, e.getMessage());
-        }
+        faults.putDiskFault(JsonBody.read(request.body(), DiskFault.class));
         disk(request, responder);
     }
 

@@ -11,14 +11,13 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Retirements;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -26,20 +25,21 @@ import java.util.concurrent.CompletionStage;
  * in the background.
  */
 record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups, Audits audits) {
-    private static final String REPLICA = "replica";
-    private static final String CLUSTER_ID = "cluster_id";
-    private static final String FORCE = "force";
-    private static final String DRY_RUN = "dry_run";
-    private static final String NAME = "name";
     private static final int RETIRE_RETRY_SECONDS = 1;
     private static final int BACKUP_RETRY_SECONDS = 30;
 
-    private static final String POSTS = "posts";
-    private static final String ACCEPT_LOSS = "accept_loss";
+    private record RetireBody(String replica) {}
+
+    private record JoinBody(String clusterId, boolean force, boolean dryRun) {}
+
+    private record AcceptLossBody(boolean force, boolean dryRun) {}
+
+    private record BackupBody(String name) {}
 
     /** {@code POST /v1/admin/retire}: responds with 202 if losing this node's disk would still undo the retirement. */
     void retire(Request request, Responder responder) {
-        ReplicaId replica = member(requiredString(request, REPLICA));
+        ReplicaId replica =
+                member(JsonBody.read(request.body(), RetireBody.class).replica());
         if (replica.equals(view.self())) {
             throw retireElsewhere(
                     "a node cannot retire itself: send the request to another node, which can confirm the retirement");
@@ -60,20 +60,14 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
 
     /** {@code POST /v1/admin/join}: responds before the node re-bootstraps. */
     void join(Request request, Responder responder) {
-        JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(CLUSTER_ID, FORCE, DRY_RUN));
-        ClusterId cluster = clusterId(fields.text(CLUSTER_ID));
-        accept(retirements.join(cluster, fields.flag(FORCE, false), fields.flag(DRY_RUN, false)), "donor", responder);
+        JoinBody body = JsonBody.read(request.body(), JoinBody.class);
+        accept(retirements.join(clusterId(body.clusterId()), body.force(), body.dryRun()), "donor", responder);
     }
 
     /** {@code POST /v1/admin/accept-loss}: responds before the node founds its new cluster. */
     void acceptLoss(Request request, Responder responder) {
-        JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(FORCE, DRY_RUN));
-        accept(
-                retirements.acceptLoss(fields.flag(FORCE, false), fields.flag(DRY_RUN, false)),
-                "previous_cluster_id",
-                responder);
+        AcceptLossBody body = JsonBody.read(request.body(), AcceptLossBody.class);
+        accept(retirements.acceptLoss(body.force(), body.dryRun()), "previous_cluster_id", responder);
     }
 
     private static void accept(CompletionStage<?> decision, String field, Responder responder) {
@@ -87,7 +81,7 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
         try {
             return ClusterId.parse(text);
         } catch (IllegalArgumentException e) {
-            throw ServiceException.field(CLUSTER_ID, e.getMessage());
+            throw ServiceException.field("cluster_id", e.getMessage());
         }
     }
 
@@ -97,12 +91,6 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
                         ? refused
                         : new ServiceException(ErrorCode.NOT_WRITABLE, outcome + failure.getMessage())
                                 .retryAfter(RETIRE_RETRY_SECONDS));
-    }
-
-    private static String requiredString(Request request, String name) {
-        JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(name));
-        return fields.text(name);
     }
 
     /**
@@ -124,18 +112,19 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
 
     /** {@code POST /v1/admin/backup}: copies the store into a new directory below {@code backup-dir}. */
     void backUp(Request request, Responder responder) {
-        backups.backUp(backupName(requiredString(request, NAME)))
+        backups.backUp(backupName(
+                        JsonBody.read(request.body(), BackupBody.class).name()))
                 .whenComplete((made, failure) -> responder.respond(
                         failure == null
                                 ? Response.uncached(HttpResponseStatus.OK, made)
                                 : Problems.response(problem(failure))));
     }
 
-    private static BackupName backupName(String requiredString) {
+    private static BackupName backupName(String name) {
         try {
-            return new BackupName(requiredString);
+            return new BackupName(name);
         } catch (IllegalArgumentException e) {
-            throw ServiceException.field(NAME, NAME + ": not " + e.getMessage());
+            throw ServiceException.field("name", "name: not " + e.getMessage());
         }
     }
 
@@ -157,10 +146,9 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
 
     /** {@code POST /v1/admin/audit}: starts an audit and responds with 202 immediately. */
     void startAudit(Request request, Responder responder) {
-        JsonFields fields = JsonFields.read(request.body());
-        fields.requireOnly(Set.of(POSTS, ACCEPT_LOSS));
-        Audits.Started started = audits.start(
-                new Audits.AuditRequest(fields.ids(POSTS, Audits.POSTS_MAX), fields.flag(ACCEPT_LOSS, false)));
+        Audits.AuditRequest body = JsonBody.read(request.body(), Audits.AuditRequest.class);
+        JsonBody.checkedIds("posts", body.posts(), Audits.POSTS_MAX);
+        Audits.Started started = audits.start(body);
         String location = auditPath(started.id());
         if (!started.fresh()) {
             throw new ServiceException(ErrorCode.AUDIT_RUNNING, "another audit is running: see " + location)

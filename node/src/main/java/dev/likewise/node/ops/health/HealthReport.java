@@ -1,10 +1,10 @@
 package dev.likewise.node.ops.health;
 
 import dev.likewise.node.json.JsonException;
-import dev.likewise.node.json.JsonObject;
-import dev.likewise.node.json.JsonText;
 import dev.likewise.node.telemetry.Health.HealthIssue;
 import dev.likewise.node.telemetry.Machine;
+import dev.likewise.node.json.Json;
+import dev.likewise.node.json.JsonException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -27,15 +27,14 @@ record HealthReport(Machine machine, List<String> linked, List<HealthIssue> issu
             return Optional.empty();
         }
         try {
-            return Optional.of(
-                    JsonObject.read(json.getBytes(StandardCharsets.UTF_8)).as(HealthReport.class));
+            return Optional.of(Json.read(json.getBytes(StandardCharsets.UTF_8), HealthReport.class));
         } catch (JsonException e) {
             return Optional.empty();
         }
     }
 
     String json() {
-        String json = JsonText.of(this);
+        String json = Json.text(this);
         return json.length() <= CHARS_MAX || issues.isEmpty()
                 ? json
                 : new HealthReport(machine, linked, issues.subList(0, issues.size() - 1), serving).json();

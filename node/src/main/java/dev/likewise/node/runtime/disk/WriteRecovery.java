@@ -336,7 +336,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
                     left = filter.apply(tap);
                     importLine = left.filter(write -> write.finding() == LostWrites.Finding.UNREPLICATED)
                             .flatMap(write -> importLines.apply(old, write));
-                } catch (IllegalArgumentException | JsonException | UnreadableRowException e) {
+                } catch (IllegalArgumentException | UnreadableRowException e) {
                     // It may belong to an erased user or post, so it must not be restored unchecked.
                     report.unreadable(UnreadableRow.of(tap.key(), "cannot be checked against the erasures"));
                     continue;

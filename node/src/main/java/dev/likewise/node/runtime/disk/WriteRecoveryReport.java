@@ -1,10 +1,12 @@
 package dev.likewise.node.runtime.disk;
 
-import com.fasterxml.jackson.core.JsonEncoding;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.io.SerializedString;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.json.Json;
 import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
@@ -37,19 +39,36 @@ final class WriteRecoveryReport implements AutoCloseable {
 
     private static final String RECOVERED = "recovered";
     private static final String WITHHELD = "withheld";
-    private static final String UNREPLICATED = "unreplicated";
     private static final String SUPERSEDED = "superseded";
     private static final String MISDIRECTED = "misdirected";
-    private static final String UNREADABLE = "unreadable";
-    private static final String UNVERIFIED = "unverified_deltas";
 
     /** A recovery may cover a whole store, and a line is several times as large as a stored write. */
     private static final int RECOVERED_LINES_MAX = 100_000;
 
+    private record HeaderLine(
+            String old, @JsonProperty("new") ReplicaId successor) {}
+
+    private record WriteLine(
+            String outcome, int relation, String subject, String element, boolean present, String version) {}
+
+    private record UnreadableLine(String outcome, String reason) {}
+
+    private record UnverifiedLine(String outcome, int shard, ReplicaId origin, long first, long last) {}
+
+    private record TotalsLine(
+            long recovered,
+            long superseded,
+            long withheld,
+            long unreplicated,
+            long unverifiedDeltas,
+            @JsonInclude(NON_DEFAULT) long misdirected,
+            @JsonInclude(NON_DEFAULT) long lost,
+            @JsonInclude(NON_DEFAULT) int unreadable) {}
+
     private final ReplicaId self;
     private final Path unfinished;
     private final Path file;
-    private final JsonGenerator out;
+    private final OutputStream out;
     private final Path importFile;
     private final OutputStream importLines;
     private long recovered;
@@ -59,9 +78,10 @@ final class WriteRecoveryReport implements AutoCloseable {
     private long unverified;
     private long misdirected;
     private long lost;
+    private boolean closed;
     private final Set<UnreadableRow> unreadable = new HashSet<>();
 
-    private WriteRecoveryReport(Path dir, ReplicaId self, JsonGenerator out, OutputStream importLines) {
+    private WriteRecoveryReport(Path dir, ReplicaId self, OutputStream out, OutputStream importLines) {
         this.self = self;
         this.importFile = dir.resolve(UNREPLICATED_FILE);
         this.importLines = importLines;
@@ -72,9 +92,7 @@ final class WriteRecoveryReport implements AutoCloseable {
 
     /** Starts a report on the writes of {@code old} that {@code self} recovers. */
     static WriteRecoveryReport open(Path dir, String old, ReplicaId self) throws IOException {
-        JsonGenerator out = new JsonFactory()
-                .createGenerator(PrivateFiles.newOutputStream(dir.resolve(FILE + ".new")), JsonEncoding.UTF8);
-        out.setRootValueSeparator(new SerializedString("\n"));
+        OutputStream out = new BufferedOutputStream(PrivateFiles.newOutputStream(dir.resolve(FILE + ".new")));
         WriteRecoveryReport report;
         try {
             OutputStream importLines = PrivateFiles.newOutputStream(dir.resolve(UNREPLICATED_FILE));
@@ -83,10 +101,7 @@ final class WriteRecoveryReport implements AutoCloseable {
             out.close();
             throw e;
         }
-        report.line(() -> {
-            out.writeStringField("old", old);
-            out.writeStringField("new", self.toString());
-        });
+        report.line(new HeaderLine(old, self));
         return report;
     }
 
@@ -117,7 +132,7 @@ final class WriteRecoveryReport implements AutoCloseable {
      * @param importLine present if the write is unreplicated and can be imported
      */
     synchronized void recordWrite(LostWrites.LostWrite tap, WriteResult result, Optional<String> importLine) {
-        if (out.isClosed()) {
+        if (closed) {
             // The recovery was interrupted and this response arrived late. The next attempt writes a new report.
             return;
         }
@@ -128,7 +143,7 @@ final class WriteRecoveryReport implements AutoCloseable {
         } else if (result.kind() == WriteResult.WriteResultKind.SUPERSEDED
                 || result.kind() == WriteResult.WriteResultKind.CLOCK_REFUSED) {
             superseded++;
-            line(() -> describe(tap, SUPERSEDED));
+            line(describe(tap, SUPERSEDED));
         } else {
             recovered(tap);
         }
@@ -137,14 +152,14 @@ final class WriteRecoveryReport implements AutoCloseable {
     /** Adds a write that this recovery or an earlier one has applied. */
     synchronized void recovered(LostWrites.LostWrite tap) {
         if (++recovered <= RECOVERED_LINES_MAX) {
-            line(() -> describe(tap, RECOVERED));
+            line(describe(tap, RECOVERED));
         }
     }
 
     /** Adds a write that is not applied, because a newer removal may have been purged. */
     private void withheld(LostWrites.LostWrite tap) {
         withheld++;
-        line(() -> describe(tap, WITHHELD));
+        line(describe(tap, WITHHELD));
     }
 
     synchronized void unreplicated(String importLine) {
@@ -159,16 +174,13 @@ final class WriteRecoveryReport implements AutoCloseable {
     /** Adds a write for another cell's user that no import can express. It is lost unless an operator repeats it. */
     synchronized void misdirected(LostWrites.LostWrite tap) {
         misdirected++;
-        line(() -> describe(tap, MISDIRECTED));
+        line(describe(tap, MISDIRECTED));
     }
 
     /** Adds a row that was skipped. The line has no ids, because the row may belong to an erased user. */
     synchronized void unreadable(UnreadableRow row) {
         if (unreadable.add(row)) {
-            line(() -> {
-                out.writeStringField("outcome", UNREADABLE);
-                out.writeStringField("reason", row.reason());
-            });
+            line(new UnreadableLine("unreadable", row.reason()));
         }
     }
 
@@ -182,13 +194,15 @@ final class WriteRecoveryReport implements AutoCloseable {
         lost += count;
     }
 
-    private void describe(LostWrites.LostWrite tap, String outcome) throws IOException {
-        out.writeStringField("outcome", outcome);
-        out.writeNumberField("relation", tap.key().subject().relation().id());
-        out.writeStringField("subject", tap.key().subject().qualifiedId());
-        out.writeStringField("element", tap.key().element());
-        out.writeBooleanField("present", tap.present());
-        out.writeStringField("version", tap.stamp().toString());
+    private static WriteLine describe(LostWrites.LostWrite tap, String outcome) {
+        Subject subject = tap.key().subject();
+        return new WriteLine(
+                outcome,
+                subject.relation().id(),
+                subject.qualifiedId(),
+                tap.key().element(),
+                tap.present(),
+                tap.stamp().toString());
     }
 
     /** Counts a write of an erased user or post as superseded, because the report must not contain the ID. */
@@ -200,13 +214,7 @@ final class WriteRecoveryReport implements AutoCloseable {
     synchronized void unverified(int shard, List<LostWrites.UnverifiedRange> deltas) {
         for (LostWrites.UnverifiedRange gap : deltas) {
             unverified += gap.last() - gap.first() + 1;
-            line(() -> {
-                out.writeStringField("outcome", "unverified");
-                out.writeNumberField("shard", shard);
-                out.writeStringField("origin", gap.origin().toString());
-                out.writeNumberField("first", gap.first());
-                out.writeNumberField("last", gap.last());
-            });
+            line(new UnverifiedLine("unverified", shard, gap.origin(), gap.first(), gap.last()));
         }
     }
 
@@ -218,24 +226,9 @@ final class WriteRecoveryReport implements AutoCloseable {
         } else {
             Trees.force(importFile);
         }
-        line(() -> {
-            out.writeNumberField(RECOVERED, recovered);
-            out.writeNumberField(SUPERSEDED, superseded);
-            out.writeNumberField(WITHHELD, withheld);
-            out.writeNumberField(UNREPLICATED, unreplicated);
-            out.writeNumberField(UNVERIFIED, unverified);
-            if (misdirected > 0) {
-                out.writeNumberField(MISDIRECTED, misdirected);
-            }
-            if (lost > 0) {
-                out.writeNumberField("lost", lost);
-            }
-            if (!unreadable.isEmpty()) {
-                out.writeNumberField(UNREADABLE, unreadable.size());
-            }
-        });
-        out.writeRaw('\n');
-        out.close();
+        line(new TotalsLine(
+                recovered, superseded, withheld, unreplicated, unverified, misdirected, lost, unreadable.size()));
+        close();
         Trees.force(unfinished);
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
         new DataFiles(file.getParent())
@@ -261,15 +254,9 @@ final class WriteRecoveryReport implements AutoCloseable {
                 + " deltas that could not be compared; see " + file;
     }
 
-    private interface Fields {
-        void write() throws IOException;
-    }
-
-    private void line(Fields fields) {
+    private void line(Record line) {
         try {
-            out.writeStartObject();
-            fields.write();
-            out.writeEndObject();
+            out.write(Json.lines(List.of(line)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -277,6 +264,7 @@ final class WriteRecoveryReport implements AutoCloseable {
 
     @Override
     public synchronized void close() throws IOException {
+        closed = true;
         try (importLines) {
             out.close();
         }

@@ -209,7 +209,8 @@ class CellIdentityTest {
         Client.of(gateway, "b", 0).like("p");
 
         await().until(gateway.client()::isMapConverged);
-        assertThat(Client.of(gateway).get("/v1/posts/p/likes").number("count")).isOne();
+        assertThat(Client.of(gateway).get("/v1/posts/p/likes").required("count").longValue())
+                .isOne();
         assertThat(TestCluster.count(b, "p")).isOne();
     }
 

@@ -2,10 +2,10 @@ package dev.likewise.node.cells.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.Ids;
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.TestCells;
-import dev.likewise.node.json.JsonObject;
+import dev.likewise.node.http.TestJson;
 import dev.likewise.testkit.Waits;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -77,11 +77,11 @@ record Client(InetSocketAddress port, String user) {
         return response;
     }
 
-    JsonObject json(String method, String path, String body, String... headers) {
-        return JsonObject.read(Ids.utf8(ok(method, path, body, headers).body()));
+    JsonNode json(String method, String path, String body, String... headers) {
+        return TestJson.tree(ok(method, path, body, headers).body());
     }
 
-    JsonObject get(String path) {
+    JsonNode get(String path) {
         return json("GET", path, "");
     }
 

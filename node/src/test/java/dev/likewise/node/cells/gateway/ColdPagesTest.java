@@ -16,6 +16,7 @@ import dev.likewise.node.cells.link.GatewayLinks;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.feature.likes.LikeReader;
 import dev.likewise.node.feature.likes.LikesFeature;
+import dev.likewise.node.http.TestJson;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.testkit.Slow;
 import java.net.InetAddress;
@@ -183,12 +184,11 @@ class ColdPagesTest {
         hidesCounts.ok("PUT", "/v1/me/settings", "{\"hide_counts\":true}");
         freezeLinkToB(gateway);
 
-        assertThat(ofA.json("POST", "/v1/posts/p/likes", "{\"reaction\":\"😂\"}")
-                        .members())
+        assertThat(TestJson.members(ofA.json("POST", "/v1/posts/p/likes", "{\"reaction\":\"😂\"}")))
                 .containsEntry("liked", true)
                 .containsKey("mine")
                 .doesNotContainKeys("hidden", "count", "reactions");
-        assertThat(hidesCounts.json("POST", "/v1/posts/p/likes", "").members())
+        assertThat(TestJson.members(hidesCounts.json("POST", "/v1/posts/p/likes", "")))
                 .containsEntry("hidden", true)
                 .doesNotContainKeys("count");
     }

@@ -3,9 +3,9 @@ package dev.likewise.node.cells.gateway;
 import static dev.likewise.node.cells.gateway.Client.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.likewise.crdt.CellMap;
-import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.Node;
@@ -18,7 +18,7 @@ import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.feature.changes.ChangesFeature;
 import dev.likewise.node.feature.changes.FeedCursor;
 import dev.likewise.node.feature.changes.GatewayChanges;
-import dev.likewise.node.json.JsonObject;
+import dev.likewise.node.http.TestJson;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.ForwardedRead;
@@ -54,11 +54,11 @@ class GatewayFeedsTest {
     private Gateway gateway;
     private Client anybody;
 
-    private record Read(List<JsonObject> lines, String cursor, HttpHeaders headers) {
+    private record Read(List<JsonNode> lines, String cursor, HttpHeaders headers) {
         List<String> each(String... members) {
             return lines.stream()
                     .map(line -> Stream.of(members)
-                            .map(name -> String.valueOf(line.members().get(name)))
+                            .map(name -> String.valueOf(TestJson.members(line).get(name)))
                             .collect(Collectors.joining(" ")))
                     .toList();
         }
@@ -87,10 +87,10 @@ class GatewayFeedsTest {
 
     /** Reads pages until no more follow. */
     private Read read(String path, String after) {
-        List<JsonObject> lines = new ArrayList<>();
+        List<JsonNode> lines = new ArrayList<>();
         for (String cursor = after; ; ) {
             HttpResponse<String> page = anybody.ok("GET", path + (cursor.isEmpty() ? "" : "&after=" + cursor), "");
-            page.body().lines().forEach(line -> lines.add(JsonObject.read(Ids.utf8(line))));
+            page.body().lines().forEach(line -> lines.add(TestJson.tree(line)));
             cursor = page.headers().firstValue("Likewise-Cursor").orElseThrow();
             if (page.headers().firstValue("Likewise-More").orElseThrow().equals("false")) {
                 return new Read(lines, cursor, page.headers());
@@ -176,9 +176,12 @@ class GatewayFeedsTest {
         cells.cell("a", "us");
         cells.cell("b", "us");
         startGateway();
-        List<String> ranges = JsonObject.read(
-                        Ids.utf8(anybody.ok("GET", "/v1/changes/ranges", "").body()))
-                .texts("ranges");
+        List<String> ranges = TestJson.tree(
+                        anybody.ok("GET", "/v1/changes/ranges", "").body())
+                .required("ranges")
+                .valueStream()
+                .map(JsonNode::textValue)
+                .toList();
         assertThat(ranges).containsExactly("00000000-7fffffff", "80000000-ffffffff");
         IntStream.range(0, 40).forEach(post -> like("old" + post, post % 2 == 0 ? "a" : "b", post));
         Map<String, Read> exports = new TreeMap<>();
@@ -307,12 +310,13 @@ class GatewayFeedsTest {
         assertThat(read("/v1/export?not_before=" + cursor, "").each("user")).containsExactly("ann");
         ForwardedRead counts = InternalRoutes.call(ChangesFeature.countsTarget(whole.range(), ahead), List.of("p"))
                 .build();
-        assertThat(InternalRoutes.json(gateway.client()
+        assertThat(TestJson.members(TestJson.tree(gateway.client()
                                 .cells()
                                 .request(whole, null, counts)
-                                .get())
-                        .object("counts")
-                        .members())
+                                .get()
+                                .getBody()
+                                .toStringUtf8())
+                        .required("counts")))
                 .containsEntry("p", "1");
 
         // The export of a node that is splitting contains only one half.

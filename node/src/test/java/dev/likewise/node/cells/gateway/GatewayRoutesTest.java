@@ -3,7 +3,7 @@ package dev.likewise.node.cells.gateway;
 import static dev.likewise.node.cells.gateway.Client.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.Ids;
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.Node;
@@ -12,8 +12,8 @@ import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.feature.likes.GatewayWarming;
-import dev.likewise.node.json.JsonObject;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.node.http.TestJson;
+import dev.likewise.node.json.Json;
 import dev.likewise.testkit.Slow;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -83,7 +83,7 @@ class GatewayRoutesTest {
     }
 
     private static String id(HttpResponse<String> comment) {
-        return JsonObject.read(Ids.utf8(comment.body())).text("id");
+        return TestJson.tree(comment.body()).required("id").textValue();
     }
 
     @Test
@@ -106,8 +106,8 @@ class GatewayRoutesTest {
         assertThat(made.headers().firstValue("Likewise-Session")).isPresent();
         assertThat(first.reads().elementsAfter(Subject.comments("once"), "", 10))
                 .hasSize(1);
-        assertThat(anybody.get("/v1/posts/once/comments").list("comments"))
-                .extracting(one -> one.text("author"))
+        assertThat(anybody.get("/v1/posts/once/comments").required("comments"))
+                .extracting(one -> one.required("author").textValue())
                 .containsExactly(author.user());
         assertThat(anybody.ok("HEAD", "/v1/posts/once/comments", "").body()).isEmpty();
         assertThat(anybody.status("/v1/posts/once/comments?sort=odd")).isEqualTo(400);
@@ -133,23 +133,24 @@ class GatewayRoutesTest {
         Client shy = Client.of(gateway, "b", 2);
         Client other = Client.of(gateway, "b", 3);
         String comment = "/v1/posts/shy/comments/" + id(comment(other, "shy", 5, "k"));
-        assertThat(other.json("PUT", comment + "/like", "").number("count")).isEqualTo(1);
+        assertThat(other.json("PUT", comment + "/like", "").required("count").longValue())
+                .isEqualTo(1);
 
         shy.ok("PUT", "/v1/me/settings", "{\"hide_counts\":true}");
 
-        assertThat(shy.json("PUT", comment + "/like", "").members())
+        assertThat(TestJson.members(shy.json("PUT", comment + "/like", "")))
                 .doesNotContainKey("count")
                 .containsEntry("liked", true);
-        assertThat(shy.get(comment).members()).doesNotContainKey("likes").containsEntry("liked", true);
-        assertThat(shy.get("/v1/posts/shy/likes?with=comments")
-                        .list("comments")
-                        .get(0)
-                        .members())
+        assertThat(TestJson.members(shy.get(comment)))
+                .doesNotContainKey("likes")
+                .containsEntry("liked", true);
+        assertThat(TestJson.members(shy.get("/v1/posts/shy/likes?with=comments")
+                        .required("comments")
+                        .get(0)))
                 .doesNotContainKey("likes");
-        assertThat(other.get("/v1/posts/shy/likes?with=comments")
-                        .list("comments")
-                        .get(0)
-                        .members())
+        assertThat(TestJson.members(other.get("/v1/posts/shy/likes?with=comments")
+                        .required("comments")
+                        .get(0)))
                 .containsEntry("likes", 2)
                 .containsEntry("liked", true);
     }
@@ -160,14 +161,14 @@ class GatewayRoutesTest {
         comment(Client.of(gateway, "a", 3), "feed7", 6, "k");
         long before = gateway.client().cells().calls.sum();
 
-        JsonObject feed = anybody.get("/v1/likes?with=comments,viewers&posts=" + String.join(",", posts))
-                .object("posts");
+        JsonNode feed = anybody.get("/v1/likes?with=comments,viewers&posts=" + String.join(",", posts))
+                .required("posts");
 
         assertThat(gateway.client().cells().calls.sum() - before).isLessThan(posts.size());
-        assertThat(feed.object("feed7").list("comments"))
-                .extracting(one -> one.text("text"))
+        assertThat(feed.required("feed7").required("comments"))
+                .extracting(one -> one.required("text").textValue())
                 .containsExactly("hello");
-        assertThat(feed.object("feed8").members())
+        assertThat(TestJson.members(feed.required("feed8")))
                 .containsEntry("comment_count", 0)
                 .containsEntry("viewers_approx", 0);
     }
@@ -187,7 +188,9 @@ class GatewayRoutesTest {
             assertThat(List.of(first, second))
                     .allSatisfy(node -> assertThat(node.reads().elementsAfter(Subject.viewers("seen"), "", 10))
                             .isNotEmpty());
-            assertThat(anybody.get("/v1/posts/seen/likes?with=viewers").number("viewers_approx"))
+            assertThat(anybody.get("/v1/posts/seen/likes?with=viewers")
+                            .required("viewers_approx")
+                            .longValue())
                     .isEqualTo(50);
         });
     }
@@ -203,16 +206,17 @@ class GatewayRoutesTest {
             Client.of(gateway, "b", user).like("both");
         }
 
-        eventually(() -> assertThat(anybody.get("/v1/trending?limit=1").list("posts"))
-                .extracting(post -> post.text("post") + " " + post.number("likes_per_minute"))
+        eventually(() -> assertThat(anybody.get("/v1/trending?limit=1").required("posts"))
+                .extracting(post -> post.required("post").textValue() + " "
+                        + post.required("likes_per_minute").longValue())
                 .containsExactly("both 4"));
     }
 
     @Test
     void warmingReachesAllNodesAndSubscribesForItsSeconds() {
-        JsonObject warmed = anybody.json("POST", "/v1/posts:warm", "{\"posts\":[\"pinned\"],\"seconds\":300}");
+        JsonNode warmed = anybody.json("POST", "/v1/posts:warm", "{\"posts\":[\"pinned\"],\"seconds\":300}");
 
-        assertThat(warmed.members()).containsEntry("nodes", 2).containsEntry("nodes_failed", 0);
+        assertThat(TestJson.members(warmed)).containsEntry("nodes", 2).containsEntry("nodes_failed", 0);
         // The gateway's own read requests no comments from the second cell.
         assertThat(second.reads().publishedEntries(Subject.comments("pinned"))).isNotNull();
         assertThat(gateway.client().subscribedPosts()).isEqualTo(1);
@@ -221,7 +225,7 @@ class GatewayRoutesTest {
             String prefix = "many" + batch + "-";
             List<String> posts =
                     IntStream.range(0, 50).mapToObj(i -> prefix + i).toList();
-            assertThat(anybody.call("POST", "/v1/posts:warm", JsonText.of(Map.of("posts", posts, "seconds", 300)))
+            assertThat(anybody.call("POST", "/v1/posts:warm", Json.text(Map.of("posts", posts, "seconds", 300)))
                             .statusCode())
                     .isEqualTo(1 + 50 * (batch + 1) > GatewayWarming.POSTS_MAX ? 503 : 200);
         }

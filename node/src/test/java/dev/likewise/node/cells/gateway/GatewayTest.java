@@ -3,6 +3,7 @@ package dev.likewise.node.cells.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Gateway;
@@ -13,8 +14,8 @@ import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.http.RawClient;
+import dev.likewise.node.http.TestJson;
 import dev.likewise.node.http.auth.TestTokens;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.redis.RedisSocket;
 import dev.likewise.node.security.TestAuthority;
 import dev.likewise.testkit.Slow;
@@ -26,7 +27,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -56,7 +56,7 @@ class GatewayTest {
 
     private TestCells cells;
 
-    private record Response(int status, JsonObject json, HttpResponse<String> whole) {}
+    private record Response(int status, JsonNode json, HttpResponse<String> whole) {}
 
     @BeforeEach
     void setUp() {
@@ -82,8 +82,7 @@ class GatewayTest {
             request.headers(headers);
         }
         HttpResponse<String> response = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        return new Response(
-                response.statusCode(), JsonObject.read(response.body().getBytes(StandardCharsets.UTF_8)), response);
+        return new Response(response.statusCode(), TestJson.tree(response.body()), response);
     }
 
     private static Response like(Gateway at, String post, String user, String... headers) throws Exception {
@@ -107,18 +106,19 @@ class GatewayTest {
                 .toList();
 
         for (String user : all) {
-            assertThat(like(gateway, "p", user).json().number("count")).isEqualTo(all.indexOf(user) + 1);
+            assertThat(like(gateway, "p", user).json().required("count").longValue())
+                    .isEqualTo(all.indexOf(user) + 1);
         }
 
         assertThat(TestCluster.count(a, "p")).isEqualTo(3);
         assertThat(TestCluster.count(b, "p")).isEqualTo(4);
-        assertThat(Client.of(gateway).get("/v1/posts/p/likes?with=sample").list("sample"))
-                .extracting(liker -> liker.text("user"))
+        assertThat(Client.of(gateway).get("/v1/posts/p/likes?with=sample").required("sample"))
+                .extracting(liker -> liker.required("user").textValue())
                 .containsExactly(all.get(6), all.get(5), all.get(4));
         assertThat(call(gateway.httpAddress(), "GET", "/v1/posts/p/likers", "x", "")
                         .json()
-                        .list("likers"))
-                .extracting(liker -> liker.text("user"))
+                        .required("likers"))
+                .extracting(liker -> liker.required("user").textValue())
                 .isEqualTo(all.stream().sorted().toList());
         assertThat(call(a.httpAddress(), "POST", "/v1/posts/p/likes", all.get(6), "")
                         .status())
@@ -141,7 +141,7 @@ class GatewayTest {
 
     private static String dateOfOnlyLiker(Gateway gateway) throws Exception {
         Response list = call(gateway.httpAddress(), "GET", "/v1/posts/p/likers", "x", "");
-        return list.json().list("likers").get(0).text("at");
+        return list.json().required("likers").get(0).required("at").textValue();
     }
 
     @Test
@@ -151,16 +151,17 @@ class GatewayTest {
         Gateway one = cells.gateway(cells.config("us").with("count-cache", "1min"));
         Gateway other = cells.gateway(cells.config("us").with("count-cache", "1min"));
         String user = users(one, "b", 1).get(0);
-        assertThat(count(other, "p", null).json().number("count")).isZero();
+        assertThat(count(other, "p", null).json().required("count").longValue()).isZero();
 
         assertThat(like(one, "p", user, "Idempotency-Key", "k").status()).isEqualTo(201);
 
-        assertThat(count(other, "p", null).json().number("count")).isZero();
-        assertThat(Instant.parse(count(other, "p", null).json().text("as_of")))
+        assertThat(count(other, "p", null).json().required("count").longValue()).isZero();
+        assertThat(Instant.parse(
+                        count(other, "p", null).json().required("as_of").textValue()))
                 .as("as_of is no newer than a cached count")
                 .isBefore(Instant.now().minusSeconds(50));
-        assertThat(count(other, "p", user).json().members()).containsEntry("liked", true);
-        assertThat(count(other, "p", user).json().number("count")).isEqualTo(1);
+        assertThat(TestJson.members(count(other, "p", user).json())).containsEntry("liked", true);
+        assertThat(count(other, "p", user).json().required("count").longValue()).isEqualTo(1);
         assertThat(like(other, "p", user, "Idempotency-Key", "k")
                         .whole()
                         .headers()
@@ -184,7 +185,8 @@ class GatewayTest {
                 "{\"author\":\"" + ofB.get(1) + "\",\"hide_count\":true}");
 
         assertThat(like(gateway, "p", ofB.get(0)).json().has("count")).isFalse();
-        assertThat(like(gateway, "p", ofB.get(1)).json().number("count")).isEqualTo(2);
+        assertThat(like(gateway, "p", ofB.get(1)).json().required("count").longValue())
+                .isEqualTo(2);
     }
 
     @Test
@@ -194,25 +196,34 @@ class GatewayTest {
         Gateway gateway = cells.gateway(cells.config("us").with("count-cache", "100ms"));
         List<String> ofA = users(gateway, "a", 1);
         List<String> ofB = users(gateway, "b", 3);
-        assertThat(like(gateway, "p", ofB.get(0)).json().text("version")).contains("us/us-1");
+        assertThat(like(gateway, "p", ofB.get(0)).json().required("version").textValue())
+                .contains("us/us-1");
 
         b.stop("us");
-        assertThat(like(gateway, "p", ofB.get(1)).json().text("version")).contains("eu/eu-1");
-        await().until(() -> count(gateway, "p", null).json().number("count") == 2);
+        assertThat(like(gateway, "p", ofB.get(1)).json().required("version").textValue())
+                .contains("eu/eu-1");
+        await().until(() -> count(gateway, "p", null).json().required("count").longValue() == 2);
 
         b.stop("eu");
         await().until(() -> !gateway.status().cellsNotReached().isEmpty()
                 && gateway.view().freshness().asOf().equals(Instant.EPOCH));
         assertThat(gateway.view().notReady()).isEmpty();
         assertThat(like(gateway, "p", ofB.get(2)).status()).isEqualTo(503);
-        assertThat(like(gateway, "p", ofA.get(0)).json().number("count")).isEqualTo(3);
-        assertThat(count(gateway, "p", null).json().texts("behind")).contains("us");
+        assertThat(like(gateway, "p", ofA.get(0)).json().required("count").longValue())
+                .isEqualTo(3);
+        assertThat(count(gateway, "p", null)
+                        .json()
+                        .required("behind")
+                        .valueStream()
+                        .map(JsonNode::textValue)
+                        .toList())
+                .contains("us");
         Response unknownPost = like(gateway, "q", ofA.get(0));
         assertThat(unknownPost.status()).isEqualTo(201);
         assertThat(unknownPost.json().has("count"))
                 .as("a partial count is omitted")
                 .isFalse();
-        assertThat(unknownPost.json().members()).doesNotContainKey("hidden");
+        assertThat(TestJson.members(unknownPost.json())).doesNotContainKey("hidden");
         assertThat(count(gateway, "q", null).status()).isEqualTo(503);
     }
 
@@ -236,7 +247,7 @@ class GatewayTest {
         a.stop("us");
 
         assertThat(response.join().body()).contains("\"accepted\":700", "\"changed\":2");
-        assertThat(count(gateway, "p", "ann").json().members()).containsEntry("liked", false);
+        assertThat(TestJson.members(count(gateway, "p", "ann").json())).containsEntry("liked", false);
     }
 
     /** The second node rejects the tap definitively, but the first one is still writing it. */
@@ -354,7 +365,8 @@ class GatewayTest {
         assertThat(a.cell().map().entries()).isEmpty();
 
         Gateway ofOne = cells.gateway(cells.config("us").with("cell-url", "b=" + TestCells.adminUrl(b)));
-        assertThat(count(ofOne, "p0", null).json().number("count")).isEqualTo(2);
+        assertThat(count(ofOne, "p0", null).json().required("count").longValue())
+                .isEqualTo(2);
     }
 
     @Test

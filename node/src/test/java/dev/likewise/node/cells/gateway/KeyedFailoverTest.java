@@ -100,14 +100,14 @@ class KeyedFailoverTest {
 
         assertThat(aged.body()).contains("\"superseded\":true");
         assertExecutedIn("eu", aged);
-        assertThat(ann.get(LIKES).flag("liked")).isFalse();
+        assertThat(ann.get(LIKES).required("liked").booleanValue()).isFalse();
     }
 
     @Test
     void retriedCommentIsNotDuplicated() {
         start("us");
-        String like =
-                COMMENTS + "/" + ann.json("POST", COMMENTS, HELLO, KEY, "k").text("id") + "/like";
+        String like = COMMENTS + "/"
+                + ann.json("POST", COMMENTS, HELLO, KEY, "k").required("id").textValue() + "/like";
         stop("us");
 
         assertRefused(ann.call("POST", COMMENTS, HELLO, KEY, "k"));
@@ -115,15 +115,15 @@ class KeyedFailoverTest {
         assertRefused(ann.call("POST", COMMENTS, "{\"text\":\"hello\",\"id\":null}", KEY, "k"));
         assertRefused(ann.call("PUT", like, "", KEY, "l"));
 
-        assertThat(ann.get(COMMENTS).list("comments")).hasSize(1);
+        assertThat(ann.get(COMMENTS).required("comments")).hasSize(1);
     }
 
     @Test
     void writesThatDoNotDependOnAKeyFailOverAndNameTheirRegion() {
         start("us");
         String withId = "{\"text\":\"hello\",\"id\":\"" + CommentIds.generate(Instant.now()) + "\"}";
-        String comment =
-                COMMENTS + "/" + ann.json("POST", COMMENTS, withId, KEY, "k").text("id");
+        String comment = COMMENTS + "/"
+                + ann.json("POST", COMMENTS, withId, KEY, "k").required("id").textValue();
         stop("us");
 
         HttpResponse<String> like = ann.ok("POST", LIKES, "");
@@ -132,7 +132,7 @@ class KeyedFailoverTest {
         assertExecutedIn("eu", ann.ok("POST", COMMENTS, withId, KEY, "k"));
         assertExecutedIn("eu", ann.ok("PUT", comment + "/like", "", KEY, "l", AGE, "500"));
         assertExecutedIn("eu", ann.ok("PATCH", comment, "{\"text\":\"bye\"}", KEY, "ignored"));
-        assertThat(ann.get(COMMENTS).list("comments")).hasSize(1);
+        assertThat(ann.get(COMMENTS).required("comments")).hasSize(1);
     }
 
     @Test
@@ -146,7 +146,7 @@ class KeyedFailoverTest {
         assertRefused(batch(line));
         assertThat(batch(line.replace("}", ",\"age_ms\":600000}")).body()).contains("\"accepted\":1");
 
-        assertThat(ann.get(LIKES).flag("liked")).isFalse();
+        assertThat(ann.get(LIKES).required("liked").booleanValue()).isFalse();
     }
 
     private HttpResponse<String> batch(String lines) {
@@ -171,7 +171,9 @@ class KeyedFailoverTest {
                         "a=" + TestCells.adminUrl(cell.get("us")),
                         "a=" + TestCells.adminUrl(cell.get("eu")),
                         "a=" + sibling)));
-        eventually(() -> assertThat(ann.json("POST", LIKES, "", KEY, "k").text("durability"))
+        eventually(() -> assertThat(ann.json("POST", LIKES, "", KEY, "k")
+                        .required("durability")
+                        .textValue())
                 .isEqualTo("region"));
         stop("us");
 

@@ -42,8 +42,10 @@ class SampleClusterTest {
     }
 
     private static List<String> sample(Client viewer, String parameters) {
-        return viewer.get("/v1/posts/p/likes?with=sample&" + parameters).list("sample").stream()
-                .map(liker -> liker.text("user"))
+        return viewer.get("/v1/posts/p/likes?with=sample&" + parameters)
+                .required("sample")
+                .valueStream()
+                .map(liker -> liker.required("user").textValue())
                 .toList();
     }
 

@@ -12,7 +12,7 @@ import dev.likewise.node.TestCluster;
 import dev.likewise.node.cells.gateway.Bounds.Sample;
 import dev.likewise.node.cells.gateway.Bounds.Tap;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.json.JsonObject;
+import dev.likewise.node.http.TestJson;
 import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -20,7 +20,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -300,10 +299,15 @@ class TraceAcrossSplitTest {
                 .body();
         Map<String, Long> newest = new ConcurrentHashMap<>();
         others.submit(() -> events.filter(line -> line.startsWith("data: ")).forEach(line -> {
-            JsonObject data = JsonObject.read(line.substring("data: ".length()).getBytes(StandardCharsets.UTF_8));
+            JsonNode data = TestJson.tree(line.substring("data: ".length()));
             long now = System.nanoTime();
-            samples.add(new Sample("stream", data.text("post"), data.number("count"), now, now));
-            newest.put(data.text("post"), data.number("count"));
+            samples.add(new Sample(
+                    "stream",
+                    data.required("post").textValue(),
+                    data.required("count").longValue(),
+                    now,
+                    now));
+            newest.put(data.required("post").textValue(), data.required("count").longValue());
         }));
         return newest;
     }

@@ -14,7 +14,7 @@ import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.feature.comments.Site;
 import dev.likewise.node.feature.comments.Site.UserClient;
 import dev.likewise.node.http.auth.TestTokens;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.node.json.Json;
 import dev.likewise.node.redis.RedisSocket;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.testkit.Slow;
@@ -301,8 +301,7 @@ class RelationsTest {
         try {
             for (String relation : List.of("follows", "shares", "saves")) {
                 socket.sendText(
-                                JsonText.of(
-                                        Map.of("type", "subscribe", "relation", relation, "targets", List.of(star))),
+                                Json.text(Map.of("type", "subscribe", "relation", relation, "targets", List.of(star))),
                                 true)
                         .join();
             }

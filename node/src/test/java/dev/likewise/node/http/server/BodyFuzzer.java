@@ -29,6 +29,8 @@ public final class BodyFuzzer {
             .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
+    private record Fields(Optional<String> text, boolean flag, long integer, double number, List<String> ids) {}
+
     private BodyFuzzer() {}
 
     public static void fuzzerTestOneInput(byte[] input) throws IOException {
@@ -38,13 +40,21 @@ public final class BodyFuzzer {
             assertThat(inflated.get().length).isLessThanOrEqualTo(INFLATED_BYTES_MAX);
             assertThat(inflated.get()).isEqualTo(new GZIPInputStream(new ByteArrayInputStream(input)).readAllBytes());
         }
-        for (byte[] line : accepted(() -> JsonFields.lines(input, LINES_MAX)).orElse(List.of())) {
-            Allocations.requireProportionalTo(line, () -> accepted(() -> JsonFields.read(line)));
-            Optional<JsonFields> fields = accepted(() -> JsonFields.read(line));
-            if (fields.isPresent()) {
-                compare(fields.get(), STRICT.readTree(line));
+        for (byte[] line : accepted(() -> JsonBody.lines(input, LINES_MAX)).orElse(List.of())) {
+            Allocations.requireProportionalTo(line, () -> read(line));
+            if (read(line).isPresent()
+                    || accepted(() -> JsonBody.readPart(line, Fields.class)).isPresent()) {
+                compare(line);
             }
         }
+    }
+
+    private static Optional<Fields> read(byte[] line) {
+        return accepted(() -> JsonBody.read(line, Fields.class));
+    }
+
+    private static Optional<Fields> read(String name, JsonNode value) throws IOException {
+        return read(STRICT.writeValueAsBytes(Map.of(name, value)));
     }
 
     private static Optional<byte[]> inflate(byte[] input) {
@@ -55,19 +65,29 @@ public final class BodyFuzzer {
         }));
     }
 
-    private static void compare(JsonFields fields, JsonNode expected) {
-        assertThat(expected.isObject()).isTrue();
-        for (Map.Entry<String, JsonNode> member : expected.properties()) {
-            String name = member.getKey();
-            JsonNode value = member.getValue();
-            assertThat(accepted(() -> fields.text(name))).isEqualTo(Optional.ofNullable(value.textValue()));
-            assertThat(accepted(() -> fields.flag(name, false)))
+    /** Reads each value of an object as each type, so that the fuzzer need not guess the names. */
+    private static void compare(byte[] line) throws IOException {
+        JsonNode object;
+        try {
+            object = STRICT.readTree(line);
+        } catch (IOException | NumberFormatException inSkippedField) {
+            assertThat(read(line)).isEmpty();
+            return;
+        }
+        assertThat(object.isObject()).isTrue();
+        for (JsonNode value : object) {
+            assertThat(read("text", value).map(fields -> fields.text().orElseThrow()))
+                    .isEqualTo(Optional.ofNullable(value.textValue()));
+            assertThat(read("flag", value).map(Fields::flag))
                     .isEqualTo(value.isBoolean() ? Optional.of(value.booleanValue()) : Optional.empty());
-            accepted(() -> fields.integer(name, 0))
+            read("integer", value)
+                    .map(Fields::integer)
                     .ifPresent(number -> assertThat(value.decimalValue()).isEqualByComparingTo(number.toString()));
-            accepted(() -> fields.number(name, 0))
+            read("number", value)
+                    .map(Fields::number)
                     .ifPresent(number -> assertThat(Double.isFinite(number)).isTrue());
-            accepted(() -> fields.ids(name, Integer.MAX_VALUE))
+            read("ids", value)
+                    .map(Fields::ids)
                     .ifPresent(ids ->
                             assertThat(value.equals(STRICT.valueToTree(ids))).isTrue());
         }

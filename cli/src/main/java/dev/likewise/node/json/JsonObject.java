@@ -1,5 +1,6 @@
 package dev.likewise.node.json;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -95,6 +96,7 @@ public final class JsonObject {
      * Returns the members in document order. Values are strings, {@link Number}s, {@link Boolean}s, lists, objects or
      * null.
      */
+    @JsonValue
     public Map<String, Object> members() {
         return members;
     }

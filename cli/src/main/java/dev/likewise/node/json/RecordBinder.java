@@ -48,9 +48,8 @@ final class RecordBinder {
 
     private static Object value(JsonObject json, RecordComponent component) {
         String name = JsonText.name(component);
-        JsonText.Omit omit = component.getAnnotation(JsonText.Omit.class);
-        if (!json.has(name) && omit != null && component.getType() == int.class && !omit.always()) {
-            return Integer.valueOf(omit.when());
+        if (!json.has(name) && name.equals("shard")) {
+            return -1;
         }
         return value(name, json.members().get(name), component.getGenericType());
     }

@@ -1,0 +1,47 @@
+package dev.likewise.node.feature.live;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonSubTypes.Type;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.List;
+import java.util.Optional;
+
+/** A message that a client sends on a WebSocket. See {@code docs/live.schema.json}. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+@JsonSubTypes({
+    @Type(name = "auth", value = ClientMessage.Authenticate.class),
+    @Type(name = "subscribe", value = ClientMessage.Subscribe.class),
+    @Type(name = "unsubscribe", value = ClientMessage.Unsubscribe.class),
+    @Type(name = "like", value = ClientMessage.LikePost.class),
+    @Type(name = "unlike", value = ClientMessage.UnlikePost.class),
+    @Type(name = "session", value = ClientMessage.ResumeSession.class)
+})
+sealed interface ClientMessage {
+    record Authenticate(String token) implements ClientMessage {}
+
+    /** Has either posts, or a relation and its targets. */
+    record Subscribe(
+            Optional<List<String>> posts,
+            Optional<String> relation,
+            Optional<List<String>> targets,
+            @JsonProperty(defaultValue = "count") PushOn on,
+            Optional<List<String>> with)
+            implements ClientMessage {}
+
+    /** Whether every change of a count is pushed, or only a change of its display form. */
+    enum PushOn {
+        COUNT,
+        DISPLAY
+    }
+
+    record Unsubscribe(Optional<List<String>> posts, Optional<String> relation, Optional<List<String>> targets)
+            implements ClientMessage {}
+
+    record LikePost(String post, String id, Optional<String> reaction, long ageMillis, Optional<Long> tappedAt)
+            implements ClientMessage {}
+
+    record UnlikePost(String post, String id, long ageMillis, Optional<Long> tappedAt) implements ClientMessage {}
+
+    record ResumeSession(String session) implements ClientMessage {}
+}

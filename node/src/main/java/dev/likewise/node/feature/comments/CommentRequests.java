@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.comments;
 
+import dev.likewise.node.json.Json;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.ServiceException;
@@ -18,7 +19,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 /** The parts of requests and responses that all comment routes share. */
 final class CommentRequests {
 
-    private static final int TYPICAL_BYTES = 512;
 
     private CommentRequests() {}
 
@@ -63,12 +63,12 @@ final class CommentRequests {
 
     /** Returns a response with one comment. Blocks on disk I/O. */
     static Response response(HttpResponseStatus status, Discussion discussion, CommentRow row, Session session) {
-        JsonBytes json = discussion
-                .appendMembers(
-                        new JsonBytes(TYPICAL_BYTES + row.comment().text().length()).raw('{'), row)
-                .raw('}');
-        Response response = Response.of(status, LikeResponses.PRIVATE, json);
-        return discussion.viewer() == null
+        return forViewer(status, CommentResponse.of(discussion, row), discussion, session); }
+
+/** Returns a private response, with the session token unless the viewer is anonymous. */
+static Response forViewer(HttpResponseStatus status, Record body, Discussion discussion, Session session) {
+Response response = Response.of(status, LikeResponses.PRIVATE, Json.bytes(body));
+return discussion.viewer() == null
                 ? response
                 : response.with(LikeResponses.SESSION, SessionToken.encode(discussion.viewer(), session));
     }

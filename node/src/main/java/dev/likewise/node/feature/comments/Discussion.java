@@ -385,65 +385,13 @@ public final class Discussion {
         return new Page(rows, Optional.of(last));
     }
 
-    /** Appends an array of comments. */
-    JsonBytes appendComments(JsonBytes json, List<CommentRow> rows) {
-        json.raw('[');
-        for (int i = 0; i < rows.size(); i++) {
-            appendMembers(i == 0 ? json.raw('{') : json.plain(",{"), rows.get(i))
-                    .raw('}');
-        }
-        return json.raw(']');
-    }
+    /** Returns the viewer's like of a comment, including a tap that so far exists only in the session. */
+SessionOverlay ownLike(Subject likes) {
+LwwRegister own = viewer == null ? LwwRegister.NEVER : reader.register(new RegisterKey(likes, viewer));
+return SessionOverlay.of(own, session.tapOn(likes)); }
 
-    /**
-     * Appends the members of a comment, without braces. They are written by hand, because count responses embed them
-     * for {@code with=comments}.
-     */
-    JsonBytes appendMembers(JsonBytes json, CommentRow row) {
-        Comment comment = row.comment();
-        json.plain("\"id\":").string(row.id()).plain(",\"post\":").string(post);
-        if (row.isReply()) {
-            json.plain(",\"parent\":").string(row.threadId());
-        }
-        if (row.status() != CommentStatus.DELETED) {
-            json.plain(",\"author\":")
-                    .string(comment.author())
-                    .plain(",\"text\":")
-                    .string(comment.text())
-                    .plain(",\"version\":")
-                    .string(comment.version());
-        }
-        mention(row).ifPresent(user -> json.plain(",\"mention\":").string(user));
-        appendTime(json.plain(",\"at\":"), CommentIds.millis(row.id()));
-        if (comment.editedMillis() != 0) {
-            appendTime(json.plain(",\"edited_at\":"), comment.editedMillis());
-        }
-        json.plain(",\"status\":").string((isWrittenByViewer(row) ? row.status().apparent() : row.status()).label());
-        if (comment.locked()) {
-            json.plain(",\"locked\":true");
-        }
-        if (row.status() != CommentStatus.DELETED) {
-            likes(json, Subject.likesOfComment(row.id()));
-        }
-        json.plain(",\"replies\":").number(row.isReply() ? 0 : count(Subject.replies(row.id())));
-        return row.status() == CommentStatus.VISIBLE && pins().contains(row.id())
-                ? json.plain(",\"pinned\":true")
-                : json;
-    }
-
-    private void likes(JsonBytes json, Subject likes) {
-        LwwRegister own = viewer == null ? LwwRegister.NEVER : reader.register(new RegisterKey(likes, viewer));
-        SessionOverlay like = SessionOverlay.of(own, session.tapOn(likes));
-        long count = like.count(reader.counterEntries(likes));
-        if (!hidesCounts && !reader.hidesAllCounts(viewer)) {
-            json.plain(",\"likes\":").number(count);
-        }
-        if (viewer != null) {
-            LikeResponses.liked(json, like.liked());
-        }
-    }
-
-    private static void appendTime(JsonBytes json, long millis) {
-        json.string(Json.time(Instant.ofEpochMilli(millis)));
-    }
+/** Returns the number of a comment's likes, or empty if the viewer hides counts. */
+Optional<Long> likeCount(Subject likes, SessionOverlay own) {
+long count = own.count(reader.counterEntries(likes));
+return hidesCounts || reader.hidesAllCounts(viewer) ? Optional.empty() : Optional.of(count); }
 }

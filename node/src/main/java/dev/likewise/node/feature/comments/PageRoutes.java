@@ -1,5 +1,8 @@
 package dev.likewise.node.feature.comments;
 
+import dev.likewise.crdt.Ids;
+import dev.likewise.node.json.Json;
+import java.time.Instant;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
@@ -58,7 +61,6 @@ final class PageRoutes {
 
     private static final int OWN_MAX = 3;
     private static final long OWN_AGE_MAX_MILLIS = TimeUnit.DAYS.toMillis(1);
-    private static final int TYPICAL_BYTES_PER_COMMENT = 320;
 
     private final LikeServices likes;
     private final Services services;
@@ -99,7 +101,9 @@ final class PageRoutes {
         }
     }
 
-    PageRoutes(LikeServices likes, Rankings rankings) {
+    private record PageResponse(String post, long count, List<CommentResponse> comments, Optional<String> nextCursor, Instant asOf, Set<String> behind) {}
+
+PageRoutes(LikeServices likes, Rankings rankings) {
         this.likes = likes;
         this.services = likes.services();
         this.rankings = rankings;
@@ -195,17 +199,10 @@ final class PageRoutes {
             List<CommentRow> rows,
             Optional<Position> next,
             Freshness freshness) {
-        JsonBytes json = new JsonBytes(TYPICAL_BYTES_PER_COMMENT * (1 + rows.size()));
-        json.plain("{\"post\":").string(discussion.post()).plain(",\"count\":").number(discussion.count(subject));
-        discussion.appendComments(json.plain(",\"comments\":"), rows);
-        cursors.next(json, list, next.map(Position::toBytes));
-        LikeResponses.freshness(json, freshness).raw('}');
-        return discussion.viewer() == null
-                ? Response.of(HttpResponseStatus.OK, LikeResponses.anonymous(freshness), json)
-                : LikeResponses.forUser(json, discussion.viewer(), discussion.session());
-    }
+        PageResponse page = new PageResponse(discussion.post(), discussion.count(subject), CommentResponse.of(discussion, rows), next.map(position -> cursors.encode(list, position.toBytes())), freshness.asOf(), freshness.behind());
+return discussion.viewer() == null ? LikeResponses.ok(LikeResponses.anonymous(freshness), page) : CommentRequests.forViewer(HttpResponseStatus.OK, page, discussion, discussion.session()); }
 
-    /**
+/**
      * Returns the first page: the pins, the viewer's own comments, and then the best of the cached ranking and the
      * newest comments.
      */
@@ -284,7 +281,6 @@ final class PageRoutes {
     /** Returns the members for {@code with=comments}. Once the post's ranking is cached, this needs no scan. Blocks. */
     byte[] preview(Discussion discussion) {
         String post = discussion.post();
-        JsonBytes json = new JsonBytes(TYPICAL_BYTES_PER_COMMENT * PREVIEW_SIZE);
         Subject subject = Subject.comments(post);
         long count = discussion.count(subject);
         int wanted = (int) Math.min(count, PREVIEW_SIZE);
@@ -301,10 +297,5 @@ final class PageRoutes {
                     .map(PresentElement::element);
             fill(page, wanted, discussion, newest, PageRoutes::isVisible);
         }
-        return discussion
-                .appendComments(
-                        json.plain(",\"comment_count\":").number(count).plain(",\"comments\":"),
-                        List.copyOf(page.values()))
-                .toBytes();
-    }
+        return Ids.utf8(",\"comment_count\":" + count + ",\"comments\":" + Json.text(CommentResponse.of(discussion, page.values()))); }
 }

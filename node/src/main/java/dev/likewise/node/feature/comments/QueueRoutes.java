@@ -1,5 +1,8 @@
 package dev.likewise.node.feature.comments;
 
+import dev.likewise.node.json.Json;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import java.util.ArrayList;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CommentReport;
 import dev.likewise.crdt.Ids;
@@ -35,7 +38,11 @@ final class QueueRoutes {
     private final ModerationQueue queue;
     private final Cursor cursors;
 
-    QueueRoutes(LikeServices likes) {
+    private record QueuePage(List<QueuedComment> comments, Optional<String> nextCursor) {}
+
+private record QueuedComment(@JsonUnwrapped CommentResponse comment, long reports, List<String> reasons, List<String> reportedTexts) {}
+
+QueueRoutes(LikeServices likes) {
         this.services = likes.services();
         this.reader = likes.reader();
         this.queue = new ModerationQueue(reader);
@@ -53,21 +60,16 @@ final class QueueRoutes {
         int limit = Cursor.limit(request, PAGE_SIZE_DEFAULT, PageRoutes.LIMIT_MAX);
         String after = cursors.of(request, "queue", Cursor::id).orElse("");
         services.respondFromDisk(responder, () -> {
-            JsonBytes json = new JsonBytes(1_024).plain("{\"comments\":[");
-            int[] shown = {0};
-            Optional<byte[]> next = queue.scan(after, (discussion, row) -> {
-                        write(shown[0] == 0 ? json : json.raw(','), discussion, row);
-                        return ++shown[0] < limit && json.size() < PAGE_BYTES;
-                    })
-                    .map(Ids::utf8);
-            return Response.of(
-                    HttpResponseStatus.OK,
-                    LikeResponses.PRIVATE,
-                    cursors.next(json.raw(']'), "queue", next).raw('}'));
-        });
-    }
+            List<QueuedComment> page = new ArrayList<>();
+int[] bytes = {0};
+Optional<String> last = queue.scan(after, (discussion, row) -> {
+QueuedComment comment = withReports(discussion, row);
+page.add(comment);
+bytes[0] += Json.bytes(comment).length;
+return page.size() < limit && bytes[0] < PAGE_BYTES; });
+return LikeResponses.ok(LikeResponses.PRIVATE, new QueuePage(page, last.map(id -> cursors.encode("queue", Ids.utf8(id))))); }); }
 
-    /** {@code GET /v1/moderation/comments/{id}}. */
+/** {@code GET /v1/moderation/comments/{id}}. */
     void comment(Request request, Responder responder) {
         services.credentials().requireScope(request, ModerationRoutes.SCOPE);
         commentAsAdmin(request, responder);
@@ -79,12 +81,10 @@ final class QueueRoutes {
         services.respondFromDisk(responder, () -> {
             Discussion discussion = Discussion.containing(reader, id).orElseThrow(ModerationRoutes::noSuchComment);
             CommentRow row = discussion.find(id).orElseThrow(ModerationRoutes::noSuchComment);
-            return Response.of(
-                    HttpResponseStatus.OK, LikeResponses.PRIVATE, write(new JsonBytes(1_024), discussion, row));
-        });
+            return LikeResponses.ok(LikeResponses.PRIVATE, withReports(discussion, row));});
     }
 
-    private JsonBytes write(JsonBytes json, Discussion discussion, CommentRow row) {
+    private QueuedComment withReports( Discussion discussion, CommentRow row) {
         List<String> reasons = reader.elementsAfter(Subject.reports(row.id()), "", REASONS_READ).stream()
                 .flatMap(report -> CommentReport.in(report.register().body()).stream())
                 .map(CommentReport::reason)
@@ -98,12 +98,6 @@ final class QueueRoutes {
                         .filter(text -> row.status() != CommentStatus.DELETED
                                 && !text.equals(row.comment().text()))
                         .toList();
-        discussion
-                .appendMembers(json.raw('{'), row)
-                .plain(",\"reports\":")
-                .number(reader.counterEntries(Subject.reports(row.id())).count());
-        LikeResponses.strings(json.plain(",\"reasons\":"), reasons);
-        return LikeResponses.strings(json.plain(",\"reported_texts\":"), earlierTexts)
-                .raw('}');
-    }
+        long reports = reader.counterEntries(Subject.reports(row.id())).count();
+return new QueuedComment(CommentResponse.of(discussion, row), reports, reasons, earlierTexts); }
 }

@@ -189,7 +189,7 @@ public final class LikeResponses {
     }
 
     /** Appends an array of strings. */
-    public static JsonBytes strings(JsonBytes json, List<String> values) {
+    static JsonBytes strings(JsonBytes json, List<String> values) {
         json.raw('[');
         for (int i = 0; i < values.size(); i++) {
             if (i > 0) {

@@ -54,12 +54,6 @@ public final class Cursor {
         return ENCODER.encodeToString(bytes);
     }
 
-    /** {@code ,"next_cursor":…}; null without a position. */
-    public JsonBytes next(JsonBytes json, String list, Optional<byte[]> position) {
-        json.plain(",\"next_cursor\":");
-        return position.isEmpty() ? json.plain("null") : json.string(encode(list, position.get()));
-    }
-
     /**
      * The position in a request's cursor; empty for the first page.
      *

@@ -141,11 +141,6 @@ public final class JsonBytes {
         bytes[length++] = (byte) (0x80 | (c & 0x3f));
     }
 
-    /** The number of bytes written so far. */
-    public int size() {
-        return length;
-    }
-
     private void require(int more) {
         if (bytes.length - length < more) {
             bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + more));
@@ -161,7 +156,8 @@ public final class JsonBytes {
         return hash;
     }
 
-    public int length() {
+    /** The number of bytes written so far. */
+public int length() {
         return length;
     }
 

@@ -16,8 +16,6 @@ public enum ErrorCode {
     REFUSED_BY_FILTER,
     HELD_BY_FILTER,
     NOT_FOUND,
-    METHOD_NOT_ALLOWED,
-    NOT_ACCEPTABLE,
     REQUEST_TIMEOUT,
     NOT_LIKED,
     TAP_IN_FLIGHT,
@@ -30,22 +28,16 @@ public enum ErrorCode {
     WRONG_CLUSTER,
     EVENTS_GONE,
     CONTENT_TOO_LARGE,
-    URI_TOO_LONG,
-    UNSUPPORTED_MEDIA_TYPE,
-    EXPECTATION_FAILED,
     MISDIRECTED,
     IDEMPOTENCY_KEY_REUSED,
-    UPGRADE_REQUIRED,
     TOO_MANY_REQUESTS,
-    HEADERS_TOO_LARGE,
     INTERNAL_ERROR,
     OVERLOADED,
     NOT_WRITABLE,
     NOT_READABLE,
     OUTCOME_UNKNOWN,
     CLOCK_REFUSED,
-    BACKUP_FAILED,
-    VERSION_NOT_SUPPORTED;
+    BACKUP_FAILED;
 
     /** Returns whether the server is unavailable, so that the same request may succeed later or on another node. */
     public boolean isUnavailable() {

@@ -1,28 +1,22 @@
 package dev.likewise.node.api;
 
 import dev.likewise.node.budget.Rejection;
-import dev.likewise.replication.proto.Problem;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
 
 /**
  * A refused request: an {@link ErrorCode}, a message that names the remedy, and optional details. Each protocol decides
  * how to present it. It has no stack trace, so that hostile clients cannot make refusals expensive.
  */
-public final class ServiceException extends RuntimeException {
+public class ServiceException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
     private final String field;
     private int retrySeconds;
     private ShedReason shed;
-    private final transient List<String> headers = new ArrayList<>(2);
-    private final transient List<String> members = new ArrayList<>(2);
-    private transient Map<String, Integer> numbers = Map.of();
+    private final transient Map<String, Object> details = new LinkedHashMap<>();
 
     /**
      * @param detail describes what was wrong and what was expected
@@ -31,7 +25,7 @@ public final class ServiceException extends RuntimeException {
         this(code, "", detail);
     }
 
-    private ServiceException(ErrorCode code, String field, String detail) {
+    protected ServiceException(ErrorCode code, String field, String detail) {
         super(detail, null, false, false);
         this.code = code;
         this.field = field;
@@ -72,30 +66,6 @@ public final class ServiceException extends RuntimeException {
         }
     }
 
-    /** Decodes the error that another node has returned for a forwarded request. */
-    public static ServiceException of(Problem sent) {
-        ServiceException problem =
-                new ServiceException(ErrorCode.valueOf(sent.getType()), sent.getField(), sent.getDetail());
-        problem.retrySeconds = sent.getRetrySeconds();
-        problem.shed = sent.getShed().isEmpty() ? null : ShedReason.valueOf(sent.getShed());
-        problem.headers.addAll(sent.getHeadersList());
-        problem.members.addAll(sent.getMembersList());
-        return problem;
-    }
-
-    /** Encodes this error for the sibling or gateway that forwarded the request. */
-    public Problem toForward() {
-        return Problem.newBuilder()
-                .setType(code.name())
-                .setField(field)
-                .setDetail(getMessage())
-                .setRetrySeconds(retrySeconds)
-                .setShed(shed == null ? "" : shed.name())
-                .addAllHeaders(headers)
-                .addAllMembers(members)
-                .build();
-    }
-
     /** Sets the delay after which the client should retry. */
     public ServiceException retryAfter(int seconds) {
         retrySeconds = seconds;
@@ -113,24 +83,9 @@ public final class ServiceException extends RuntimeException {
         return shed;
     }
 
-    /** Adds response metadata, which HTTP sends as a header. */
-    public ServiceException withHeader(String name, String value) {
-        headers.add(name);
-        headers.add(value);
-        return this;
-    }
-
-    /** Adds a string field to the error response. */
-    public ServiceException withDetail(String name, String value) {
-        members.add(name);
-        members.add(value);
-        return this;
-    }
-
-    /** Adds a numeric field to the error response. {@link #toForward} omits numeric fields. */
-    public ServiceException withDetail(String name, int value) {
-        numbers = new TreeMap<>(numbers);
-        numbers.put(name, value);
+    /** Adds a string or a number to the error response. Only strings are forwarded between nodes. */
+    public ServiceException withDetail(String name, Object value) {
+        details.put(name, value);
         return this;
     }
 
@@ -153,18 +108,8 @@ public final class ServiceException extends RuntimeException {
         return field;
     }
 
-    /** Passes the metadata of {@link #withHeader} to an action, in order. */
-    public void forEachHeader(BiConsumer<String, String> action) {
-        for (int i = 0; i < headers.size(); i += 2) {
-            action.accept(headers.get(i), headers.get(i + 1));
-        }
-    }
-
-    /** Passes the string details and then the numeric details to the respective action. */
-    public void forEachDetail(BiConsumer<String, String> strings, BiConsumer<String, Integer> integers) {
-        for (int i = 0; i < members.size(); i += 2) {
-            strings.accept(members.get(i), members.get(i + 1));
-        }
-        numbers.forEach(integers);
+    /** Returns the values of {@link #withDetail}, in order. */
+    public Map<String, Object> details() {
+        return details;
     }
 }

@@ -2,7 +2,6 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.openapi.ApiDocument;
 import dev.likewise.node.http.openapi.Coverage;
@@ -20,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,8 +116,9 @@ class OpenApiTest {
 
     @Test
     void problemTypesMatchTheDocumentation() throws IOException {
-        List<String> slugs =
-                Arrays.stream(ErrorCode.values()).map(Problems::slug).toList();
+        List<String> slugs = Problems.types().stream()
+                .map(type -> type.uri().replaceFirst("^/problems/", ""))
+                .toList();
         String prose =
                 Files.readString(Path.of(System.getProperty("likewise.root"), "docs/reference/http-conventions.md"));
         List<String> inProse = Pattern.compile("(?m)^\\| `([a-z-]+)` \\| \\d{3} \\|")

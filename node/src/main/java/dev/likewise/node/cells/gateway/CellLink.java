@@ -7,6 +7,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.net.ConnectionFailure;
 import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.proto.Call;
@@ -321,7 +322,7 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
             hasReads |= pending.call().hasRead();
             inFlight.decrementAndGet();
             if (reply.hasProblem()) {
-                pending.reply().completeExceptionally(ServiceException.of(reply.getProblem()));
+                pending.reply().completeExceptionally(Problems.decode(reply.getProblem()));
             } else {
                 pending.reply().complete(reply);
             }

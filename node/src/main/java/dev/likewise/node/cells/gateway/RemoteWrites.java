@@ -15,6 +15,7 @@ import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.cells.gateway.Cells.CellReply;
 import dev.likewise.node.cells.link.ForwardedTaps;
+import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
@@ -254,7 +255,7 @@ public final class RemoteWrites implements Writes {
                                 late -> new TapReply(replied.reply().getResponse(), Optional.of(replied.node()), late)))
                 .exceptionally(failure -> new TapReply(
                         ForwardResponseFrame.newBuilder()
-                                .setProblem(problem(failure).toForward())
+                                .setProblem(Problems.encode(problem(failure)))
                                 .build(),
                         Optional.empty(),
                         false));

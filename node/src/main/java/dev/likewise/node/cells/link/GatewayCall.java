@@ -15,6 +15,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Dispatcher;
+import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
@@ -285,7 +286,7 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
 
     @Override
     public void refuse(ServiceException problem) {
-        send(CallReply.newBuilder().setProblem(problem.toForward()));
+        send(CallReply.newBuilder().setProblem(Problems.encode(problem)));
     }
 
     private void send(CallReply.Builder reply) {

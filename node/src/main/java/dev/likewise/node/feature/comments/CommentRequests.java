@@ -1,6 +1,5 @@
 package dev.likewise.node.feature.comments;
 
-import dev.likewise.node.json.Json;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.ServiceException;
@@ -10,15 +9,14 @@ import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.likes.SessionToken;
-import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.json.Json;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /** The parts of requests and responses that all comment routes share. */
 final class CommentRequests {
-
 
     private CommentRequests() {}
 
@@ -63,12 +61,13 @@ final class CommentRequests {
 
     /** Returns a response with one comment. Blocks on disk I/O. */
     static Response response(HttpResponseStatus status, Discussion discussion, CommentRow row, Session session) {
-        return forViewer(status, CommentResponse.of(discussion, row), discussion, session); }
+        return forViewer(status, CommentResponse.of(discussion, row), discussion, session);
+    }
 
-/** Returns a private response, with the session token unless the viewer is anonymous. */
-static Response forViewer(HttpResponseStatus status, Record body, Discussion discussion, Session session) {
-Response response = Response.of(status, LikeResponses.PRIVATE, Json.bytes(body));
-return discussion.viewer() == null
+    /** Returns a private response, with the session token unless the viewer is anonymous. */
+    static Response forViewer(HttpResponseStatus status, Record body, Discussion discussion, Session session) {
+        Response response = Response.of(status, LikeResponses.PRIVATE, Json.bytes(body));
+        return discussion.viewer() == null
                 ? response
                 : response.with(LikeResponses.SESSION, SessionToken.encode(discussion.viewer(), session));
     }

@@ -1,17 +1,18 @@
 package dev.likewise.node.feature.comments;
 
-import dev.likewise.crdt.Subject;
-import java.time.Instant;
-import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
-import java.util.Optional;
-import java.util.List;
-import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.Comment;
-import java.util.Collection;
+import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
-import dev.likewise.node.feature.likes.SessionOverlay;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * A comment as the API shows it to one viewer. A deleted comment has no author, text, version or likes.
@@ -22,24 +23,49 @@ import dev.likewise.node.feature.likes.SessionOverlay;
  * @param liked empty for an anonymous viewer
  */
 @JsonInclude(NON_ABSENT)
-record CommentResponse(String id, String post, Optional<String> parent, Optional<String> author, Optional<String> text, Optional<String> version,
- Optional<String> mention, Instant at, Optional<Instant> editedAt, CommentStatus status, @JsonInclude(NON_DEFAULT) boolean locked,
- Optional<Long> likes, Optional<Boolean> liked, long replies, @JsonInclude(NON_DEFAULT) boolean pinned) {
-/** Blocks on disk I/O. */
-static CommentResponse of(Discussion discussion, CommentRow row) {
-Comment comment = row.comment();
-Optional<Comment> content = row.status() == CommentStatus.DELETED ? Optional.empty() : Optional.of(comment);
-Subject likes = Subject.likesOfComment(row.id());
-Optional<SessionOverlay> like = content.map(shown -> discussion.ownLike(likes));
-return new CommentResponse(row.id(), discussion.post(), row.isReply() ? Optional.of(row.threadId()) : Optional.empty(),
-content.map(Comment::author), content.map(Comment::text), content.map(Comment::version), discussion.mention(row),
-Instant.ofEpochMilli(CommentIds.millis(row.id())),
-Optional.of(comment.editedMillis()).filter(millis -> millis != 0).map(Instant::ofEpochMilli),
-discussion.isWrittenByViewer(row) ? row.status().apparent() : row.status(), comment.locked(),
-like.flatMap(own -> discussion.likeCount(likes, own)),
-discussion.viewer() == null ? Optional.empty() : like.map(SessionOverlay::liked),
-row.isReply() ? 0 : discussion.count(Subject.replies(row.id())),
-row.status() == CommentStatus.VISIBLE && discussion.pins().contains(row.id())); }
+record CommentResponse(
+        String id,
+        String post,
+        Optional<String> parent,
+        Optional<String> author,
+        Optional<String> text,
+        Optional<String> version,
+        Optional<String> mention,
+        Instant at,
+        Optional<Instant> editedAt,
+        CommentStatus status,
+        @JsonInclude(NON_DEFAULT) boolean locked,
+        Optional<Long> likes,
+        Optional<Boolean> liked,
+        long replies,
+        @JsonInclude(NON_DEFAULT) boolean pinned) {
+    /** Blocks on disk I/O. */
+    static CommentResponse of(Discussion discussion, CommentRow row) {
+        Comment comment = row.comment();
+        Optional<Comment> content = row.status() == CommentStatus.DELETED ? Optional.empty() : Optional.of(comment);
+        Subject likes = Subject.likesOfComment(row.id());
+        Optional<SessionOverlay> like = content.map(shown -> discussion.ownLike(likes));
+        return new CommentResponse(
+                row.id(),
+                discussion.post(),
+                row.isReply() ? Optional.of(row.threadId()) : Optional.empty(),
+                content.map(Comment::author),
+                content.map(Comment::text),
+                content.map(Comment::version),
+                discussion.mention(row),
+                Instant.ofEpochMilli(CommentIds.millis(row.id())),
+                Optional.of(comment.editedMillis())
+                        .filter(millis -> millis != 0)
+                        .map(Instant::ofEpochMilli),
+                discussion.isWrittenByViewer(row) ? row.status().apparent() : row.status(),
+                comment.locked(),
+                like.flatMap(own -> discussion.likeCount(likes, own)),
+                discussion.viewer() == null ? Optional.empty() : like.map(SessionOverlay::liked),
+                row.isReply() ? 0 : discussion.count(Subject.replies(row.id())),
+                row.status() == CommentStatus.VISIBLE && discussion.pins().contains(row.id()));
+    }
 
-static List<CommentResponse> of(Discussion discussion, Collection<CommentRow> rows) { return rows.stream().map(row -> of(discussion, row)).toList(); }
+    static List<CommentResponse> of(Discussion discussion, Collection<CommentRow> rows) {
+        return rows.stream().map(row -> of(discussion, row)).toList();
+    }
 }

@@ -13,14 +13,10 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.feature.likes.Blocks;
 import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.feature.likes.PostPolicy;
-import dev.likewise.node.http.server.JsonBytes;
-import dev.likewise.node.json.Json;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.UnreadableRowException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -386,12 +382,14 @@ public final class Discussion {
     }
 
     /** Returns the viewer's like of a comment, including a tap that so far exists only in the session. */
-SessionOverlay ownLike(Subject likes) {
-LwwRegister own = viewer == null ? LwwRegister.NEVER : reader.register(new RegisterKey(likes, viewer));
-return SessionOverlay.of(own, session.tapOn(likes)); }
+    SessionOverlay ownLike(Subject likes) {
+        LwwRegister own = viewer == null ? LwwRegister.NEVER : reader.register(new RegisterKey(likes, viewer));
+        return SessionOverlay.of(own, session.tapOn(likes));
+    }
 
-/** Returns the number of a comment's likes, or empty if the viewer hides counts. */
-Optional<Long> likeCount(Subject likes, SessionOverlay own) {
-long count = own.count(reader.counterEntries(likes));
-return hidesCounts || reader.hidesAllCounts(viewer) ? Optional.empty() : Optional.of(count); }
+    /** Returns the number of a comment's likes, or empty if the viewer hides counts. */
+    Optional<Long> likeCount(Subject likes, SessionOverlay own) {
+        long count = own.count(reader.counterEntries(likes));
+        return hidesCounts || reader.hidesAllCounts(viewer) ? Optional.empty() : Optional.of(count);
+    }
 }

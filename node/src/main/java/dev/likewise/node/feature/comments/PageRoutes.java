@@ -1,9 +1,7 @@
 package dev.likewise.node.feature.comments;
 
-import dev.likewise.crdt.Ids;
-import dev.likewise.node.json.Json;
-import java.time.Instant;
 import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
@@ -16,13 +14,14 @@ import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
-import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.json.Json;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -101,9 +100,15 @@ final class PageRoutes {
         }
     }
 
-    private record PageResponse(String post, long count, List<CommentResponse> comments, Optional<String> nextCursor, Instant asOf, Set<String> behind) {}
+    private record PageResponse(
+            String post,
+            long count,
+            List<CommentResponse> comments,
+            Optional<String> nextCursor,
+            Instant asOf,
+            Set<String> behind) {}
 
-PageRoutes(LikeServices likes, Rankings rankings) {
+    PageRoutes(LikeServices likes, Rankings rankings) {
         this.likes = likes;
         this.services = likes.services();
         this.rankings = rankings;
@@ -199,10 +204,19 @@ PageRoutes(LikeServices likes, Rankings rankings) {
             List<CommentRow> rows,
             Optional<Position> next,
             Freshness freshness) {
-        PageResponse page = new PageResponse(discussion.post(), discussion.count(subject), CommentResponse.of(discussion, rows), next.map(position -> cursors.encode(list, position.toBytes())), freshness.asOf(), freshness.behind());
-return discussion.viewer() == null ? LikeResponses.ok(LikeResponses.anonymous(freshness), page) : CommentRequests.forViewer(HttpResponseStatus.OK, page, discussion, discussion.session()); }
+        PageResponse page = new PageResponse(
+                discussion.post(),
+                discussion.count(subject),
+                CommentResponse.of(discussion, rows),
+                next.map(position -> cursors.encode(list, position.toBytes())),
+                freshness.asOf(),
+                freshness.behind());
+        return discussion.viewer() == null
+                ? LikeResponses.ok(LikeResponses.anonymous(freshness), page)
+                : CommentRequests.forViewer(HttpResponseStatus.OK, page, discussion, discussion.session());
+    }
 
-/**
+    /**
      * Returns the first page: the pins, the viewer's own comments, and then the best of the cached ranking and the
      * newest comments.
      */
@@ -297,5 +311,7 @@ return discussion.viewer() == null ? LikeResponses.ok(LikeResponses.anonymous(fr
                     .map(PresentElement::element);
             fill(page, wanted, discussion, newest, PageRoutes::isVisible);
         }
-        return Ids.utf8(",\"comment_count\":" + count + ",\"comments\":" + Json.text(CommentResponse.of(discussion, page.values()))); }
+        return Ids.utf8(",\"comment_count\":" + count + ",\"comments\":"
+                + Json.text(CommentResponse.of(discussion, page.values())));
+    }
 }

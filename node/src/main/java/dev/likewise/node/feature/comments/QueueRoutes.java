@@ -1,8 +1,6 @@
 package dev.likewise.node.feature.comments;
 
-import dev.likewise.node.json.Json;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import java.util.ArrayList;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CommentReport;
 import dev.likewise.crdt.Ids;
@@ -14,12 +12,11 @@ import dev.likewise.node.feature.likes.LikeResponses;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
-import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.http.server.Response;
+import dev.likewise.node.json.Json;
 import dev.likewise.node.text.UnicodeText;
-import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,9 +37,10 @@ final class QueueRoutes {
 
     private record QueuePage(List<QueuedComment> comments, Optional<String> nextCursor) {}
 
-private record QueuedComment(@JsonUnwrapped CommentResponse comment, long reports, List<String> reasons, List<String> reportedTexts) {}
+    private record QueuedComment(
+            @JsonUnwrapped CommentResponse comment, long reports, List<String> reasons, List<String> reportedTexts) {}
 
-QueueRoutes(LikeServices likes) {
+    QueueRoutes(LikeServices likes) {
         this.services = likes.services();
         this.reader = likes.reader();
         this.queue = new ModerationQueue(reader);
@@ -61,15 +59,19 @@ QueueRoutes(LikeServices likes) {
         String after = cursors.of(request, "queue", Cursor::id).orElse("");
         services.respondFromDisk(responder, () -> {
             List<QueuedComment> page = new ArrayList<>();
-int[] bytes = {0};
-Optional<String> last = queue.scan(after, (discussion, row) -> {
-QueuedComment comment = withReports(discussion, row);
-page.add(comment);
-bytes[0] += Json.bytes(comment).length;
-return page.size() < limit && bytes[0] < PAGE_BYTES; });
-return LikeResponses.ok(LikeResponses.PRIVATE, new QueuePage(page, last.map(id -> cursors.encode("queue", Ids.utf8(id))))); }); }
+            int[] bytes = {0};
+            Optional<String> last = queue.scan(after, (discussion, row) -> {
+                QueuedComment comment = withReports(discussion, row);
+                page.add(comment);
+                bytes[0] += Json.bytes(comment).length;
+                return page.size() < limit && bytes[0] < PAGE_BYTES;
+            });
+            return LikeResponses.ok(
+                    LikeResponses.PRIVATE, new QueuePage(page, last.map(id -> cursors.encode("queue", Ids.utf8(id)))));
+        });
+    }
 
-/** {@code GET /v1/moderation/comments/{id}}. */
+    /** {@code GET /v1/moderation/comments/{id}}. */
     void comment(Request request, Responder responder) {
         services.credentials().requireScope(request, ModerationRoutes.SCOPE);
         commentAsAdmin(request, responder);
@@ -81,10 +83,11 @@ return LikeResponses.ok(LikeResponses.PRIVATE, new QueuePage(page, last.map(id -
         services.respondFromDisk(responder, () -> {
             Discussion discussion = Discussion.containing(reader, id).orElseThrow(ModerationRoutes::noSuchComment);
             CommentRow row = discussion.find(id).orElseThrow(ModerationRoutes::noSuchComment);
-            return LikeResponses.ok(LikeResponses.PRIVATE, withReports(discussion, row));});
+            return LikeResponses.ok(LikeResponses.PRIVATE, withReports(discussion, row));
+        });
     }
 
-    private QueuedComment withReports( Discussion discussion, CommentRow row) {
+    private QueuedComment withReports(Discussion discussion, CommentRow row) {
         List<String> reasons = reader.elementsAfter(Subject.reports(row.id()), "", REASONS_READ).stream()
                 .flatMap(report -> CommentReport.in(report.register().body()).stream())
                 .map(CommentReport::reason)
@@ -99,5 +102,6 @@ return LikeResponses.ok(LikeResponses.PRIVATE, new QueuePage(page, last.map(id -
                                 && !text.equals(row.comment().text()))
                         .toList();
         long reports = reader.counterEntries(Subject.reports(row.id())).count();
-return new QueuedComment(CommentResponse.of(discussion, row), reports, reasons, earlierTexts); }
+        return new QueuedComment(CommentResponse.of(discussion, row), reports, reasons, earlierTexts);
+    }
 }

@@ -409,11 +409,8 @@ final class BatchRoute implements Route {
 
     private record RejectedLine(int line, String type, int status, String detail) {
         static RejectedLine of(int line, ServiceException problem) {
-            return new RejectedLine(
-                    line,
-                    "/problems/" + Problems.slug(problem.code()),
-                    Problems.status(problem.code()).code(),
-                    problem.getMessage());
+            Problems.ProblemType type = Problems.typeOf(problem);
+            return new RejectedLine(line, type.uri(), type.status(), problem.getMessage());
         }
     }
 }

@@ -14,6 +14,7 @@ import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.EntityTag;
+import dev.likewise.node.http.server.HttpException;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
@@ -247,7 +248,7 @@ final class CountRoutes {
         LwwRegister register = reader.register(key);
         SessionOverlay like = SessionOverlay.of(register, session.tapOn(post));
         if (!like.liked()) {
-            throw new ServiceException(ErrorCode.NOT_FOUND, "the user does not like this post")
+            throw new HttpException(ErrorCode.NOT_FOUND, "the user does not like this post")
                     .withHeader(LikeResponses.SESSION, SessionToken.encode(user, session));
         }
         long count = like.count(reader.counterEntries(key.subject()));

@@ -2,9 +2,7 @@ package dev.likewise.node.feature.likes;
 
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
-import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.PendingWrite;
-import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.api.Siblings;
@@ -98,12 +96,12 @@ final class LocalTapExecutor implements TapExecutor {
         }
         Optional<IdempotencyRecord> refusal = tap.idempotencyRecord(TapOutcome.NOT_LIKED);
         if (refusal.isEmpty()) {
-            throw notLiked();
+            throw TapRoute.notLiked(false);
         }
         writes.submit(PendingWrite.of(tap)
                 .asBarrier()
                 .withIdempotencyRecord(result -> refusal)
-                .replyTo(callback, (result, durability) -> callback.refuse(notLiked())));
+                .replyTo(callback, (result, durability) -> callback.refuse(TapRoute.notLiked(false))));
     }
 
     private void submit(TapRequest tap, TapCallback callback) {
@@ -125,7 +123,7 @@ final class LocalTapExecutor implements TapExecutor {
         TapOutcome outcome = tap.outcome(result, entries);
         if (outcome.kind() == TapOutcome.TapEffect.NOT_LIKED) {
             // Another unlike by the same user arrived after checkAndSubmit had read the register.
-            throw notLiked();
+            throw TapRoute.notLiked(false);
         }
         Session.SessionTap sessionTap = result.kind() == WriteResult.WriteResultKind.SUPERSEDED ? tap.lastTap() : null;
         return new TapResponse(
@@ -146,7 +144,7 @@ final class LocalTapExecutor implements TapExecutor {
         }
         TapOutcome original = record.outcome();
         if (original.kind() == TapOutcome.TapEffect.NOT_LIKED) {
-            throw notLiked().withHeader(TapRoute.REPLAYED_HEADER, "true");
+            throw TapRoute.notLiked(true);
         }
         LwwRegister register = reader.register(tap.key());
         SessionOverlay currentLike = SessionOverlay.of(register, tap.lastTap());
@@ -197,10 +195,5 @@ final class LocalTapExecutor implements TapExecutor {
                 ? Optional.empty()
                 : Optional.of(reactions.tally(
                         entries, SessionOverlay.of(register, null), SessionOverlay.of(register, sessionTap)));
-    }
-
-    private static ServiceException notLiked() {
-        return new ServiceException(ErrorCode.NOT_LIKED, "there is no like to remove")
-                .withHeader(TapRoute.PREFERENCE_APPLIED_HEADER, TapRoute.STRICT_HANDLING);
     }
 }

@@ -96,7 +96,7 @@ public final class SiblingForwarding implements Feature {
                     responder,
                     () -> responder.respond(
                             response.hasProblem()
-                                    ? Problems.response(ServiceException.of(response.getProblem()))
+                                    ? Problems.response(Problems.decode(response.getProblem()))
                                     : Response.of(response.getRead())));
         }
 
@@ -243,7 +243,7 @@ public final class SiblingForwarding implements Feature {
                 }
                 default -> {
                     ServiceException reported = isTap ? tapError(problem, incoming.fence()) : problem;
-                    incoming.reply().accept(ForwardResponseFrame.newBuilder().setProblem(reported.toForward()));
+                    incoming.reply().accept(ForwardResponseFrame.newBuilder().setProblem(Problems.encode(reported)));
                 }
             }
         }

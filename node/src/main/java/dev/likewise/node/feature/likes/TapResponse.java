@@ -5,6 +5,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
+import dev.likewise.node.http.server.Problems;
 import dev.likewise.replication.proto.ForwardResponseFrame;
 import dev.likewise.replication.proto.ForwardedTapResponse;
 import dev.likewise.replication.region.Durability;
@@ -94,7 +95,7 @@ public record TapResponse(
      */
     static TapResponse of(RegisterKey key, ForwardResponseFrame response, Optional<ReplicaId> node) {
         if (response.hasProblem()) {
-            throw ServiceException.of(response.getProblem());
+            throw Problems.decode(response.getProblem());
         }
         ForwardedTapResponse forwarded = response.getTap();
         return new TapResponse(

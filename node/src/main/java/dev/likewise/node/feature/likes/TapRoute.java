@@ -2,6 +2,7 @@ package dev.likewise.node.feature.likes;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.TapRequest;
@@ -10,6 +11,7 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.feature.likes.TapCounters.Via;
 import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.server.HeaderNames;
+import dev.likewise.node.http.server.HttpException;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
@@ -35,9 +37,9 @@ import java.util.stream.Stream;
  * some proxies decode paths and thereby break ids that contain a slash.
  */
 public final class TapRoute implements Route {
-    static final String PREFERENCE_APPLIED_HEADER = "Preference-Applied";
-    static final String STRICT_HANDLING = "handling=strict";
-    static final String REPLAYED_HEADER = "Idempotent-Replayed";
+    private static final String PREFERENCE_APPLIED_HEADER = "Preference-Applied";
+    private static final String STRICT_HANDLING = "handling=strict";
+    private static final String REPLAYED_HEADER = "Idempotent-Replayed";
 
     private static final String POST = "post";
     private static final String USER = "user";
@@ -117,6 +119,13 @@ public final class TapRoute implements Route {
         boolean hidesCounts = request.hidesCounts() || !relations.hasPublicCount(subject.relation());
         HttpCallback callback = new HttpCallback(tap, session, responder, counters, reactions, hidesCounts);
         return () -> callback.guard(() -> taps.submit(request, tap, callback));
+    }
+
+    /** Returns the error for a strict unlike without a like. Only HTTP has strict unlikes. */
+    static ServiceException notLiked(boolean replayed) {
+        HttpException problem = new HttpException(ErrorCode.NOT_LIKED, "there is no like to remove")
+                .withHeader(PREFERENCE_APPLIED_HEADER, STRICT_HANDLING);
+        return replayed ? problem.withHeader(REPLAYED_HEADER, "true") : problem;
     }
 
     /** Like {@link TapRequest#dependsOnKey}, for a tap that a gateway relays without parsing it. */

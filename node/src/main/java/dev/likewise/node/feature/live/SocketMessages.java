@@ -25,7 +25,7 @@ final class SocketMessages {
     private static final byte[] ACK = JsonBytes.ascii("{\"type\":\"ack\",\"id\":");
     private static final byte[] REPLAYED = JsonBytes.ascii(",\"replayed\":true");
     private static final byte[] SESSION = JsonBytes.ascii(",\"session\":");
-    private static final byte[] ERROR = JsonBytes.ascii("{\"type\":\"error\",\"problem\":\"/problems/");
+    private static final byte[] ERROR = JsonBytes.ascii("{\"type\":\"error\",\"problem\":");
     private static final byte[] RETRY_AFTER = JsonBytes.ascii(",\"retry_after\":");
     private static final byte[] ID = JsonBytes.ascii(",\"id\":");
     private static final int TYPICAL_BYTES = 256;
@@ -98,7 +98,7 @@ final class SocketMessages {
      */
     static byte[] error(ServiceException problem, String id) {
         JsonBytes json = new JsonBytes(TYPICAL_BYTES);
-        json.raw(ERROR).plain(Problems.slug(problem.code())).raw('"');
+        json.raw(ERROR).string(Problems.typeOf(problem).uri());
         Problems.describe(json, problem);
         if (problem.retrySeconds() > 0) {
             json.raw(RETRY_AFTER).number(problem.retrySeconds());

@@ -10,6 +10,7 @@ import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.FairExecutor;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
+import dev.likewise.node.http.server.HttpException;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.node.security.WatchedFiles;
@@ -224,19 +225,18 @@ public final class BearerCredentials implements Credentials {
     }
 
     static ServiceException missingToken() {
-        return new ServiceException(
-                        ErrorCode.UNAUTHORIZED, "Authorization: missing (expected: Bearer and a token, once)")
+        return new HttpException(ErrorCode.UNAUTHORIZED, "Authorization: missing (expected: Bearer and a token, once)")
                 .withHeader(CHALLENGE, "Bearer");
     }
 
     /** @param reason printable ASCII without quotes */
     static ServiceException invalid(String reason) {
-        return new ServiceException(ErrorCode.UNAUTHORIZED, "Authorization: " + reason)
+        return new HttpException(ErrorCode.UNAUTHORIZED, "Authorization: " + reason)
                 .withHeader(CHALLENGE, "Bearer error=\"invalid_token\", error_description=\"" + reason + "\"");
     }
 
     static ServiceException insufficientScope(String scope) {
-        return new ServiceException(ErrorCode.INSUFFICIENT_SCOPE, "the token lacks the scope " + scope)
+        return new HttpException(ErrorCode.INSUFFICIENT_SCOPE, "the token lacks the scope " + scope)
                 .withHeader(CHALLENGE, "Bearer error=\"insufficient_scope\", scope=\"" + scope + "\"");
     }
 

@@ -5,6 +5,7 @@ import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.Dispatcher.Authenticator;
+import dev.likewise.node.http.server.HttpException;
 import dev.likewise.node.http.server.Request;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Optional;
@@ -88,7 +89,7 @@ public interface Credentials extends Authenticator {
     default String requireAccount(Request request) {
         String user = requireUser(request);
         if (VisitorTokens.isVisitor(user)) {
-            throw new ServiceException(
+            throw new HttpException(
                             ErrorCode.INSUFFICIENT_SCOPE, "the user is a visitor (expected: a user with an account)")
                     .withHeader("WWW-Authenticate", "Bearer error=\"insufficient_scope\"");
         }

@@ -5,6 +5,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Evictable;
 import dev.likewise.node.config.Limits;
+import dev.likewise.node.http.server.Problems.ProtocolError;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.Arrays;
@@ -126,8 +127,8 @@ final class Body {
         kind.media().require(request.header(HttpHeaderNames.CONTENT_TYPE));
         String encoding = request.header(HttpHeaderNames.CONTENT_ENCODING);
         if (!isCompressed() && encoding != null && !"identity".equalsIgnoreCase(encoding)) {
-            throw ServiceException.field(
-                            ErrorCode.UNSUPPORTED_MEDIA_TYPE,
+            throw new HttpException(
+                            ProtocolError.UNSUPPORTED_MEDIA_TYPE,
                             "Content-Encoding",
                             "Content-Encoding: not known (expected: gzip or none)")
                     .withHeader("Accept-Encoding", "gzip");

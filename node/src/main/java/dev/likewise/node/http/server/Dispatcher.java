@@ -6,6 +6,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.config.Limits;
+import dev.likewise.node.http.server.Problems.ProtocolError;
 import dev.likewise.replication.proto.ForwardedRead;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -195,8 +196,9 @@ public final class Dispatcher {
         String expected = Stream.concat(Stream.of(spec.media()), spec.route().alternatives().stream())
                 .map(Media::type)
                 .collect(Collectors.joining(" or "));
-        throw new ServiceException(
-                ErrorCode.NOT_ACCEPTABLE, "Accept: no media type that this path offers (expected: " + expected + ")");
+        throw new HttpException(
+                ProtocolError.NOT_ACCEPTABLE,
+                "Accept: no media type that this path offers (expected: " + expected + ")");
     }
 
     /** Authenticates the caller and then runs {@code next} on the requester's executor, or rejects the request. */
@@ -221,7 +223,7 @@ public final class Dispatcher {
         request.begin();
         responder.guard(() -> {
             if (request.caller().revoked().getAsBoolean()) {
-                throw new ServiceException(
+                throw new HttpException(
                                 ErrorCode.UNAUTHORIZED, "Authorization: the token was revoked while the request waited")
                         .withHeader("WWW-Authenticate", "Bearer error=\"invalid_token\"");
             }

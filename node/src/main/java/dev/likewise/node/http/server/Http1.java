@@ -1,9 +1,9 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.http.server.OutgoingResponse.Framing;
+import dev.likewise.node.http.server.Problems.ProtocolError;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -182,7 +182,7 @@ final class Http1 extends HttpRequestDecoder {
                 // HTTP/1.0 cannot switch protocols: RFC 9110, section 7.8.
                 headers.remove(HttpHeaderNames.UPGRADE);
             } else if (!head.protocolVersion().equals(HttpVersion.HTTP_1_1)) {
-                throw new ServiceException(ErrorCode.VERSION_NOT_SUPPORTED, "the request line (expected: HTTP/1.1)");
+                throw new HttpException(ProtocolError.VERSION_NOT_SUPPORTED, "the request line (expected: HTTP/1.1)");
             }
             if (headers.contains(HttpHeaderNames.TRANSFER_ENCODING)) {
                 requireOneFraming(headers);
@@ -199,10 +199,10 @@ final class Http1 extends HttpRequestDecoder {
     private void requireParsed(HttpRequest head) {
         Throwable cause = head.decoderResult().cause();
         if (cause instanceof TooLongHttpLineException) {
-            throw new ServiceException(ErrorCode.URI_TOO_LONG, "the request line");
+            throw new HttpException(ProtocolError.URI_TOO_LONG, "the request line");
         }
         if (cause instanceof TooLongHttpHeaderException) {
-            throw new ServiceException(ErrorCode.HEADERS_TOO_LARGE, "all headers together");
+            throw new HttpException(ProtocolError.HEADERS_TOO_LARGE, "all headers together");
         }
         if (cause != null) {
             requireOneFraming(head.headers());

@@ -1,8 +1,8 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.Limits;
+import dev.likewise.node.http.server.Problems.ProtocolError;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -387,7 +387,7 @@ final class Http2 extends ChannelDuplexHandler {
     private static void requireWithinLimits(Http2Headers fields, Limits limits) {
         int pathBytes = fields.path() == null ? 0 : fields.path().length();
         if (fields.method().length() + pathBytes + "  HTTP/1.1".length() > limits.requestLineBytesMax()) {
-            throw new ServiceException(ErrorCode.URI_TOO_LONG, "the path");
+            throw new HttpException(ProtocolError.URI_TOO_LONG, "the path");
         }
         int bytes = 0;
         for (Map.Entry<CharSequence, CharSequence> field : fields) {
@@ -398,7 +398,7 @@ final class Http2 extends ChannelDuplexHandler {
             }
         }
         if (bytes > limits.headerBytesMax()) {
-            throw new ServiceException(ErrorCode.HEADERS_TOO_LARGE, "all headers together");
+            throw new HttpException(ProtocolError.HEADERS_TOO_LARGE, "all headers together");
         }
     }
 

@@ -157,7 +157,7 @@ public final class JsonBytes {
     }
 
     /** The number of bytes written so far. */
-public int length() {
+    public int length() {
         return length;
     }
 

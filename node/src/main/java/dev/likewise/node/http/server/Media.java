@@ -1,7 +1,7 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.http.server.Problems.ProtocolError;
 import java.util.List;
 import java.util.Locale;
 
@@ -46,7 +46,7 @@ public enum Media {
         if (!sent.equalsIgnoreCase(type)) {
             String detail =
                     "Content-Type: " + (sent.isEmpty() ? "missing" : "unsupported") + " (expected: " + type + ")";
-            throw ServiceException.field(ErrorCode.UNSUPPORTED_MEDIA_TYPE, "Content-Type", detail)
+            throw new HttpException(ProtocolError.UNSUPPORTED_MEDIA_TYPE, "Content-Type", detail)
                     .withHeader("Accept", type);
         }
     }

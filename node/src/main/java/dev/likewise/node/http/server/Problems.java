@@ -2,9 +2,16 @@ package dev.likewise.node.http.server;
 
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.api.ShedReason;
+import dev.likewise.node.json.Json;
+import dev.likewise.replication.proto.Problem;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,101 +22,167 @@ public final class Problems {
             HeaderBlock.of("Content-Type", "application/problem+json", "Cache-Control", "no-store");
     private static final int TYPICAL_BYTES = 256;
 
-    private static final Map<ErrorCode, Mapping> MAPPINGS =
+    private static final Map<ErrorCode, ProblemType> TYPES =
             Stream.of(ErrorCode.values()).collect(Collectors.toUnmodifiableMap(Function.identity(), Problems::map));
 
-    private record Mapping(int status, String title) {}
+    /** What all problems of one kind share. */
+    public record ProblemType(String uri, int status, String title) {}
+
+    /** The errors that only HTTP has. */
+    enum ProtocolError {
+        METHOD_NOT_ALLOWED(405, "The method is not allowed"),
+        NOT_ACCEPTABLE(406, "No acceptable media type is available"),
+        URI_TOO_LONG(414, "The request line is too long"),
+        UNSUPPORTED_MEDIA_TYPE(415, "The media type of the body is not supported"),
+        EXPECTATION_FAILED(417, "The expectation cannot be met"),
+        UPGRADE_REQUIRED(426, "A WebSocket upgrade is required"),
+        HEADERS_TOO_LARGE(431, "The headers are too large"),
+        VERSION_NOT_SUPPORTED(505, "The HTTP version is not supported");
+
+        private final int status;
+        private final String title;
+
+        ProtocolError(int status, String title) {
+            this.status = status;
+            this.title = title;
+        }
+
+        private ProblemType type() {
+            return Problems.type(this, status, title);
+        }
+    }
 
     private Problems() {}
 
     /** A test compares this table with {@code docs/reference/http-conventions.md}. */
-    private static Mapping map(ErrorCode type) {
-        return switch (type) {
-            case BAD_REQUEST -> new Mapping(400, "The request is not valid");
-            case DAMAGED_SESSION -> new Mapping(400, "The session token is malformed");
-            case UNAUTHORIZED -> new Mapping(401, "A valid token is required");
-            case INSUFFICIENT_SCOPE -> new Mapping(403, "The token lacks the required scope");
-            case FOREIGN_REQUEST -> new Mapping(403, "The origin or host is not allowed");
-            case WORK_REQUIRED -> new Mapping(403, "A new visitor must solve a challenge");
-            case NOT_ALLOWED -> new Mapping(403, "The user may not perform this action on the comment");
-            case COMMENTS_CLOSED -> new Mapping(403, "The user may not comment on this post");
-            case REFUSED_BY_FILTER -> new Mapping(403, "The site's filter rejected the request");
-            case HELD_BY_FILTER -> new Mapping(403, "The site's filter is holding this like");
-            case NOT_FOUND -> new Mapping(404, "The resource was not found");
-            case METHOD_NOT_ALLOWED -> new Mapping(405, "The method is not allowed");
-            case NOT_ACCEPTABLE -> new Mapping(406, "No acceptable media type is available");
-            case REQUEST_TIMEOUT -> new Mapping(408, "The request timed out");
-            case NOT_LIKED -> new Mapping(409, "There is no like to remove");
-            case TAP_IN_FLIGHT -> new Mapping(409, "The same tap is already in progress");
-            case CONFLICT -> new Mapping(409, "The request conflicts with the current state");
-            case AUDIT_RUNNING -> new Mapping(409, "Another audit is in progress");
-            case RETIRE_ELSEWHERE -> new Mapping(409, "The request must be sent to another node");
-            case SPLIT_REFUSED -> new Mapping(409, "The request conflicts with the state of the cell");
-            case BACKUP_RUNNING -> new Mapping(409, "Another backup is in progress");
-            case BACKUP_REFUSED -> new Mapping(409, "The backup destination cannot be used");
-            case WRONG_CLUSTER -> new Mapping(409, "The cursor belongs to another cluster");
-            case EVENTS_GONE -> new Mapping(410, "The requested events are no longer retained");
-            case CONTENT_TOO_LARGE -> new Mapping(413, "The body is too large");
-            case URI_TOO_LONG -> new Mapping(414, "The request line is too long");
-            case UNSUPPORTED_MEDIA_TYPE -> new Mapping(415, "The media type of the body is not supported");
-            case EXPECTATION_FAILED -> new Mapping(417, "The expectation cannot be met");
-            case MISDIRECTED -> new Mapping(421, "The user belongs to another cell");
-            case IDEMPOTENCY_KEY_REUSED -> new Mapping(422, "The idempotency key was used for a different request");
-            case UPGRADE_REQUIRED -> new Mapping(426, "A WebSocket upgrade is required");
-            case TOO_MANY_REQUESTS -> new Mapping(429, "The rate limit is exceeded");
-            case HEADERS_TOO_LARGE -> new Mapping(431, "The headers are too large");
-            case INTERNAL_ERROR -> new Mapping(500, "An internal error occurred");
-            case OVERLOADED -> new Mapping(503, "The server is overloaded");
-            case NOT_WRITABLE -> new Mapping(503, "This node is not accepting writes");
-            case NOT_READABLE -> new Mapping(503, "This node is not serving reads");
-            case OUTCOME_UNKNOWN -> new Mapping(503, "The outcome of the write is unknown; retry it");
-            case CLOCK_REFUSED -> new Mapping(503, "This node's clock is wrong");
-            case BACKUP_FAILED -> new Mapping(503, "The backup failed");
-            case VERSION_NOT_SUPPORTED -> new Mapping(505, "The HTTP version is not supported");
+    private static ProblemType map(ErrorCode code) {
+        return switch (code) {
+            case BAD_REQUEST -> type(code, 400, "The request is not valid");
+            case DAMAGED_SESSION -> type(code, 400, "The session token is malformed");
+            case UNAUTHORIZED -> type(code, 401, "A valid token is required");
+            case INSUFFICIENT_SCOPE -> type(code, 403, "The token lacks the required scope");
+            case FOREIGN_REQUEST -> type(code, 403, "The origin or host is not allowed");
+            case WORK_REQUIRED -> type(code, 403, "A new visitor must solve a challenge");
+            case NOT_ALLOWED -> type(code, 403, "The user may not perform this action on the comment");
+            case COMMENTS_CLOSED -> type(code, 403, "The user may not comment on this post");
+            case REFUSED_BY_FILTER -> type(code, 403, "The site's filter rejected the request");
+            case HELD_BY_FILTER -> type(code, 403, "The site's filter is holding this like");
+            case NOT_FOUND -> type(code, 404, "The resource was not found");
+            case REQUEST_TIMEOUT -> type(code, 408, "The request timed out");
+            case NOT_LIKED -> type(code, 409, "There is no like to remove");
+            case TAP_IN_FLIGHT -> type(code, 409, "The same tap is already in progress");
+            case CONFLICT -> type(code, 409, "The request conflicts with the current state");
+            case AUDIT_RUNNING -> type(code, 409, "Another audit is in progress");
+            case RETIRE_ELSEWHERE -> type(code, 409, "The request must be sent to another node");
+            case SPLIT_REFUSED -> type(code, 409, "The request conflicts with the state of the cell");
+            case BACKUP_RUNNING -> type(code, 409, "Another backup is in progress");
+            case BACKUP_REFUSED -> type(code, 409, "The backup destination cannot be used");
+            case WRONG_CLUSTER -> type(code, 409, "The cursor belongs to another cluster");
+            case EVENTS_GONE -> type(code, 410, "The requested events are no longer retained");
+            case CONTENT_TOO_LARGE -> type(code, 413, "The body is too large");
+            case MISDIRECTED -> type(code, 421, "The user belongs to another cell");
+            case IDEMPOTENCY_KEY_REUSED -> type(code, 422, "The idempotency key was used for a different request");
+            case TOO_MANY_REQUESTS -> type(code, 429, "The rate limit is exceeded");
+            case INTERNAL_ERROR -> type(code, 500, "An internal error occurred");
+            case OVERLOADED -> type(code, 503, "The server is overloaded");
+            case NOT_WRITABLE -> type(code, 503, "This node is not accepting writes");
+            case NOT_READABLE -> type(code, 503, "This node is not serving reads");
+            case OUTCOME_UNKNOWN -> type(code, 503, "The outcome of the write is unknown; retry it");
+            case CLOCK_REFUSED -> type(code, 503, "This node's clock is wrong");
+            case BACKUP_FAILED -> type(code, 503, "The backup failed");
         };
     }
 
-    public static HttpResponseStatus status(ErrorCode type) {
-        return HttpResponseStatus.valueOf(MAPPINGS.get(type).status());
+    private static ProblemType type(Enum<?> error, int status, String title) {
+        return new ProblemType(
+                "/problems/" + error.name().toLowerCase(Locale.ROOT).replace('_', '-'), status, title);
     }
 
-    /** Returns the title that all problems of a type share. */
-    public static String title(ErrorCode type) {
-        return MAPPINGS.get(type).title();
+    /** Returns all types, ordered by status. */
+    public static List<ProblemType> types() {
+        return Stream.concat(
+                        Stream.of(ErrorCode.values()).map(TYPES::get),
+                        Stream.of(ProtocolError.values()).map(ProtocolError::type))
+                .sorted(Comparator.comparingInt(ProblemType::status))
+                .toList();
     }
 
-    /** Returns the name that follows {@code /problems/} in the type's URI. */
-    public static String slug(ErrorCode type) {
-        return type.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    public static ProblemType typeOf(ServiceException problem) {
+        return violation(problem).map(ProtocolError::type).orElse(TYPES.get(problem.code()));
+    }
+
+    private static Optional<ProtocolError> violation(ServiceException problem) {
+        return problem instanceof HttpException http ? http.violation() : Optional.empty();
+    }
+
+    private static List<String> headers(ServiceException problem) {
+        return problem instanceof HttpException http ? http.headers() : List.of();
     }
 
     public static Response response(ServiceException problem) {
-        Response response = Response.of(status(problem.code()), HEADERS, json(new JsonBytes(TYPICAL_BYTES), problem))
+        HttpResponseStatus status = HttpResponseStatus.valueOf(typeOf(problem).status());
+        Response response = Response.of(status, HEADERS, json(new JsonBytes(TYPICAL_BYTES), problem))
                 .shed(problem.shed());
         if (problem.retrySeconds() > 0) {
             response.with("Retry-After", Integer.toString(problem.retrySeconds()));
         }
-        problem.forEachHeader(response::with);
+        forEachPair(headers(problem), response::with);
         return response;
     }
 
     /** Appends the problem as a JSON object. */
     public static JsonBytes json(JsonBytes json, ServiceException problem) {
-        json.plain("{\"type\":\"/problems/").plain(slug(problem.code())).raw('"');
+        json.plain("{\"type\":").string(typeOf(problem).uri());
         return describe(json, problem).raw('}');
     }
 
     /** Appends all members except {@code type} to an open object that already has a member. */
     public static JsonBytes describe(JsonBytes json, ServiceException problem) {
-        json.plain(",\"title\":").string(title(problem.code()));
-        json.plain(",\"status\":").number(status(problem.code()).code());
+        json.plain(",\"title\":").string(typeOf(problem).title());
+        json.plain(",\"status\":").number(typeOf(problem).status());
         json.plain(",\"detail\":").string(problem.getMessage());
         if (!problem.field().isEmpty()) {
             json.plain(",\"field\":").string(problem.field());
         }
-        problem.forEachDetail(
-                (name, value) -> json.raw(',').string(name).raw(':').string(value),
-                (name, value) -> json.raw(',').string(name).raw(':').number(value));
+        problem.details()
+                .forEach((name, value) -> json.raw(',').string(name).raw(':').raw(Json.bytes(value)));
         return json;
+    }
+
+    /** Encodes an error for the sibling or gateway that forwarded the request. */
+    public static Problem encode(ServiceException problem) {
+        Problem.Builder sent = Problem.newBuilder()
+                .setType(
+                        violation(problem).map(Enum::name).orElse(problem.code().name()))
+                .setField(problem.field())
+                .setDetail(problem.getMessage())
+                .setRetrySeconds(problem.retrySeconds())
+                .setShed(problem.shed() == null ? "" : problem.shed().name())
+                .addAllHeaders(headers(problem));
+        problem.details().forEach((name, value) -> {
+            if (value instanceof String text) {
+                sent.addMembers(name).addMembers(text);
+            }
+        });
+        return sent.build();
+    }
+
+    /** The inverse of {@link #encode}. */
+    public static ServiceException decode(Problem sent) {
+        String type = sent.getType();
+        HttpException problem =
+                Stream.of(ProtocolError.values()).map(Enum::name).anyMatch(type::equals)
+                        ? new HttpException(ProtocolError.valueOf(type), sent.getField(), sent.getDetail())
+                        : new HttpException(ErrorCode.valueOf(type), sent.getField(), sent.getDetail());
+        forEachPair(sent.getHeadersList(), problem::withHeader);
+        forEachPair(sent.getMembersList(), problem::withDetail);
+        return problem.retryAfter(sent.getRetrySeconds())
+                .shed(sent.getShed().isEmpty() ? null : ShedReason.valueOf(sent.getShed()));
+    }
+
+    private static void forEachPair(List<String> namesAndValues, BiConsumer<String, String> action) {
+        for (int i = 0; i < namesAndValues.size(); i += 2) {
+            action.accept(namesAndValues.get(i), namesAndValues.get(i + 1));
+        }
     }
 }

@@ -9,6 +9,7 @@ import dev.likewise.node.budget.Evictable;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.OutgoingResponse.Framing;
+import dev.likewise.node.http.server.Problems.ProtocolError;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -117,7 +118,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         }
         String expect = head.headers().get(HttpHeaderNames.EXPECT);
         if (expect != null && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expect)) {
-            throw new ServiceException(ErrorCode.EXPECTATION_FAILED, "Expect: not supported (expected: 100-continue)");
+            throw new HttpException(ProtocolError.EXPECTATION_FAILED, "Expect: not supported (expected: 100-continue)");
         }
         exchange.expectsContinue = expect != null && HttpUtil.is100ContinueExpected(head);
         try {

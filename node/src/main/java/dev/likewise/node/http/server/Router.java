@@ -1,7 +1,7 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.http.server.Problems.ProtocolError;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -125,8 +125,8 @@ public final class Router {
         RouteSpec spec(HttpMethod method) {
             RouteSpec spec = specs.get(method);
             if (spec == null) {
-                throw new ServiceException(
-                                ErrorCode.METHOD_NOT_ALLOWED,
+                throw new HttpException(
+                                ProtocolError.METHOD_NOT_ALLOWED,
                                 (method.name().length() <= 16 ? method.name() : "the method") + ": not here (expected: "
                                         + allow + ")")
                         .withHeader("Allow", allow);

@@ -1,8 +1,8 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Client;
+import dev.likewise.node.http.server.Problems.ProtocolError;
 import dev.likewise.node.security.SafeLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -130,7 +130,7 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
     }
 
     private static ServiceException upgradeRequired(String detail) {
-        return new ServiceException(ErrorCode.UPGRADE_REQUIRED, detail)
+        return new HttpException(ProtocolError.UPGRADE_REQUIRED, detail)
                 .withHeader("Sec-WebSocket-Version", VERSION)
                 .withHeader("Upgrade", "websocket")
                 .withHeader("Connection", "Upgrade");

@@ -11,6 +11,7 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Retirements;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.http.server.HttpException;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Request;
@@ -151,7 +152,7 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
         Audits.Started started = audits.start(body);
         String location = auditPath(started.id());
         if (!started.fresh()) {
-            throw new ServiceException(ErrorCode.AUDIT_RUNNING, "another audit is running: see " + location)
+            throw new HttpException(ErrorCode.AUDIT_RUNNING, "another audit is running: see " + location)
                     .withHeader("Location", location);
         }
         responder.respond(Response.uncached(HttpResponseStatus.ACCEPTED, find(started.id()))

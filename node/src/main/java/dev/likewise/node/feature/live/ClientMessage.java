@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonSubTypes.Type;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.likewise.crdt.Ids;
+import dev.likewise.node.http.server.JsonBody;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,4 +46,9 @@ sealed interface ClientMessage {
     record UnlikePost(String post, String id, long ageMillis, Optional<Long> tappedAt) implements ClientMessage {}
 
     record ResumeSession(String session) implements ClientMessage {}
+
+    /** Loads Jackson's support for subtypes, so that the first message does not stall an event loop. */
+    static void warmUp() {
+        JsonBody.read(Ids.utf8("{\"post\":\"p\",\"id\":\"1\",\"type\":\"like\"}"), ClientMessage.class);
+    }
 }

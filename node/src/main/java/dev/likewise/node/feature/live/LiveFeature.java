@@ -47,6 +47,7 @@ public final class LiveFeature implements Feature {
     public LiveFeature(LikeServices likes) {
         this.services = likes.services();
         this.hub = new LiveHub(likes, services.settings().live());
+        ClientMessage.warmUp();
     }
 
     public LiveCounters counters() {

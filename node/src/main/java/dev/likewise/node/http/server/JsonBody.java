@@ -1,17 +1,18 @@
 package dev.likewise.node.http.server;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES;
 import static com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
@@ -23,10 +24,12 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.json.Json;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,7 +52,6 @@ public final class JsonBody {
     private static final int DEPTH_MAX = 3;
 
     private static final JsonFactory PARSERS = JsonFactory.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNameLength(TOKEN_BYTES_MAX)
                     .maxNumberLength(TOKEN_BYTES_MAX)
@@ -67,11 +69,18 @@ public final class JsonBody {
 
     private JsonBody() {}
 
-    /** Loads Jackson's classes, which would otherwise stall an event loop for half a second. */
+    /** Loads Jackson's classes, which would otherwise stall an event loop for most of a second. */
     static void warmUp() {
         record Sample(
-                @JsonProperty(required = true) ErrorCode code, Optional<Long> number, List<String> ids, boolean flag) {}
-        read(Json.bytes(new Sample(ErrorCode.BAD_REQUEST, Optional.of(1L), List.of(BODY), true)), Sample.class);
+                @JsonProperty(required = true) ErrorCode code,
+                Optional<Long> number,
+                List<String> ids,
+                @JsonInclude(NON_DEFAULT) boolean flag,
+                Map<String, Instant> times) {}
+        read(
+                Json.bytes(new Sample(
+                        ErrorCode.BAD_REQUEST, Optional.of(1L), List.of(BODY), true, Map.of(BODY, Instant.EPOCH))),
+                Sample.class);
     }
 
     /** Reads a request's body, or one of its {@link #lines}. */
@@ -90,7 +99,7 @@ public final class JsonBody {
     }
 
     private static Object bind(String what, byte[] json, ObjectReader reader) {
-        try (JsonParser parser = PARSERS.createParser(json)) {
+        try (JsonParser parser = new UniqueFields(what, PARSERS.createParser(json))) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw invalid(what, "not a JSON object");
             }
@@ -122,11 +131,7 @@ public final class JsonBody {
                     "nested too deeply, or a name or number is too long (expected: a flat object, and up to "
                             + TOKEN_BYTES_MAX + " bytes for each)");
         }
-        // Jackson has no exception class for a duplicate.
-        return cause instanceof JsonParseException syntax
-                        && syntax.getOriginalMessage().startsWith("Duplicate field")
-                ? invalid(syntax.getProcessor().getParsingContext().getCurrentName(), "given twice")
-                : invalid(what, "not JSON");
+        return cause instanceof ServiceException problem ? problem : invalid(what, "not JSON");
     }
 
     /** Must be called while the parser is open. */
@@ -222,5 +227,36 @@ public final class JsonBody {
             from = to + 1;
         }
         return lines;
+    }
+
+    /**
+     * Rejects duplicate fields. Jackson's own check allocates a hash set for each line of a batch, which
+     * {@code CostsTest} does not allow.
+     */
+    private static final class UniqueFields extends JsonParserDelegate {
+        private static final int FIELDS_MAX = 32;
+
+        private final String what;
+        private final List<String> names = new ArrayList<>(4);
+
+        UniqueFields(String what, JsonParser parser) {
+            super(parser);
+            this.what = what;
+        }
+
+        @Override
+        public JsonToken nextToken() throws IOException {
+            JsonToken token = super.nextToken();
+            if (token == JsonToken.FIELD_NAME) {
+                if (names.contains(currentName())) {
+                    throw invalid(currentName(), "given twice");
+                }
+                if (names.size() == FIELDS_MAX) {
+                    throw invalid(what, "too many fields (expected: only the documented ones)");
+                }
+                names.add(currentName());
+            }
+            return token;
+        }
     }
 }

@@ -1,10 +1,9 @@
 package dev.likewise.node.ops.health;
 
+import dev.likewise.node.json.Json;
 import dev.likewise.node.json.JsonException;
 import dev.likewise.node.telemetry.Health.HealthIssue;
 import dev.likewise.node.telemetry.Machine;
-import dev.likewise.node.json.Json;
-import dev.likewise.node.json.JsonException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,6 @@ import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Writes.SubmitResult;
-import dev.likewise.node.json.JsonException;
 import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.runtime.store.DataDirectory;

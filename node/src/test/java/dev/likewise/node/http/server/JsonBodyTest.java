@@ -12,6 +12,8 @@ import dev.likewise.testkit.Allocations;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -121,6 +123,14 @@ class JsonBodyTest {
     @Test
     void invalidUtf8IsRejected() {
         assertThatThrownBy(() -> read("{'name':'ÿ'}")).hasMessage("body: not JSON");
+    }
+
+    @Test
+    void numberOfSkippedFieldsIsBounded() {
+        String body = IntStream.range(0, 100).mapToObj(i -> "'" + i + "':0").collect(Collectors.joining(",", "{", "}"));
+
+        assertThatThrownBy(() -> JsonBody.readPart(bytes(body), Switch.class))
+                .hasMessageStartingWith("body: too many fields");
     }
 
     @Test

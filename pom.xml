@@ -56,7 +56,6 @@
     <jedis.version>6.2.0</jedis.version>
     <jackson.version>2.23.0</jackson.version>
     <jctools.version>4.0.6</jctools.version>
-    <jmh.version>1.37</jmh.version>
     <jsonschema.version>1.5.9</jsonschema.version>
     <junit.version>6.1.3</junit.version>
     <kafka.version>4.4.0</kafka.version>
@@ -348,11 +347,6 @@
         <groupId>org.jctools</groupId>
         <artifactId>jctools-core-jdk11</artifactId>
         <version>${jctools.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>

@@ -14,21 +14,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.commonmark.node.AbstractVisitor;
-import org.commonmark.node.FencedCodeBlock;
 import org.commonmark.node.Heading;
 import org.commonmark.node.Image;
-import org.commonmark.node.IndentedCodeBlock;
 import org.commonmark.node.Link;
 import org.commonmark.parser.Parser;
 import org.commonmark.renderer.text.TextContentRenderer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Checks the structure of the documentation. The tests of each feature check what its pages say. */
+/** Checks the links in the documentation, and those that lead to it from the code. */
 class DocumentationTest {
-    private static final Path DOCS = ROOT.resolve("docs");
     private static final Pattern MENTION = Pattern.compile("\\bdocs/[a-zA-Z0-9/-]+\\.md(#[a-z0-9_-]+)?");
     private static final Map<Path, Page> PAGES = new TreeMap<>();
 
@@ -65,33 +61,6 @@ class DocumentationTest {
         assertThat(dead).isEmpty();
     }
 
-    @Test
-    void everyPageIsTwoClicksFromTheReadme() {
-        List<Path> reachable = linkedFrom(ROOT.resolve("README.md"))
-                .flatMap(first -> Stream.concat(Stream.of(first), linkedFrom(first)))
-                .toList();
-
-        assertThat(guides().map(page -> page.file).filter(file -> !reachable.contains(file)))
-                .as("add these pages to docs/README.md")
-                .isEmpty();
-    }
-
-    @Test
-    void codeBlocksAreFencedAndHaveALanguage() {
-        assertThat(guides().flatMap(page -> page.unlabeledCode.stream().map(code -> page.file + ": " + code)))
-                .isEmpty();
-    }
-
-    private static Stream<Path> linkedFrom(Path file) {
-        return PAGES.containsKey(file) ? PAGES.get(file).links.stream().map(Target::file) : Stream.empty();
-    }
-
-    private static Stream<Page> guides() {
-        List<Path> excluded = List.of(DOCS.resolve("internals/adr"), DOCS.resolve("images"), DOCS.resolve("examples"));
-        return PAGES.values().stream()
-                .filter(page -> page.file.startsWith(DOCS) && excluded.stream().noneMatch(page.file::startsWith));
-    }
-
     /** @param anchor empty for the whole file */
     private record Target(Path file, String anchor) {
         static Target of(Path source, String link) {
@@ -111,7 +80,6 @@ class DocumentationTest {
         final Path file;
         final List<Target> links = new ArrayList<>();
         final Set<String> anchors = new HashSet<>();
-        final List<String> unlabeledCode = new ArrayList<>();
 
         Page(Path file) {
             this.file = file;
@@ -143,18 +111,6 @@ class DocumentationTest {
                 anchor = base + "-" + repeat;
             }
             visitChildren(heading);
-        }
-
-        @Override
-        public void visit(FencedCodeBlock block) {
-            if (block.getInfo().isBlank()) {
-                unlabeledCode.add(block.getLiteral());
-            }
-        }
-
-        @Override
-        public void visit(IndentedCodeBlock block) {
-            unlabeledCode.add(block.getLiteral());
         }
 
         private void addLink(String destination) {

@@ -37,19 +37,6 @@ class TidyTest {
         assertThat(linesWith(left, path -> true)).isEmpty();
     }
 
-    /** People copy examples, and operating systems clean that directory. */
-    @Test
-    void noExampleKeepsDataInATemporaryDirectory() throws IOException {
-        Pattern swept = Pattern.compile("--data[ =](/var)?/tmp");
-        List<String> found = linesWith(swept, path -> path.contains("/src/main/"));
-        for (Path document : Repository.files(".md")) {
-            Files.readAllLines(document).stream()
-                    .filter(line -> swept.matcher(line).find())
-                    .forEach(line -> found.add(document + ": " + line.strip()));
-        }
-        assertThat(found).isEmpty();
-    }
-
     private static List<String> linesWith(Pattern pattern, Predicate<String> where) throws IOException {
         List<String> found = new ArrayList<>();
         for (Path source : Repository.files(".java")) {

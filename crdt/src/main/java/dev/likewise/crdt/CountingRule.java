@@ -119,7 +119,7 @@ public final class CountingRule {
      * Returns the amount by which a replica must adjust its own counter entry when it replaces a register.
      *
      * @return −1, 0 or 1 for a local tap. A remote register can cause a larger change: likes in one region and unlikes
-     *     in another accumulate credits, and a winning tap that has not observed them reverses them all (ADR 0006).
+     *     in another accumulate credits, and a winning tap that has not observed them reverses them all (ADR 0001).
      */
     public static int creditChange(LwwRegister old, LwwRegister replacement, ReplicaId replica) {
         return replacement.credits().of(replica) - old.credits().of(replica);

@@ -367,7 +367,7 @@ public final class GatewayLinks implements Feature, CountWatch {
             subscriptions.values().forEach(Set::clear);
         }
 
-        /** Pushes the first change to an idle subject immediately, and further changes once per tick (ADR 0030). */
+        /** Pushes the first change to an idle subject immediately, and further changes once per tick (ADR 0014). */
         void changed(Subject subject) {
             if (isSubscribedTo(subject) && !recent.merge(subject, false, (was, again) -> true)) {
                 due.add(subject);

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * sockets on one post into a steady load. In each slot, the ticker thread reads the changed counts that the cohort
  * watches and hands them to the cohort's event loop.
  *
- * <p>Two kinds of update do not wait for a slot (ADR 0030): the first change of an idle post, and a user's own like on
+ * <p>Two kinds of update do not wait for a slot (ADR 0014): the first change of an idle post, and a user's own like on
  * its way to that user's sockets.
  */
 public final class LiveHub implements CountWatch, AutoCloseable {

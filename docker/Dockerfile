@@ -1,5 +1,5 @@
-# The image holds the files of the archive: its own Java runtime, the node, and all commands except sim, chaos and
-# bench. This command creates likewise.tar and builds the image:
+# The image holds the files of the archive: its own Java runtime, the node, and all commands except the test
+# tools. This command creates likewise.tar and builds the image:
 #
 #   packaging/build image
 #

@@ -212,6 +212,7 @@
   </dependencies>
 
   <build>
+    <!-- The launcher, ../likewise, lists the files from other directories too, to rebuild when they change. -->
     <resources>
       <resource>
         <directory>src/main/resources</directory>

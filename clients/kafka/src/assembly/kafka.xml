@@ -5,10 +5,15 @@
     <format>dir</format>
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
+  <files>
+    <file>
+      <source>../../packaging/launcher/likewise-kafka</source>
+      <fileMode>0755</fileMode>
+    </file>
+  </files>
   <fileSets>
     <fileSet>
       <includes>
-        <include>likewise-kafka</include>
         <include>config/logback.xml</include>
       </includes>
     </fileSet>

@@ -1,0 +1,105 @@
+# shellcheck shell=sh disable=SC2154
+# Shared by the launcher of the packages and that of a checkout, so that both run a command with the same options.
+
+say() {
+    printf 'likewise: %s\n' "$*" >&2
+}
+
+die() { # CODE MESSAGE
+    code=$1
+    shift
+    say "$*"
+    exit "$code"
+}
+
+# java_major JAVA: prefers the file `release`, because java -version costs as much as a short command.
+java_major() {
+    version=
+    release=$(dirname "$(readlink -f "$1")")/../release
+    if [ -r "$release" ]; then
+        version=$(sed -n 's/^JAVA_VERSION="\([^"]*\)".*/\1/p' "$release")
+    fi
+    if [ -z "$version" ]; then
+        version=$("$1" -version 2>&1 | sed -n 's/.* version "\([^"]*\)".*/\1/p' | head -n 1)
+    fi
+    case $version in
+        1.*) version=${version#1.} ;;
+    esac
+    printf '%s\n' "${version%%[!0-9]*}"
+}
+
+command_of() {
+    for word; do
+        case $word in
+            -*) ;;
+            *)
+                printf '%s\n' "$word"
+                return
+                ;;
+        esac
+    done
+}
+
+# run COMMAND_NAME JAVA_ARGUMENT…: replaces this process with the JVM. The caller sets root, java and java_version.
+run() {
+    name=$1
+    shift
+    case $name in
+        node | gateway | dev | demo)
+            # Servers: G1 for short pauses (set explicitly, because on small machines the JVM would choose the serial collector).
+            # A node that runs out of memory must exit. Netty's leak detection is only for tests.
+            flags='-XX:+UseG1GC -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled'
+            # Caches and filters are read at random, and huge pages make that cheaper. The JVM warns if there are none.
+            if grep -qs -e '\[madvise\]' -e '\[always\]' /sys/kernel/mm/transparent_hugepage/enabled; then
+                flags="$flags -XX:+UseTransparentHugePages"
+            fi
+            # glibc gives threads their own memory arenas. RocksDB allocates and frees blocks on many threads, which
+            # fragments all arenas. That wastes hundreds of MiB, without a limit.
+            MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
+            export MALLOC_ARENA_MAX
+            ;;
+        sim | chaos | bench | replay)
+            # Long computations where only throughput counts.
+            flags='-XX:+UseParallelGC -Dio.netty.leakDetection.level=disabled'
+            ;;
+        notify | archive)
+            # Consumers run for months, so the optimizing compiler pays off. On running out of memory they exit, to be restarted.
+            flags='-XX:+UseSerialGC -Xmx512m -XX:+ExitOnOutOfMemoryError'
+            ;;
+        *)
+            # Client commands exit before the optimizing compiler would help.
+            flags='-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m'
+            ;;
+    esac
+    case $name in
+        node | gateway | dev | demo | restore | notify | archive)
+            # RocksDB creates its files according to the umask, which Java cannot set.
+            umask 077
+            ;;
+    esac
+    if [ "$java_version" -ge 24 ]; then
+        # RocksDB's and Netty's native code, and Netty's use of Unsafe, without warnings.
+        flags="$flags --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
+    fi
+
+    # Java decodes arguments according to the locale. In the C locale, as under cron, it cannot decode non-ASCII ids.
+    case ${LC_ALL:-${LC_CTYPE:-${LANG:-}}} in
+        *[Uu][Tt][Ff]-8* | *[Uu][Tt][Ff]8*) ;;
+        *) LC_ALL=C.UTF-8 && export LC_ALL ;;
+    esac
+
+    # Pass on the terminal's width. Shells do not export it, and Java cannot determine it.
+    if [ -z "${COLUMNS:-}" ] && [ -t 1 ]; then
+        size=$({ stty size </dev/tty; } 2>/dev/null) && COLUMNS=${size#* } && export COLUMNS
+    fi
+
+    # Nodes print suggested commands, which must work from any directory.
+    program=$root/likewise
+    # shellcheck disable=SC3013
+    if [ "$(command -v likewise)" -ef "$program" ]; then program=likewise; fi
+
+    # Both lists are split into words on purpose, but Java expands their wildcards itself.
+    set -f
+    # shellcheck disable=SC2086
+    exec "$java" -XX:-UsePerfData $flags "-Dlikewise.program=$program" ${LIKEWISE_JAVA_OPTS:-} "$@"
+}

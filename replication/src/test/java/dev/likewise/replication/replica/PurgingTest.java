@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import dev.likewise.replication.replica.ShardView.TombstoneGauges;
+import dev.likewise.replication.store.ForkTips;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -202,7 +205,7 @@ class PurgingTest {
         eagerGc.unlike(A, "p", "x");
         eagerGc.settle();
         // B reports a delta of C that A does not have.
-        VersionVector more = Steps.has(A, 1).with(C, new dev.likewise.crdt.LogPosition(1, 1));
+        VersionVector more = Steps.has(A, 1).with(C, new LogPosition(1, 1));
         cluster.step(A, new Input.PeerReport(B, Steps.view(more)));
         TestReplica a = cluster.get(A);
         a.step(
@@ -214,6 +217,54 @@ class PurgingTest {
                 new Input.Tick(),
                 new Input.Proceed());
         assertThat(eagerGc.tombstones(A)).isOne();
+    }
+
+    @Test
+    void memberThatHasNotSeenARetirementHoldsUpPurging() {
+        three();
+        eagerGc.unlike(A, "p", "x");
+        eagerGc.settle();
+        PeerView unaware = cluster.get(B).peerView();
+        cluster.remove(C);
+        cluster.retire(A, C);
+        eagerGc.settle();
+
+        assertThat(tombstonesAfterReport(unaware, 10)).isOne();
+        assertThat(tombstonesAfterReport(unaware.withMembership(Set.of(C), true), 20))
+                .isZero();
+    }
+
+    @Test
+    void memberThatKnowsAnotherBranchHoldsUpPurging() {
+        three();
+        eagerGc.unlike(A, "p", "x");
+        eagerGc.settle();
+        cluster.remove(C);
+        cluster.retire(A, C);
+        eagerGc.settle();
+        PeerView usual = cluster.get(B).peerView();
+        ForkTips branch = ForkTips.NONE.with(C, new LogPosition(1, 1));
+        PeerView forked = new PeerView(
+                usual.applied(),
+                usual.purged(),
+                usual.includedUntil(),
+                false,
+                VersionVector.EMPTY,
+                branch,
+                Set.of(C),
+                true,
+                Set.of());
+
+        assertThat(tombstonesAfterReport(forked, 10)).isOne();
+    }
+
+    /** Lets A sweep after the given multiple of the age limit, with this as the last report of B. */
+    private long tombstonesAfterReport(PeerView ofB, int ages) {
+        for (int age = ages; age < ages + 2; age++) {
+            Now later = new Now(cluster.now(A).wallMicros() + 1_000 * AGE_MILLIS * age, AGE_MILLIS * age);
+            cluster.get(A).step(later, new Input.PeerReport(B, ofB), new Input.Tick(), new Input.Proceed());
+        }
+        return eagerGc.tombstones(A);
     }
 
     @Test

@@ -24,6 +24,7 @@
     <module>node</module>
     <module>clients/java</module>
     <module>notifications</module>
+    <module>clients/kafka</module>
     <module>clients/testcontainers</module>
     <module>cli</module>
     <module>simulations</module>
@@ -31,61 +32,24 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <!-- The same sources give the same jars, byte for byte. -->
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <archunit.version>1.5.1</archunit.version>
-    <assertj.version>3.27.7</assertj.version>
-    <axe.version>4.11.1</axe.version>
-    <commonmark.version>0.33.0</commonmark.version>
-    <autoservice.version>1.1.1</autoservice.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <aws.version>2.59.7</aws.version>
-    <bucket4j.version>8.15.0</bucket4j.version>
-    <caffeine.version>3.3.1</caffeine.version>
-    <datasketches-memory.version>2.2.1</datasketches-memory.version>
-    <datasketches.version>6.2.0</datasketches.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <fastcsv.version>4.4.0</fastcsv.version>
-    <hash4j.version>0.31.0</hash4j.version>
-    <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jazzer.version>0.30.0</jazzer.version>
-    <icu4j.version>79.1</icu4j.version>
-    <jedis.version>6.2.0</jedis.version>
-    <jackson.version>2.23.0</jackson.version>
-    <jctools.version>4.0.6</jctools.version>
-    <jsonschema.version>1.5.9</jsonschema.version>
-    <junit.version>6.1.3</junit.version>
-    <kafka.version>4.4.0</kafka.version>
-    <lettuce.version>7.8.0.RELEASE</lettuce.version>
-    <logback.version>1.6.6</logback.version>
-    <marked.version>18.1.3</marked.version>
     <micrometer.version>1.17.2</micrometer.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <nimbus.version>10.10</nimbus.version>
-    <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.13</postgresql.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <re2j.version>1.8</re2j.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <selenium.version>4.52.0</selenium.version>
-    <slf4j.version>2.0.20</slf4j.version>
-    <spring-data-redis.version>4.2.0</spring-data-redis.version>
-    <swagger-ui.version>5.35.1</swagger-ui.version>
-    <testcontainers.version>2.0.5</testcontainers.version>
-    <uplot.version>1.6.30</uplot.version>
-    <zstd.version>1.5.7-28</zstd.version>
 
-    <!-- Options for the tests' JVM. A module adds options in test.args, newer JDKs in test.jdk.args, and Linux in test.os.args. -->
-    <!-- The optimising compiler (4) takes a whole core, and a test ends before that pays off. -->
-    <test.tier>1</test.tier>
-    <test.heap>1g</test.heap>
+    <!--
+      A test ends before the optimizing compiler pays off, and huge pages save a tenth of the CPU time in a virtual
+      machine. Older JDKs and other systems ignore the options that they lack. A module adds its own in test.args.
+    -->
+    <test.jvm>
+      -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+IgnoreUnrecognizedVMOptions
+      -XX:+UseTransparentHugePages --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
+    </test.jvm>
     <test.args/>
-    <test.jdk.args/>
-    <test.os.args/>
     <test.forks>2</test.forks>
     <!-- JUnit tag expressions. The profiles at the end select other tiers; see docs/internals/testing.md. -->
     <test.groups/>
@@ -98,9 +62,6 @@
     <!-- Recorded like traces. If the folder is missing, tests that replay them are skipped with a message. -->
     <traces>${maven.multiModuleProjectDirectory}/../shared/traces</traces>
 
-    <!-- Lint categories that only newer JDKs know; see the profiles at the end. -->
-    <lint.newer/>
-    <werror.arg>-Werror</werror.arg>
     <!--
       Used by the profile `full`. Error Prone's defaults apply, with warnings as errors, except:
       FutureReturnValueIgnored  every Netty write returns a future that the pipeline handles
@@ -110,26 +71,34 @@
     <errorprone.args>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF</errorprone.args>
   </properties>
 
+  <!-- What several modules use. A module states the versions of the libraries that only it uses. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>2.23.0</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
+        <version>4.2.18.Final</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
-        <version>${junit.version}</version>
+        <version>6.1.3</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.testcontainers</groupId>
         <artifactId>testcontainers-bom</artifactId>
-        <version>${testcontainers.version}</version>
+        <version>2.0.5</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -195,96 +164,18 @@
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>${logback.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.bucket4j</groupId>
-        <artifactId>bucket4j_jdk17-core</artifactId>
-        <version>${bucket4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
-        <artifactId>jackson-core</artifactId>
-        <version>${jackson.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
-        <artifactId>jackson-databind</artifactId>
-        <version>${jackson.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.fasterxml.jackson.datatype</groupId>
-        <artifactId>jackson-datatype-jdk8</artifactId>
-        <version>${jackson.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.fasterxml.jackson.datatype</groupId>
-        <artifactId>jackson-datatype-jsr310</artifactId>
-        <version>${jackson.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.fasterxml.jackson.dataformat</groupId>
-        <artifactId>jackson-dataformat-yaml</artifactId>
-        <version>${jackson.version}</version>
-        <scope>test</scope>
-      </dependency>
-      <dependency>
-        <groupId>com.dynatrace.hash4j</groupId>
-        <artifactId>hash4j</artifactId>
-        <version>${hash4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.ben-manes.caffeine</groupId>
-        <artifactId>caffeine</artifactId>
-        <version>${caffeine.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.re2j</groupId>
-        <artifactId>re2j</artifactId>
-        <version>${re2j.version}</version>
+        <version>1.6.6</version>
       </dependency>
       <dependency>
         <groupId>com.ibm.icu</groupId>
         <artifactId>icu4j</artifactId>
-        <version>${icu4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.luben</groupId>
-        <artifactId>zstd-jni</artifactId>
-        <version>${zstd.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.auto.service</groupId>
-        <artifactId>auto-service-annotations</artifactId>
-        <version>${autoservice.version}</version>
-        <scope>test</scope>
-      </dependency>
-      <dependency>
-        <groupId>com.google.protobuf</groupId>
-        <artifactId>protobuf-java</artifactId>
-        <version>${protobuf.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.networknt</groupId>
-        <artifactId>json-schema-validator</artifactId>
-        <version>${jsonschema.version}</version>
-        <scope>test</scope>
-      </dependency>
-      <dependency>
-        <groupId>com.nimbusds</groupId>
-        <artifactId>nimbus-jose-jwt</artifactId>
-        <version>${nimbus.version}</version>
+        <version>79.1</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit6</artifactId>
-        <version>${archunit.version}</version>
+        <version>1.5.1</version>
         <scope>test</scope>
-      </dependency>
-      <dependency>
-        <groupId>de.siegmar</groupId>
-        <artifactId>fastcsv</artifactId>
-        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
@@ -292,43 +183,21 @@
         <version>${picocli.version}</version>
       </dependency>
       <dependency>
-        <groupId>info.picocli</groupId>
-        <artifactId>picocli-codegen</artifactId>
-        <version>${picocli.version}</version>
-        <scope>test</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-registry-prometheus</artifactId>
-        <version>${micrometer.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.datasketches</groupId>
-        <artifactId>datasketches-java</artifactId>
-        <version>${datasketches.version}</version>
-      </dependency>
-      <dependency>
         <!-- Version 3 does not run on Java 25 (ADR 0036). -->
         <groupId>org.apache.datasketches</groupId>
         <artifactId>datasketches-memory</artifactId>
-        <version>${datasketches-memory.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.assertj</groupId>
-        <artifactId>assertj-core</artifactId>
-        <version>${assertj.version}</version>
-        <scope>test</scope>
+        <version>2.2.1</version>
       </dependency>
       <dependency>
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
-        <version>${awaitility.version}</version>
+        <version>4.3.0</version>
         <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>redis.clients</groupId>
         <artifactId>jedis</artifactId>
-        <version>${jedis.version}</version>
+        <version>6.2.0</version>
         <scope>test</scope>
         <exclusions>
           <!-- Caffeine brings a newer version. -->
@@ -341,29 +210,13 @@
       <dependency>
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
-        <version>${hdrhistogram.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jctools</groupId>
-        <artifactId>jctools-core-jdk11</artifactId>
-        <version>${jctools.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.rocksdb</groupId>
-        <artifactId>rocksdbjni</artifactId>
-        <version>${rocksdb.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.commonmark</groupId>
-        <artifactId>commonmark</artifactId>
-        <version>${commonmark.version}</version>
-        <scope>test</scope>
+        <version>2.2.2</version>
       </dependency>
       <!-- Only for the file axe.min.js, which the browser tests run in the page. -->
       <dependency>
         <groupId>com.deque.html.axe-core</groupId>
         <artifactId>selenium</artifactId>
-        <version>${axe.version}</version>
+        <version>4.11.1</version>
         <scope>test</scope>
         <exclusions>
           <exclusion>
@@ -375,43 +228,13 @@
       <dependency>
         <groupId>org.seleniumhq.selenium</groupId>
         <artifactId>selenium-chrome-driver</artifactId>
-        <version>${selenium.version}</version>
-        <scope>test</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.seleniumhq.selenium</groupId>
-        <artifactId>selenium-support</artifactId>
-        <version>${selenium.version}</version>
+        <version>4.52.0</version>
         <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
-        <version>${slf4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>software.amazon.awssdk</groupId>
-        <artifactId>s3</artifactId>
-        <version>${aws.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>apache-client</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>apache5-client</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>netty-nio-client</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>software.amazon.awssdk</groupId>
-        <artifactId>url-connection-client</artifactId>
-        <version>${aws.version}</version>
+        <version>2.0.20</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -425,6 +248,7 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <version>3.27.7</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -433,51 +257,35 @@
     <pluginManagement>
       <plugins>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
           <version>3.5.0</version>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <proc>none</proc>
             <compilerArgs>
-              <arg>-Xlint:all,-processing${lint.newer}</arg>
-              <arg>${werror.arg}</arg>
+              <!-- The optional warnings of JDK 17. With "all", each newer JDK would add rules of its own. -->
+              <arg>-Xlint:auxiliaryclass,cast,classfile,deprecation,dep-ann,divzero,empty,fallthrough,finally</arg>
+              <arg>-Xlint:overloads,overrides,path,rawtypes,serial,static,text-blocks,try,unchecked,varargs</arg>
             </compilerArgs>
           </configuration>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
             <forkCount>${test.forks}</forkCount>
-            <reuseForks>true</reuseForks>
             <reportsDirectory>${project.build.directory}/${test.reports}</reportsDirectory>
             <!-- Logs go to CLASS-output.txt in that directory. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -487,7 +295,7 @@
             <!-- Lets -Dtest=NAME work from the root, where most modules have no such test. -->
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-Xmx${test.heap} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.tier} -XX:ReservedCodeCacheSize=160m ${test.args} ${test.jdk.args} ${test.os.args}</argLine>
+            <argLine>${test.jvm} ${test.args}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
             <systemPropertyVariables>
@@ -499,7 +307,6 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
           <configuration>
@@ -514,22 +321,11 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
           <configuration>
             <silent>true</silent>
           </configuration>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
-        </plugin>
-        <plugin>
-          <groupId>io.github.ascopes</groupId>
-          <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
@@ -547,7 +343,7 @@
                 <order>\#,</order>
               </importOrder>
               <palantirJavaFormat>
-                <version>${palantir.version}</version>
+                <version>2.103.0</version>
               </palantirJavaFormat>
               <trimTrailingWhitespace/>
               <endWithNewline/>
@@ -571,8 +367,8 @@
 
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.7.0</version>
         <executions>
           <execution>
             <id>toolchain</id>
@@ -602,10 +398,8 @@
               <rules>
                 <dependencyConvergence/>
                 <requirePluginVersions>
-                  <banLatest>true</banLatest>
-                  <banRelease>true</banRelease>
-                  <banSnapshots>true</banSnapshots>
                   <phases>verify</phases>
+                  <unCheckedPluginList>org.apache.maven.plugins:maven-deploy-plugin,org.apache.maven.plugins:maven-site-plugin</unCheckedPluginList>
                 </requirePluginVersions>
               </rules>
             </configuration>
@@ -627,20 +421,9 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <skipTests>true</skipTests>
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
         <enforcer.skip>true</enforcer.skip>
       </properties>
-    </profile>
-    <!-- The launcher does not need Kafka's libraries, which are a large download. -->
-    <profile>
-      <id>kafka</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
-      <modules>
-        <module>clients/kafka</module>
-      </modules>
     </profile>
     <!-- A test that is selected with -Dtest=NAME runs even if it is slow. -->
     <profile>
@@ -666,7 +449,6 @@
         <plugins>
           <!-- Otherwise Error Prone would not see the classes that a default build has already compiled. -->
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-clean-plugin</artifactId>
             <executions>
               <execution>
@@ -691,7 +473,6 @@
             </executions>
           </plugin>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <proc combine.self="override"/>
@@ -704,13 +485,12 @@
                 <path>
                   <groupId>com.google.errorprone</groupId>
                   <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
+                  <version>2.42.0</version>
                 </path>
               </annotationProcessorPaths>
             </configuration>
           </plugin>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <systemPropertyVariables>
@@ -734,117 +514,20 @@
         </plugins>
       </build>
     </profile>
-    <!-- Only the tests that need a container engine, and the image: -Dimage=likewise. -->
+    <!-- Runs only the tests with special needs: -Dtier=privileged, third-party or containers. -->
     <profile>
-      <id>containers</id>
+      <id>tier</id>
+      <activation>
+        <property>
+          <name>tier</name>
+        </property>
+      </activation>
       <properties>
-        <test.groups>containers</test.groups>
+        <test.groups>${tier}</test.groups>
+        <test.excluded.groups/>
         <!-- One cluster keeps two cores busy. -->
         <test.forks>1</test.forks>
-        <test.excluded.groups/>
         <test.quiet>false</test.quiet>
-      </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-surefire-plugin</artifactId>
-              <configuration>
-                <!-- Runs only the image under test, and none from a registry. Tests clean up themselves. -->
-                <environmentVariables>
-                  <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
-                  <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
-                  <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>
-                  <TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE>${image}</TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE>
-                </environmentVariables>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-    <!-- Adds the fuzzing engine to the class path of .ci/fuzz. The targets themselves do not depend on it. -->
-    <profile>
-      <id>fuzz</id>
-      <dependencies>
-        <dependency>
-          <groupId>com.code-intelligence</groupId>
-          <artifactId>jazzer</artifactId>
-          <version>${jazzer.version}</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-    <!-- Only the tests that need root. -->
-    <profile>
-      <id>privileged</id>
-      <properties>
-        <test.groups>privileged</test.groups>
-        <test.excluded.groups/>
-        <test.quiet>false</test.quiet>
-      </properties>
-    </profile>
-    <!-- Only the third-party test suites. They are downloaded (110 MB) into node/target/third-party. -->
-    <profile>
-      <id>third-party</id>
-      <properties>
-        <test.groups>third-party</test.groups>
-        <test.excluded.groups/>
-        <test.quiet>false</test.quiet>
-      </properties>
-    </profile>
-    <!-- Turns off warnings about Javadoc and constructors that JDK 17 does not have. JDK 17 sets the rules. -->
-    <profile>
-      <id>lint-21</id>
-      <activation>
-        <jdk>[21,23)</jdk>
-      </activation>
-      <properties>
-        <lint.newer>,-this-escape</lint.newer>
-      </properties>
-    </profile>
-    <profile>
-      <id>lint-23</id>
-      <activation>
-        <jdk>[23,)</jdk>
-      </activation>
-      <properties>
-        <lint.newer>,-this-escape,-dangling-doc-comments</lint.newer>
-      </properties>
-    </profile>
-    <!--
-      For untested JDKs. Error Prone depends on compiler internals, and new warnings must not stop a user's build.
-    -->
-    <profile>
-      <id>lint-26</id>
-      <activation>
-        <jdk>[26,)</jdk>
-      </activation>
-      <properties>
-        <errorprone.args>-Xdiags:compact</errorprone.args>
-        <werror.arg>-Xdiags:compact</werror.arg>
-      </properties>
-    </profile>
-    <profile>
-      <id>run-24</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <test.jdk.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jdk.args>
-      </properties>
-    </profile>
-    <!-- Huge pages save a JVM about a tenth of its CPU time in a virtual machine. -->
-    <profile>
-      <id>huge-pages</id>
-      <activation>
-        <file>
-          <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
-        </file>
-      </activation>
-      <properties>
-        <test.os.args>-XX:+UseTransparentHugePages</test.os.args>
       </properties>
     </profile>
   </profiles>

@@ -13,6 +13,7 @@
   <description>The commands, and the executable jar.</description>
 
   <properties>
+    <aws.version>2.59.7</aws.version>
     <!-- The RocksDB library to unpack for this machine. See the profiles at the end. -->
     <rocksdb.library>none</rocksdb.library>
   </properties>
@@ -37,6 +38,7 @@
     <dependency>
       <groupId>de.siegmar</groupId>
       <artifactId>fastcsv</artifactId>
+      <version>4.4.0</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -49,10 +51,26 @@
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
+      <version>${aws.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>url-connection-client</artifactId>
+      <version>${aws.version}</version>
     </dependency>
     <!-- For the tests of the export recipes. -->
     <dependency>
@@ -71,6 +89,7 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli-codegen</artifactId>
+      <version>${picocli.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -88,7 +107,6 @@
     <finalName>likewise</finalName>
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
@@ -118,7 +136,6 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>

@@ -13,6 +13,9 @@
   <description>A node: RocksDB, Netty and the wiring.</description>
 
   <properties>
+    <uplot.version>1.6.30</uplot.version>
+    <swagger-ui.version>5.35.1</swagger-ui.version>
+    <marked.version>18.1.3</marked.version>
     <!-- Throws on any buffer that a test leaves behind, without waiting for the garbage collector. -->
     <test.args>-Dio.netty.customResourceLeakDetector=io.netty.util.LeakPresenceDetector</test.args>
   </properties>
@@ -25,6 +28,7 @@
     <dependency>
       <groupId>com.bucket4j</groupId>
       <artifactId>bucket4j_jdk17-core</artifactId>
+      <version>8.15.0</version>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -37,14 +41,17 @@
     <dependency>
       <groupId>com.dynatrace.hash4j</groupId>
       <artifactId>hash4j</artifactId>
+      <version>0.31.0</version>
     </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>com.google.re2j</groupId>
       <artifactId>re2j</artifactId>
+      <version>1.8</version>
     </dependency>
     <dependency>
       <groupId>com.ibm.icu</groupId>
@@ -53,10 +60,12 @@
     <dependency>
       <groupId>com.nimbusds</groupId>
       <artifactId>nimbus-jose-jwt</artifactId>
+      <version>10.10</version>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>${micrometer.version}</version>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -126,6 +135,7 @@
     <dependency>
       <groupId>org.apache.datasketches</groupId>
       <artifactId>datasketches-java</artifactId>
+      <version>6.2.0</version>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
@@ -134,10 +144,12 @@
     <dependency>
       <groupId>org.jctools</groupId>
       <artifactId>jctools-core-jdk11</artifactId>
+      <version>4.0.6</version>
     </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
+      <version>11.8.1</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -156,6 +168,7 @@
     <dependency>
       <groupId>com.networknt</groupId>
       <artifactId>json-schema-validator</artifactId>
+      <version>1.5.9</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -173,13 +186,13 @@
     <dependency>
       <groupId>org.springframework.data</groupId>
       <artifactId>spring-data-redis</artifactId>
-      <version>${spring-data-redis.version}</version>
+      <version>4.2.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
-      <version>${lettuce.version}</version>
+      <version>7.8.0.RELEASE</version>
       <scope>test</scope>
     </dependency>
     <!-- Drives a browser. Our own test page would need a protocol, with its own bugs. -->
@@ -197,6 +210,7 @@
     <dependency>
       <groupId>com.google.auto.service</groupId>
       <artifactId>auto-service-annotations</artifactId>
+      <version>1.1.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -265,7 +279,6 @@
     <plugins>
       <!-- The WebJars are not dependencies, because nodes need only a few of their files. -->
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -303,7 +316,6 @@
       </plugin>
       <!-- The test jar shares the browser harness and the fixtures with other modules. It leaves out the tests. -->
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
@@ -337,10 +349,15 @@
     <!-- Third-party test suites. They run as separate programs, so they are not dependencies. -->
     <profile>
       <id>third-party</id>
+      <activation>
+        <property>
+          <name>tier</name>
+          <value>third-party</value>
+        </property>
+      </activation>
       <build>
         <plugins>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>

@@ -14,20 +14,13 @@
   <description>A Kafka Connect source connector and a Kafka Streams application.</description>
 
   <properties>
-    <!-- The versions that Kafka is built with. -->
-    <rocksdb.version>10.1.3</rocksdb.version>
+    <kafka.version>4.4.0</kafka.version>
+    <!-- The version that Kafka is built with. -->
     <scala.version>2.13.18</scala.version>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
-        <artifactId>jackson-bom</artifactId>
-        <version>${jackson.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
       <dependency>
         <groupId>org.scala-lang</groupId>
         <artifactId>scala-library</artifactId>
@@ -53,7 +46,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <scope>compile</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -100,7 +92,6 @@
     <plugins>
       <!-- Lays out the application and the plugin in target. packaging/build makes archives of them. -->
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>3.7.1</version>
         <executions>

@@ -9,6 +9,9 @@ tools=${XDG_CACHE_HOME:-$HOME/.cache}/likewise-ci
 PATH=$PATH:/usr/sbin:/sbin
 # The optimizing compiler costs more CPU time than it saves in a JVM that runs for a minute.
 short_lived_jvm=-XX:TieredStopAtLevel=1
+# The simulator has one thread, and further threads of the collector would spin while they wait for the CPU.
+# shellcheck disable=SC2034
+simulator_jvm="-ea -Xmx1g -XX:ParallelGCThreads=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages"
 # The seed for steps that explore fresh random inputs. The steps of the merge gate ignore it.
 export SEED=${SEED:-$((RANDOM * 32768 + RANDOM + 1))}
 # The exit status of a step that cannot run on this machine, as in Automake.

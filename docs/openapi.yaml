@@ -3898,7 +3898,7 @@ components:
       description: >-
         A stream of server-sent events. The node first sends `retry` and the count of each post. It then sends a `count`
         event for each change: immediately for an idle post, and once per `live-tick` for a busy one. One count is
-        repeated every `live-heartbeat` (15 s). `data` is `{"post","count","display","approx"}`, plus the fields that
+        repeated every 15 s. `data` is `{"post","count","display","approx"}`, plus the fields that
         `with` requests. There are no events for a post whose count is hidden from the viewer.
       headers:
         X-Accel-Buffering:

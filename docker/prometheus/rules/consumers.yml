@@ -26,5 +26,5 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.consumer }} on {{ $labels.instance }} keeps starting new exports"
-          description: "The nodes delete changes before it can read them. Raise events-retention-bytes."
+          description: "The nodes delete changes before it can read them. Raise log-retention-bytes."
           runbook_url: docs/how-to/operate/runbooks/consumers.md#likewiseconsumerfrequentexports

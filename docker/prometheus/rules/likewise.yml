@@ -247,7 +247,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is dropping views"
-          description: "No likes are affected. Viewer counts are too low unless clients resend their views. If the node is accepting writes, raise views-memory-bytes or lower views-interval."
+          description: "No likes are affected. Viewer counts are too low unless clients resend their views. If the node is accepting writes, lower views-interval, or raise memory-budget and the heap size."
           runbook_url: docs/how-to/operate/runbooks/load.md#likewiseviewsdropped
       - alert: LikewiseLogNearLimit
         # A full log is normal if all peers have its deltas, so this fires only while a peer lags.

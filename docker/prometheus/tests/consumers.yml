@@ -49,5 +49,5 @@ tests:
           - exp_labels: {consumer: notify, instance: c-1, severity: warning}
             exp_annotations:
               summary: "notify on c-1 keeps starting new exports"
-              description: "The nodes delete changes before it can read them. Raise events-retention-bytes."
+              description: "The nodes delete changes before it can read them. Raise log-retention-bytes."
               runbook_url: docs/how-to/operate/runbooks/consumers.md#likewiseconsumerfrequentexports

@@ -171,5 +171,5 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 is dropping views'
-              description: "No likes are affected. Viewer counts are too low unless clients resend their views. If the node is accepting writes, raise views-memory-bytes or lower views-interval."
+              description: "No likes are affected. Viewer counts are too low unless clients resend their views. If the node is accepting writes, lower views-interval, or raise memory-budget and the heap size."
               runbook_url: docs/how-to/operate/runbooks/load.md#likewiseviewsdropped

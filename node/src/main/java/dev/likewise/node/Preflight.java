@@ -7,6 +7,7 @@ import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.feature.likes.FilterHook;
 import dev.likewise.node.http.auth.Auth;
 import dev.likewise.node.http.server.Tls;
@@ -96,8 +97,7 @@ public final class Preflight {
 
     /** Returns the problems of this machine that a node's health does not cover, each with its remedy. */
     public static List<String> warnings(NodeConfig config) {
-        int files = config.api().limits().connectionsMax()
-                + config.settings().store().openFilesMax();
+        int files = config.api().limits().connectionsMax() + StoreSettings.OPEN_FILES_MAX;
         return Stream.concat(
                         tooFewFiles(files).stream(), volatileDisk(config.data().toAbsolutePath()).stream())
                 .toList();

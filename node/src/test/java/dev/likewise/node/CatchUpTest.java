@@ -26,8 +26,6 @@ class CatchUpTest {
 
     private static NodeConfig withMinimalRetention(NodeConfig config) {
         return config.with("log-retention-bytes", "0")
-                .with("events-retention-bytes", "0")
-                .with("trim-interval", "50ms")
                 .with("tap-age-limit", "0ms")
                 .with("purge-interval", "50ms")
                 .with("snapshot-chunk-rows", "50");

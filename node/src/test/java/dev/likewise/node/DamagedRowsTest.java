@@ -256,7 +256,7 @@ class DamagedRowsTest {
     @Test
     void recoveryTakesAnUnreadableLikeFromItsDeltaAndReportsTheRow() throws Exception {
         Node us = cluster.bootstrap("us");
-        Node eu = cluster.start(cluster.config("eu").with("bootstrap", "true").with("shutdown-sync-timeout", "100ms"));
+        Node eu = cluster.start(cluster.config("eu").with("bootstrap", "true").with("drain-timeout", "200ms"));
         // With an erasure, the recovery also checks each write against it.
         us.erasures()
                 .erase(List.of(new Erasure(Erasure.ErasureKind.USER, "gone")))

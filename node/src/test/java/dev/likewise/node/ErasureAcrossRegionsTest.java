@@ -96,8 +96,7 @@ class ErasureAcrossRegionsTest {
         Node node = cluster.start(cluster.config(region)
                 .with("bootstrap", "true")
                 .with("anti-entropy-interval", "1s")
-                .with("purge-interval", "100ms")
-                .with("trim-interval", "100ms"));
+                .with("purge-interval", "100ms"));
         nodes.add(node);
         return node;
     }

@@ -62,7 +62,7 @@ class MultiNodeRegionTest {
             NodeConfig config = cluster.config("eu", "eu-" + i)
                     .with("bootstrap", "true")
                     .with("link-timeout", "60s")
-                    .with("shutdown-sync-timeout", "100ms");
+                    .with("drain-timeout", "200ms");
             for (int s = 0; s < settings.length; s += 2) {
                 config = config.with(settings[s], settings[s + 1]);
             }
@@ -266,7 +266,7 @@ class MultiNodeRegionTest {
 
     @Test
     void userHasOneRateLimitPerRegion() {
-        start(2, "rate-user", "1", "rate-user-burst", "20");
+        start(2, "rate-user", "1");
         String user = userOf(a);
         await().pollInterval(Duration.ofMillis(1))
                 .until(() -> call(a, "GET", user).statusCode() == 429);

@@ -193,9 +193,7 @@ class NodeTest {
                     .with("bootstrap", "true")
                     .with("link-timeout", "5s")
                     .with("window-bytes", "1KiB")
-                    .with("pull-bytes", "1KiB")
-                    .with("step-writes", "50")
-                    .with("step-peer-inputs", "50"));
+                    .with("step-inputs", "50"));
             Node eu = cluster.bootstrap("eu");
             await().until(() -> isUp(us));
             us.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
@@ -252,7 +250,7 @@ class NodeTest {
     void nodeSendsPendingDeltasBeforeShutdown() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us =
-                    cluster.start(cluster.config("us").with("bootstrap", "true").with("shutdown-sync-timeout", "1min"));
+                    cluster.start(cluster.config("us").with("bootstrap", "true").with("drain-timeout", "2min"));
             Node eu = cluster.start(cluster.config("eu").with("bootstrap", "true"));
             await().until(() -> isUp(us) && isUp(eu));
             us.faults()

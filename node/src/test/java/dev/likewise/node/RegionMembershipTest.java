@@ -49,8 +49,7 @@ class RegionMembershipTest {
                                 .map(node -> "127.0.0.1:" + node.gossipAddress().getPort())
                                 .toArray(String[]::new))
                 .with("log-retention-bytes", "0")
-                .with("events-retention-bytes", "0")
-                .with("trim-interval", "50ms");
+                .with("purge-interval", "50ms");
     }
 
     private Node ready(NodeConfig config) {
@@ -144,7 +143,7 @@ class RegionMembershipTest {
     void leavingNodeWaitsForItsSiblingEvenIfAnotherRegionHasItsDeltas() throws Exception {
         ready(config("us", "us-1"));
         Node stays = ready(config("eu", "eu-1").with("relay-grace", "1min"));
-        Node leaves = ready(config("eu", "eu-2").with("acks", "node").with("shutdown-sync-timeout", "1min"));
+        Node leaves = ready(config("eu", "eu-2").with("acks", "node").with("drain-timeout", "2min"));
         await().until(() -> siblingIsEligibleHome(leaves));
         stays.faults()
                 .orElseThrow()

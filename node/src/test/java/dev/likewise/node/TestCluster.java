@@ -60,16 +60,12 @@ public final class TestCluster implements AutoCloseable {
                 .with("backup-dir", dir.toString())
                 .with("shards", "4")
                 .with("writers", "2")
-                .with("block-cache-bytes", "8MiB")
-                .with("register-filter-bytes", "1MiB")
-                .with("write-buffer-bytes", "8MiB")
+                .with("memory-budget", "64MiB")
                 .with("heartbeat", "100ms")
                 .with(LenientSettings.NODE)
-                .with("redial-min", "20ms")
-                .with("redial-max", "200ms")
                 .with("relay-grace", "300ms")
                 .with("drain-notice", "0ms")
-                .with("shutdown-sync-timeout", "10s");
+                .with("drain-timeout", "20s");
         String[] peers = nodes.values().stream()
                 .map(node -> "127.0.0.1:" + node.gossipAddress().getPort())
                 .toArray(String[]::new);

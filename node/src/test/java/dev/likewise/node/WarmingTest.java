@@ -33,7 +33,7 @@ class WarmingTest {
             cluster.stop("us");
             // The cache is too small to be preloaded with all posts.
             Node node =
-                    cluster.start(cluster.config("us").with("bootstrap", "true").with("count-cache-bytes", "4KiB"));
+                    cluster.start(cluster.config("us").with("bootstrap", "true").with("memory-budget", "32KiB"));
             double coldMisses = misses(node);
 
             assertThat(post(node, "/v1/posts:warm", "{\"posts\":[\"p0\",\"p1\",\"p0\"]}"))

@@ -234,13 +234,9 @@ final class LocalCluster implements AutoCloseable {
 
     /** Reduces the caches and buffers, because several nodes share a laptop's memory. */
     private static NodeConfig small(NodeConfig config) {
-        return config.with("count-cache-bytes", "16MiB")
-                .with("register-filter-bytes", "4MiB")
-                .with("block-cache-bytes", "32MiB")
-                .with("write-buffer-bytes", "32MiB")
-                .with("wal-bytes", "64MiB")
+        return config.with("memory-budget", "256MiB")
                 .with("drain-notice", "0ms")
-                .with("shutdown-sync-timeout", "1s");
+                .with("drain-timeout", "2s");
     }
 
     /** Where the nodes keep their data. */

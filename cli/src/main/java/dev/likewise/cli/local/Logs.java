@@ -16,7 +16,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -30,20 +29,19 @@ final class Logs implements AutoCloseable {
     /** The window in which repeated lines are counted. */
     private static final Duration WINDOW = Duration.ofSeconds(10);
 
+    /** How many lines of one kind may pass in a window. */
+    private static final int REPEATS_MAX = 10;
+
     private static final String LEVEL_PROPERTY = "likewise.log";
 
     private final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     private final Map<ConsoleAppender<ILoggingEvent>, Encoder<ILoggingEvent>> before = new HashMap<>();
-    private final Optional<RepeatFilter> filter;
-    private final Optional<Future<?>> windows;
+    private final RepeatFilter filter = new RepeatFilter(REPEATS_MAX, WINDOW.toSeconds() + " s");
+    private final Future<?> windows;
 
-    /** @param repeatsMax how many lines of one kind may pass in a window; 0 for no limit */
-    private Logs(int repeatsMax) {
-        filter = Optional.of(repeatsMax)
-                .filter(max -> max > 0)
-                .map(max -> new RepeatFilter(max, WINDOW.toSeconds() + " s"));
-        filter.ifPresent(context::addTurboFilter);
-        windows = filter.map(this::endWindows);
+    private Logs() {
+        context.addTurboFilter(filter);
+        windows = endWindows(filter);
     }
 
     /** Configures logging from a node's settings. */
@@ -56,7 +54,7 @@ final class Logs implements AutoCloseable {
     }
 
     private static Logs of(Settings.LogSettings settings, String region, String name) {
-        Logs logs = new Logs(settings.repeatsMax());
+        Logs logs = new Logs();
         if (settings.format().equals("json")) {
             logs.writeJson(new JsonEncoder(region, name));
         }
@@ -68,7 +66,7 @@ final class Logs implements AutoCloseable {
         if (System.getProperty(LEVEL_PROPERTY) == null) {
             System.setProperty(LEVEL_PROPERTY, verbose ? "INFO" : "ERROR");
         }
-        return new Logs(Settings.LogSettings.DEFAULT.repeatsMax());
+        return new Logs();
     }
 
     private void writeJson(JsonEncoder json) {
@@ -90,15 +88,15 @@ final class Logs implements AutoCloseable {
 
     /** Logs how many lines were dropped so far. Call it before the process ends. */
     void report() {
-        filter.ifPresent(RepeatFilter::endWindow);
+        filter.endWindow();
     }
 
     /** Reports the dropped lines and restores the earlier configuration. */
     @Override
     public void close() {
-        windows.ifPresent(timer -> timer.cancel(false));
+        windows.cancel(false);
         report();
-        filter.ifPresent(context.getTurboFilterList()::remove);
+        context.getTurboFilterList().remove(filter);
         before.forEach(ConsoleAppender::setEncoder);
     }
 

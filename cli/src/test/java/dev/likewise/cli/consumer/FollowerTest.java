@@ -128,7 +128,7 @@ class FollowerTest {
     @Test
     void tapsLostWithADiskAreRetracted() throws Exception {
         time = new FastTime();
-        Node us = cluster.start(cluster.config("us").with("bootstrap", "true").with("shutdown-sync-timeout", "10ms"));
+        Node us = cluster.start(cluster.config("us").with("bootstrap", "true").with("drain-timeout", "20ms"));
         Node eu = cluster.bootstrap("eu");
         likes(us, 0, 10);
         cluster.awaitConverged();
@@ -248,8 +248,8 @@ class FollowerTest {
         return cluster.start(cluster.config(region)
                 .with("bootstrap", "true")
                 .with("events-retention", "0ms")
-                .with("log-retention", "0ms")
-                .with("trim-interval", "10ms"));
+                .with("log-retention-bytes", "0")
+                .with("purge-interval", "10ms"));
     }
 
     private void awaitGone(Node node) {

@@ -209,8 +209,6 @@ class ArbitraryIdsTest {
                 .with("redis", "127.0.0.1:0")
                 .with("chaos", "true")
                 .with("heartbeat", "100ms")
-                .with("redial-max", "200ms")
-                .with("redial-min", "20ms")
                 .with("views-interval", "100ms");
     }
 

@@ -50,7 +50,7 @@ public final class Forum implements AutoCloseable {
                 .with("shards", "2")
                 .with("reactions", "like,love,wow")
                 .with("drain-notice", "0ms")
-                .with("shutdown-sync-timeout", "1s");
+                .with("drain-timeout", "2s");
         String[] addresses = Stream.of(peers)
                 .map(peer -> NodeCommand.text(peer.node.gossipAddress()))
                 .toArray(String[]::new);

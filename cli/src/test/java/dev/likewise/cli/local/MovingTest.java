@@ -331,7 +331,7 @@ class MovingTest {
                 .with("admin", "127.0.0.1:0")
                 .with("gossip", "127.0.0.1:0")
                 .with("drain-notice", "0ms")
-                .with("shutdown-sync-timeout", "1s");
+                .with("drain-timeout", "2s");
         // With two shards, a shard has more than one page of an export.
         return Integer.getInteger("likes") == null ? config.with("shards", "2") : config;
     }

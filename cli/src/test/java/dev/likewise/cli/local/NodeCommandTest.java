@@ -194,12 +194,10 @@ class NodeCommandTest {
 
     @Test
     void logFormatIsAnOrdinarySetting(@TempDir Path elsewhere) throws IOException {
-        Path file = Files.writeString(elsewhere.resolve("node.properties"), "log-format=json\nlog-repeats-max=3\n");
+        Path file = Files.writeString(elsewhere.resolve("node.properties"), "log-format=json\n");
 
-        assertThat(printConfig().lines()).contains("log-format=text", "log-repeats-max=10");
-        assertThat(printConfig("--config", file.toString(), "--log-repeats-max", "0")
-                        .lines())
-                .contains("log-format=json", "log-repeats-max=0");
+        assertThat(printConfig().lines()).contains("log-format=text");
+        assertThat(printConfig("--config", file.toString()).lines()).contains("log-format=json");
         CommandRun wrong = printConfig("--log-format", "xml");
         assertThat(wrong.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(wrong.err())

@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.assertj.core.api.Condition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,8 +70,10 @@ class NodeLogsTest {
 
     @Test
     void jsonLogHasOneObjectPerLineAndCountsRepeats() throws Exception {
-        List<String> lines = logUntil(
-                "suppressed", "--log-format=json", "--log-repeats-max=1", "--peer=127.0.0.1:1", "--peer=127.0.0.1:2");
+        String peers = IntStream.rangeClosed(1, 11)
+                .mapToObj(port -> "127.0.0.1:" + port)
+                .collect(Collectors.joining(","));
+        List<String> lines = logUntil("suppressed", "--log-format=json", "--peer=" + peers);
 
         assertThat(lines).isNotEmpty();
         List<String> messages = new ArrayList<>();
@@ -88,9 +92,9 @@ class NodeLogsTest {
         }
         assertThat(messages)
                 .haveExactly(
-                        1,
+                        10,
                         new Condition<>(
-                                message -> message.matches("Dialling 127\\.0\\.0\\.1:[12] failed: .*"), "of a dial"))
+                                message -> message.matches("Dialling 127\\.0\\.0\\.1:[0-9]+ failed: .*"), "of a dial"))
                 .contains("1 more line within 10 s was suppressed: Dialling {} failed: {}");
     }
 

@@ -191,8 +191,7 @@ class RegionsTest {
                 .mapToObj(number -> cluster.start(cluster.config("us", "us-" + number)
                         .with("bootstrap", "true")
                         .with(Map.of("auth", "jwt", "jwt-secret-file", secret.toString()))
-                        .with("rate-user", "1")
-                        .with("rate-user-burst", "2")))
+                        .with("rate-user", "1")))
                 .toList();
         await().until(() -> siblings.stream()
                 .allMatch(node -> node.view().region().siblings().stream().anyMatch(other -> other.serving())));
@@ -222,13 +221,13 @@ class RegionsTest {
         Path secret = Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
         Node node = cluster.start(cluster.config("us")
                 .with(Map.of("bootstrap", "true", "auth", "jwt", "jwt-secret-file", secret.toString()))
-                .with(Map.of("rate-new-posts", "1", "rate-new-posts-burst", "1")));
+                .with(Map.of("rate-new-posts", "1")));
         near.forwardTo(node.httpAddress().getPort());
         try (Likewise likes = builder(near)
                 .token(() -> TestTokens.longLived("shop", "users:act"))
                 .timeout(Duration.ofSeconds(15))
                 .build()) {
-            likes.as("ann").like("p1");
+            IntStream.range(0, 16).forEach(i -> likes.as("ann").like("burst" + i));
             likes.as("bob").like("p2");
 
             assertThatThrownBy(() -> likes.as("ann").like("p3"))

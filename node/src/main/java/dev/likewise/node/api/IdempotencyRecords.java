@@ -5,10 +5,13 @@ import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import java.util.Optional;
 
 /**
- * Looks up the idempotency records of this region, each of which is kept for at least {@code idempotency-ttl}.
+ * Looks up the idempotency records of this region, each of which is kept for at least {@link #KEPT_DAYS}.
  * Thread-safe.
  */
 public interface IdempotencyRecords {
+    /** The number of whole days for which a record is kept after the day of its tap. */
+    int KEPT_DAYS = 1;
+
     /**
      * Finds a record, and may block on the disk. The record is durable on some node, unless a tap with this key is
      * still in flight.

@@ -7,27 +7,27 @@ public enum Resource {
     /** Open connections of the public port and the Redis port. */
     CONNECTIONS("open connections", "connections-max"),
     /** Bytes of incomplete messages, and of the requests that are pending or whose response is a stream. */
-    REQUEST_BYTES("memory for pending requests", "requests-bytes-max"),
+    REQUEST_BYTES("memory for pending requests", "memory-budget and the heap size"),
     /** Bytes of request bodies, both as received and decompressed, and of Redis commands. */
-    BODY_BYTES("memory for request bodies", "bodies-bytes-max"),
+    BODY_BYTES("memory for request bodies", "memory-budget and the heap size"),
     /** Bytes that wait for a client to read them. */
-    RESPONSE_BYTES("memory for unsent responses", "responses-bytes-max"),
+    RESPONSE_BYTES("memory for unsent responses", "memory-budget and the heap size"),
     /** Subscriptions to posts. A post with two subscribers counts twice. */
-    SUBSCRIPTIONS("subscriptions to live counts", "live-watched-max"),
+    SUBSCRIPTIONS("subscriptions to live counts", "the heap size"),
     /** Open streams of the change feed. */
-    CHANGE_STREAMS("streams of changes", "events-followers-max"),
+    CHANGE_STREAMS("streams of changes", "the number of nodes"),
     /** Bytes of the views that have not been written yet. */
-    VIEW_BYTES("memory for unwritten views", "views-memory-bytes"),
+    VIEW_BYTES("memory for unwritten views", "memory-budget and the heap size"),
     /** Disk reads and decompressions that wait for a read thread. */
-    QUEUED_READS("queued reads", "read-threads"),
+    QUEUED_READS("queued reads", "the speed of the disk"),
     /** Bytes of the reads on a gateway that wait for a cell. */
-    WAITING_READ_BYTES("memory for reads that wait for cells", "requests-bytes-max"),
+    WAITING_READ_BYTES("memory for reads that wait for cells", "memory-budget and the heap size"),
     /** Signature checks that wait for a thread. */
     QUEUED_TOKEN_CHECKS("queued token checks", "the number of processors"),
     /** Calls of the filter hook that wait for their verdict. */
     FILTER_CALLS("open calls of the filter hook", "the speed of filter-url"),
     /** The CPU time of the event loops, which {@link CpuBudget} divides among the addresses. */
-    EVENT_LOOP_TIME("CPU time", "event-loops");
+    EVENT_LOOP_TIME("CPU time", "the number of processors");
 
     private final String description;
     private final String setting;

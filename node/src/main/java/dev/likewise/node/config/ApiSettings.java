@@ -23,7 +23,15 @@ public record ApiSettings(
         LiveSettings live,
         CommentSettings comments,
         RelationSettings relations,
-        ViewerSettings viewers) {
+        ViewerSettings viewers,
+
+        @Setting(
+                name = "memory-budget",
+                value = "a third of the heap, at least 1GiB",
+                range = "32KiB to 1024GiB",
+                help = "The approximate memory for caches and buffers, on and off the heap. Each gets a fixed share,"
+                        + " or less if that would not fit the heap or the memory of the machine or container.")
+        MemoryShares memory) {
 
     /** The default values: loopback addresses, no authentication and no rate limits. */
     public static final ApiSettings DEFAULT = SettingValues.defaults(ApiSettings.class);
@@ -235,45 +243,22 @@ public record ApiSettings(
      *
      * @param eventLoops the network threads, which both ports share
      * @param readQueueMax how many reads may wait for a read thread; further ones get 503
-     * @param batchesMax how many batches may run at once; further ones get 503 before their body is read
      */
     public record ServingSettings(
-            @Setting(
-                    name = "event-loops",
-                    value = "as many as processors",
-                    range = "1 to 256",
-                    help = "The number of threads that serve connections and read from memory.")
+            @Setting(name = "event-loops", value = "as many as processors", range = "1 to 256", fixed = true)
             int eventLoops,
 
             @Setting(
                     name = "read-threads",
                     value = "as many as processors, at least 4",
                     range = "1 to 256",
-                    help = "The number of threads for reads that block on the disk.")
+                    fixed = true)
             int readThreads,
 
             @Setting(name = "read-queue-max", value = "1024", range = "1 to 1000000", fixed = true)
             int readQueueMax,
 
-            @Setting(name = "batches-max", value = "16", range = "1 to 10000", fixed = true)
-            int batchesMax,
-
-            @Setting(
-                    name = "sample-cache-bytes",
-                    value = "a sixteenth of the heap, at most 256MiB",
-                    range = "1MiB to 1024GiB",
-                    nodeOnly = true,
-                    help = "The approximate memory for samples of likers: about 1 KB for each post that feeds show,"
-                            + " 18 bytes for each of its likes, and 3 KB for each viewer with 200 follows."
-                            + " A post that does not fit is scanned again.")
-            long sampleCacheBytes,
-
-            @Setting(
-                    name = "events-followers-max",
-                    value = "100",
-                    range = "0 to 10000",
-                    help = "The maximum number of concurrent streams of /v1/changes. Further ones are rejected"
-                            + " with 503. Paged requests do not count.")
+            @Setting(name = "events-followers-max", value = "100", range = "0 to 10000", fixed = true)
             int eventsFollowersMax,
 
             @Setting(
@@ -298,8 +283,15 @@ public record ApiSettings(
                     name = "drain-timeout",
                     value = "10s",
                     range = "0ms to 1h",
-                    help = "How long a process that is shutting down waits for pending requests.")
-            long drainMillis) {}
+                    help = "How long a process that is shutting down waits for pending requests. A node then"
+                            + " waits up to half as long until a connected peer has its last deltas.")
+            long drainMillis) {
+
+        /** Returns how long a node that has drained its requests continues to send deltas that no peer has yet. */
+        public long shutdownSyncMillis() {
+            return drainMillis / 2;
+        }
+    }
 
     /** How counts are pushed to clients over server-sent events and WebSocket. */
     public record LiveSettings(
@@ -311,31 +303,15 @@ public record ApiSettings(
                             + " change to an idle post is sent immediately.")
             long tickMillis,
 
-            @Setting(
-                    name = "live-heartbeat",
-                    value = "15s",
-                    range = "100ms to 5min",
-                    help = "How often a client receives a heartbeat while no count changes. A proxy's read"
-                            + " timeout must be longer than this.")
+            @Setting(name = "live-heartbeat", value = "15s", range = "100ms to 5min", fixed = true)
             long heartbeatMillis,
 
-            @Setting(
-                    name = "live-watched-max",
-                    value = "one for each 8 KiB of heap, at most 1,000,000",
-                    range = "0 to 100000000",
-                    help = "The maximum number of subscriptions of all clients together; a post that two clients"
-                            + " watch counts twice. Further clients are rejected with 503.")
-            int watchedMax,
-
             @Setting(name = "live-posts-max", value = "500", range = "1 to 1000000", fixed = true)
-            int postsMax,
+            int postsMax) {
 
-            @Setting(name = "live-gateway-posts-max", value = "50000", range = "1 to 1000000", fixed = true)
-            int gatewayPostsMax,
-
-            @Setting(name = "live-message-bytes-max", value = "65536", range = "1024 to 1048576", fixed = true)
-            int messageBytesMax,
-
-            @Setting(name = "live-taps-max", value = "64", range = "1 to 10000", fixed = true)
-            int tapsMax) {}
+        /** Returns how many posts one socket with the scope {@code live:gateway} may watch. */
+        public int gatewayPostsMax() {
+            return 100 * postsMax;
+        }
+    }
 }

@@ -107,20 +107,7 @@ public record AuthSettings(
                     expected = "one name of 1 to 255 characters without spaces or commas",
                     help = "The value that the aud claim must equal or contain. Without it, tokens that have an"
                             + " aud claim are rejected.")
-            Optional<String> audience,
-
-            @Setting(
-                    name = "jwt-leeway",
-                    value = "30s",
-                    range = "0ms to 10min",
-                    help = "The tolerated clock skew of the tokens' issuer.")
-            long leewayMillis,
-
-            @Setting(name = "auth-threads", value = "half of the processors", range = "1 to 256", fixed = true)
-            int threads,
-
-            @Setting(name = "auth-queue-max", value = "256", range = "1 to 1000000", fixed = true)
-            int queueMax) {}
+            Optional<String> audience) {}
 
     /**
      * How browsers without an account get an identity with {@code auth visitor}.
@@ -139,13 +126,6 @@ public record AuthSettings(
 
             @Setting(name = "visitor-generated-key-file", expected = "a file", fixed = true, nodeOnly = true)
             Optional<Path> generatedKeyFile,
-
-            @Setting(
-                    name = "visitor-ttl",
-                    value = "365d",
-                    range = "1min to 3650d",
-                    help = "How long a visitor token is valid. A browser that returns within this time renews it.")
-            long ttlMillis,
 
             @Setting(
                     name = "visitor-work-bits",

@@ -30,16 +30,9 @@ public record CommentSettings(
                 range = "0 to 1000000",
                 nodeOnly = true,
                 help = "Comments, edits and reports per minute that one user may send to this node; 0 for no"
-                        + " limit. Defaults to 0 with auth none.")
+                        + " limit. One IPv4 address or IPv6 /64 may send twelve times as many. Defaults to 0 with"
+                        + " auth none.")
         int userPerMinute,
-
-        @Setting(
-                name = "rate-comments-address",
-                value = "120",
-                range = "0 to 1000000",
-                nodeOnly = true,
-                help = "Like rate-comments, but for one IPv4 address or IPv6 /64. Defaults to 0 with auth" + " none.")
-        int addressPerMinute,
 
         @Setting(
                 name = "filter-url",
@@ -81,6 +74,10 @@ public record CommentSettings(
 
     /** The default values with {@code auth none}, and therefore without rate limits. */
     public static final CommentSettings DEFAULT = SettingValues.defaults(CommentSettings.class);
+
+    public int addressPerMinute() {
+        return 12 * userPerMinute;
+    }
 
     /** Returns the names of the reactions, indexed by kind. */
     public List<String> reactionNames() {

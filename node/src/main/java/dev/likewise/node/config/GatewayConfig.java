@@ -80,7 +80,7 @@ public final class GatewayConfig {
             "name",
             "gateway",
             "read-threads",
-            Long.toString(Math.max(4, Math.min(64, MemoryShares.ofProcess().heap() / (32 << 20)))));
+            Long.toString(Math.max(4, Math.min(64, MemoryShares.HEAP / (32 << 20)))));
 
     private final SettingValues values;
     private final Sections sections;

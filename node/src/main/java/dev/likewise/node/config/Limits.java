@@ -3,26 +3,13 @@ package dev.likewise.node.config;
 /**
  * The limits on what an HTTP server accepts from clients.
  *
- * @param requestLineBytesMax a longer request line gets 414
- * @param headerBytesMax the total size of a request's headers; more gets 431
  * @param bodyBytesMax the size of a body, both as sent and decompressed; a larger one gets 413
- * @param batchBytesMax the same for a batch of taps
  * @param pipelinedMax pending requests on an HTTP/1.1 connection; beyond that, reading pauses after the current
  *     read
- * @param http2StreamsMax pending requests on an HTTP/2 connection; further ones get REFUSED_STREAM
  */
 public record Limits(
-        @Setting(name = "request-line-bytes-max", value = "16KiB", range = "256 to 1MiB", fixed = true)
-        int requestLineBytesMax,
-
-        @Setting(name = "header-bytes-max", value = "16KiB", range = "256 to 1MiB", fixed = true)
-        int headerBytesMax,
-
         @Setting(name = "body-bytes-max", value = "1MiB", range = "256 to 64MiB", fixed = true)
         int bodyBytesMax,
-
-        @Setting(name = "batch-bytes-max", value = "8MiB", range = "256 to 64MiB", fixed = true)
-        int batchBytesMax,
 
         @Setting(name = "pipelined-max", value = "128", range = "1 to 10000", fixed = true)
         int pipelinedMax,
@@ -33,44 +20,24 @@ public record Limits(
                 range = "1 to 1000000",
                 help = "The maximum number of open client connections. With tls-cert-file, the default is"
                         + " one for each 128 KiB of heap.")
-        int connectionsMax,
+        int connectionsMax) {
 
-        @Setting(name = "http2-streams-max", value = "128", range = "1 to 10000", fixed = true)
-        int http2StreamsMax,
+    /** A longer request line gets 414. */
+    public static final int REQUEST_LINE_BYTES_MAX = 16 << 10;
 
-        @Setting(
-                name = "bodies-bytes-max",
-                value = "a twelfth of the heap, from 12MiB to 64MiB",
-                range = "1MiB to 1024GiB",
-                help = "The memory for the bodies of all pending requests, both as sent and decompressed.")
-        long bodiesBytesMax,
+    /** The total size of a request's headers; more gets 431. */
+    public static final int HEADER_BYTES_MAX = 16 << 10;
 
-        @Setting(
-                name = "requests-bytes-max",
-                value = "a tenth of the heap, at most half of the memory for network buffers",
-                range = "1MiB to 1024GiB",
-                help = "The memory for incomplete messages and for the headers of all pending requests. An"
-                        + " open WebSocket or event stream holds about 3 KiB of it.")
-        long requestsBytesMax,
+    /** Pending requests on an HTTP/2 connection; further ones get REFUSED_STREAM. */
+    public static final int HTTP2_STREAMS_MAX = 128;
 
-        @Setting(
-                name = "responses-bytes-max",
-                value = "a sixteenth of the heap, at most a third of the memory for network buffers",
-                range = "1MiB to 1024GiB",
-                help = "The memory for responses that clients have not read yet.")
-        long responsesBytesMax,
-
-        @Setting(
-                name = "address-share",
-                value = "25",
-                range = "0 to 100",
-                help = "The percentage of a scarce budget's unused capacity that one IPv4 address or IPv6 /64 may"
-                        + " hold; 0 turns off all shares, including those of connections and CPU time. Defaults to 0 if"
-                        + " rate-address is 0.")
-        int addressSharePercent) {
-
-    /** The default values with {@code auth none}, and therefore without per-address shares. */
+    /** The default values. */
     public static final Limits DEFAULT = SettingValues.defaults(Limits.class);
+
+    /** Like {@link #bodyBytesMax}, for a batch of taps. */
+    public int batchBytesMax() {
+        return 8 * bodyBytesMax;
+    }
 
     /**
      * How long a server waits for clients. The resolution is an eighth of the shortest timeout, and at worst one

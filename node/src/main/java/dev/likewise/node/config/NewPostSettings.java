@@ -18,30 +18,25 @@ public record NewPostSettings(
                 value = "60",
                 range = "0 to 1000000",
                 help = "Unknown posts per minute that the end users of one IPv4 address or IPv6 /64 may"
-                        + " write to; 0 for no limit. Defaults to 0 if rate-address is 0.")
-        int addressPerMinute,
-
-        @Setting(
-                name = "rate-new-posts-burst",
-                value = "1000",
-                range = "1 to 1000000",
-                help = "The burst size of rate-new-posts.")
-        int addressBurst,
-
-        @Setting(
-                name = "rate-new-posts-total",
-                value = "6000",
-                range = "0 to 1000000",
-                help = "Unknown posts per minute that all visitors together may write to through this"
-                        + " process; 0 for no limit. Defaults to 0 if rate-address is 0.")
-        int totalPerMinute) {
+                        + " write to; 0 for no limit. The burst size is what 1,000 seconds allow, and all visitors"
+                        + " together get 100 times the rate. Defaults to 0 if rate-address is 0.")
+        int addressPerMinute) {
 
     /** No pattern and no limits, which is the default with {@code auth none}. */
     public static final NewPostSettings OFF = SettingValues.defaults(NewPostSettings.class);
 
+    public int addressBurst() {
+        return addressPerMinute * 1_000 / 60;
+    }
+
+    /** Returns the rate of all visitors together. */
+    public int totalPerMinute() {
+        return 100 * addressPerMinute;
+    }
+
     /** Whether any write to an unknown post can be rejected. */
     public boolean isOn() {
-        return idPattern.isPresent() || addressPerMinute > 0 || totalPerMinute > 0;
+        return idPattern.isPresent() || addressPerMinute > 0;
     }
 
     /**

@@ -76,7 +76,10 @@ public final class NodeConfig {
         NodeSettings node = settings.node();
         values.require(node.spread() <= node.shards(), "spread", "at most shards, " + node.shards());
         ReplicationSettings links = settings.replication();
-        values.require(links.linkTimeoutMillis() > links.heartbeatMillis(), "link-timeout", "more than heartbeat");
+        values.require(
+                links.linkTimeoutMillis() > links.heartbeatMillis(),
+                "link-timeout",
+                "more than the heartbeat interval, " + Units.DURATION.format(links.heartbeatMillis()));
         values.requireTogether("gossip-tls-cert-file", "gossip-tls-key-file");
         values.requireTogether("gossip-tls-cert-file", "gossip-tls-ca-file");
         Path data = data().toAbsolutePath().normalize();
@@ -162,7 +165,7 @@ public final class NodeConfig {
         return settings.replication().replica(settings.node().shards());
     }
 
-    /** Returns the settings of the links to other nodes. */
+    /** Returns the settings of the links to other nodes. Redialing backs off up to the heartbeat interval. */
     public GossipSettings gossip() {
         ReplicationSettings links = settings.replication();
         return new GossipSettings(
@@ -172,8 +175,8 @@ public final class NodeConfig {
                 peers(),
                 links.heartbeatMillis(),
                 links.linkTimeoutMillis(),
-                links.redialMinMillis(),
-                links.redialMaxMillis());
+                links.heartbeatMillis() / 10,
+                links.heartbeatMillis());
     }
 
     /** Returns the settings for forwarding to siblings and waiting for their acknowledgements. */

@@ -5,7 +5,6 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -39,13 +38,12 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
 
     private static Map<String, Long> machineDefaults() {
         long processors = Runtime.getRuntime().availableProcessors();
-        long half = Math.min(256, Math.max(1, processors / 2));
-        Map<String, Long> defaults = new HashMap<>(MemoryShares.ofProcess().defaults());
-        defaults.put("writers", half);
-        defaults.put("auth-threads", half);
-        defaults.put("event-loops", Math.min(256, processors));
-        defaults.put("read-threads", Math.min(256, Math.max(4, processors)));
-        return Map.copyOf(defaults);
+        return Map.of(
+                "memory-budget", MemoryShares.defaultBudget(MemoryShares.HEAP),
+                "connections-max", (long) MemoryShares.connections(false),
+                "writers", Math.min(256, Math.max(1, processors / 2)),
+                "event-loops", Math.min(256, processors),
+                "read-threads", Math.min(256, Math.max(4, processors)));
     }
 
     /** Returns the settings of a section and its nested sections, in declaration order. */
@@ -184,6 +182,9 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
 
     /** Converts the values to the type of the record component. */
     Object component(List<?> values) {
+        if (type == MemoryShares.class) {
+            return MemoryShares.of((Long) values.get(0));
+        }
         return isRepeatable()
                 ? values
                 : holder == Optional.class ? values.stream().findFirst() : values.get(0);

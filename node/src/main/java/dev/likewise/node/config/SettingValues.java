@@ -47,13 +47,13 @@ final class SettingValues {
     private void applyDependentDefaults() {
         if (values.get("auth").get(0).toString().contains("none")) {
             // Development and load tests send all requests as one user from one address.
-            setDefault(0, "rate-user", "rate-address", "rate-visitors", "rate-comments", "rate-comments-address");
+            setDefault(0, "rate-user", "rate-address", "rate-visitors", "rate-comments");
         }
         if (values.get("rate-address").equals(List.of(0))) {
-            setDefault(0, "address-share", "rate-new-posts", "rate-new-posts-total");
+            setDefault(0, "rate-new-posts");
         }
         if (given.containsKey("tls-cert-file")) {
-            setDefault(MemoryShares.ofProcess().connections(true), "connections-max");
+            setDefault(MemoryShares.connections(true), "connections-max");
         }
         if (values.containsKey("data")) {
             Path data = (Path) values.get("data").get(0);

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * All settings of a node, in sections that its components use directly. {@link NodeConfig} parses and validates
@@ -22,7 +23,7 @@ public record Settings(
         ApiSettings api,
         GossipTlsSettings gossipTls,
         EngineSettings engine,
-        StoreSettings store,
+
         AuditSettings audit,
         ReplicationSettings replication,
         LogSettings log) {
@@ -161,7 +162,12 @@ public record Settings(
         }
     }
 
-    /** The writer threads. */
+    /**
+     * The writer threads.
+     *
+     * @param stepInputs the most writes, and the most messages from peers, in one step
+     * @param storeRetryMillis the interval between attempts to recover from a disk failure
+     */
     public record EngineSettings(
             @Setting(
                     name = "writers",
@@ -174,100 +180,40 @@ public record Settings(
             @Setting(name = "mailbox-writes", value = "16384", range = "2 to 1048576", fixed = true)
             int mailboxWrites,
 
-            @Setting(name = "step-writes", value = "1024", range = "1 to 1048576", fixed = true)
-            int stepWrites,
-
-            @Setting(name = "step-peer-inputs", value = "1024", range = "1 to 1048576", fixed = true)
-            int stepPeerInputs,
-
-            @Setting(name = "step-peer-bytes", value = "16KiB", range = "1 to 64MiB", fixed = true)
-            int stepPeerBytes,
+            @Setting(name = "step-inputs", value = "1024", range = "1 to 1048576", fixed = true)
+            int stepInputs,
 
             @Setting(name = "catch-up-percent", value = "30", range = "1 to 100", fixed = true)
             int catchUpPercent,
 
-            @Setting(
-                    name = "split-percent",
-                    value = "15",
-                    range = "1 to 90",
-                    help = "The percentage of time that a busy node spends deleting the other half's likes during a"
-                            + " cell split. A node with spare capacity also uses part of its idle time. A"
-                            + " higher value finishes the split sooner, but slows down writes in the meantime.")
-            int splitPercent,
-
             @Setting(name = "sync-backlog", value = "16", range = "1 to 1024", fixed = true)
             int syncBacklogSteps,
 
-            @Setting(name = "tick", value = "500ms", range = "1ms to 1s", fixed = true)
-            long tickMillis,
-
-            @Setting(
-                    name = "store-retry",
-                    value = "1s",
-                    range = "1ms to 1h",
-                    help = "The interval between attempts to recover from a disk failure. Until one succeeds,"
-                            + " the node serves reads and rejects writes with 503.")
+            @Setting(name = "store-retry", value = "1s", range = "1ms to 1h", fixed = true)
             long storeRetryMillis) {}
 
-    /** The memory and disk usage of the store. All values may change between restarts. */
+    /**
+     * The store's {@linkplain MemoryShares shares of memory}. All values may change between restarts.
+     *
+     * @param blockCacheBytes RocksDB's blocks, including indexes and filters
+     * @param countCacheBytes cached counters, on the heap
+     * @param filterBytesMin the size of the filter for absent registers in an empty store, on the heap
+     * @param filterBytesMax the size up to which that filter grows
+     * @param writeBufferBytes RocksDB's memtables, which may use twice as much during a flush; it also sizes the
+     *     store's overlays, which are on the heap
+     * @param walBytesMax the approximate size of the write-ahead log, which is replayed after a crash
+     */
     public record StoreSettings(
-            @Setting(
-                    name = "block-cache-bytes",
-                    value = "35 % of the memory outside the heap and the JVM, at most 256MiB",
-                    range = "1MiB to 1024GiB",
-                    help = "The memory for blocks read from disk.")
             long blockCacheBytes,
-
-            @Setting(
-                    name = "count-cache-bytes",
-                    value = "16 % of the heap, at most 128MiB",
-                    range = "0 to 1024GiB",
-                    help = "The approximate memory for cached counts of posts.")
             long countCacheBytes,
-
-            @Setting(
-                    name = "register-filter-bytes",
-                    value = "8 % of the heap, at most 8GiB",
-                    range = "1KiB to 8GiB",
-                    help = "The maximum heap memory for the filter that avoids disk reads for likes that do not exist."
-                            + " Each start allocates two bytes per stored like, and at least 32MiB, and the filter"
-                            + " then grows with the store. With less than one"
-                            + " byte per like, new likes and page reads become slower.")
-            long registerFilterBytes,
-
-            @Setting(
-                    name = "write-buffer-bytes",
-                    value = "8 % of the memory outside the heap and the JVM, at most 48MiB",
-                    range = "1MiB to 1024GiB",
-                    help = "The memory for rows that have not been flushed to table files yet. Up to as much"
-                            + " again is used on the heap. After the disk has been full,"
-                            + " writes are accepted again once about this much space is free.")
+            long filterBytesMin,
+            long filterBytesMax,
             long writeBufferBytes,
-
-            @Setting(
-                    name = "wal-bytes",
-                    value = "128MiB",
-                    range = "1MiB to 1024GiB",
-                    help = "The approximate maximum size of the write-ahead log, which is replayed after a crash.")
-            long walBytesMax,
-
-            @Setting(name = "open-files", value = "4096", range = "64 to 1048576", fixed = true)
-            int openFilesMax,
-
-            @Setting(name = "background-jobs", value = "4", range = "2 to 256", fixed = true)
-            int backgroundJobs,
-
-            @Setting(
-                    name = "idempotency-ttl",
-                    value = "1d",
-                    range = "0ms to 30d",
-                    help = "The minimum time for which the response to a write with an idempotency key is"
-                            + " retained. Idempotency records are deleted a whole day at a time, when the first"
-                            + " record of a later day is stored.")
-            long idempotencyTtlMillis) {
+            long walBytesMax) {
+        public static final int OPEN_FILES_MAX = 4_096;
 
         /** The default values, for tools that open a store without a node. */
-        public static final StoreSettings DEFAULT = SettingValues.defaults(StoreSettings.class);
+        public static final StoreSettings DEFAULT = MemoryShares.ofProcess().store();
     }
 
     /** The schedule of background audits and scrubs. */
@@ -322,11 +268,7 @@ public record Settings(
                             + " other nodes.")
             long maxClockDriftMillis,
 
-            @Setting(
-                    name = "heartbeat",
-                    value = "1s",
-                    range = "10ms to 1min",
-                    help = "How often this node reports its progress to each peer.")
+            @Setting(name = "heartbeat", value = "1s", range = "10ms to 1min", fixed = true)
             long heartbeatMillis,
 
             @Setting(
@@ -334,63 +276,32 @@ public record Settings(
                     value = "5s",
                     range = "20ms to 1h",
                     help = "How long a link may receive nothing before it is closed. Must be greater than"
-                            + " heartbeat.")
+                            + " the heartbeat interval of 1s.")
             long linkTimeoutMillis,
-
-            @Setting(name = "redial-min", value = "100ms", range = "1ms to 1h", fixed = true)
-            long redialMinMillis,
-
-            @Setting(name = "redial-max", value = "1s", range = "1ms to 1h", fixed = true)
-            long redialMaxMillis,
 
             @Setting(name = "relay-grace", value = "2s", range = "1ms to 1h", fixed = true)
             long relayGraceMillis,
 
-            @Setting(
-                    name = "window-bytes",
-                    value = "512KiB",
-                    range = "1 to 64MiB",
-                    help = "The maximum size of unacknowledged deltas, per shard and peer.")
+            @Setting(name = "window-bytes", value = "512KiB", range = "1 to 64MiB", fixed = true)
             int windowBytes,
-
-            @Setting(name = "pull-bytes", value = "16KiB", range = "1 to 4MiB", fixed = true)
-            int pullBytes,
 
             @Setting(
                     name = "log-retention-bytes",
                     value = "1GiB",
                     range = "0 to 1024GiB",
-                    help = "How much of each node's delta log is retained for lagging nodes, summed over all"
-                            + " shards. A node that is further behind catches up from a snapshot. This node's own"
-                            + " deltas are always retained until another node has them.")
+                    help = "How much of each node's delta log is retained for the change feed and for lagging"
+                            + " nodes, summed over all shards. A node that is further behind, or by more than 3 days,"
+                            + " catches up from a snapshot. This node's own deltas are always retained until another"
+                            + " node has them.")
             long logRetentionBytes,
-
-            @Setting(
-                    name = "log-retention",
-                    value = "3d",
-                    range = "0ms to 365d",
-                    help = "How long a delta is retained for lagging nodes, unless log-retention-bytes is"
-                            + " reached first.")
-            long logRetentionMillis,
-
-            @Setting(
-                    name = "events-retention-bytes",
-                    value = "1GiB",
-                    range = "0 to 1024GiB",
-                    help = "How much of each node's delta log is retained for consumers of the change feed,"
-                            + " summed over all shards.")
-            long eventsRetentionBytes,
 
             @Setting(
                     name = "events-retention",
                     value = "7d",
                     range = "0ms to 365d",
                     help = "How long a delta is retained for consumers of the change feed, unless"
-                            + " events-retention-bytes is reached first.")
+                            + " log-retention-bytes is reached first.")
             long eventsRetentionMillis,
-
-            @Setting(name = "trim-interval", value = "10s", range = "1ms to 1h", fixed = true)
-            long trimMillis,
 
             @Setting(
                     name = "tap-age-limit",
@@ -412,19 +323,16 @@ public record Settings(
                     range = "1ms to 7d",
                     help = "The pause between two passes in which a shard compares itself with its peers. Keep it"
                             + " below tap-age-limit, so that tombstones wait for a pass.")
-            long antiEntropyMillis,
-
-            @Setting(
-                    name = "shutdown-sync-timeout",
-                    value = "5s",
-                    range = "0ms to 1h",
-                    help = "How long a node that is shutting down, after draining its requests, continues to"
-                            + " send deltas that no peer has yet. Applies only if a peer is connected.")
-            long shutdownSyncMillis) {
+            long antiEntropyMillis) {
 
         /** The default values. */
         public static final ReplicationSettings DEFAULT = SettingValues.defaults(ReplicationSettings.class);
 
+        /** How long a delta is retained for lagging nodes. */
+        public static final long LOG_RETENTION_MILLIS = TimeUnit.DAYS.toMillis(3);
+
+        private static final int PULL_BYTES = 16 << 10;
+        private static final long TRIM_MILLIS = 10_000;
         private static final long MICROS = 1_000;
 
         /** Returns the settings of one shard's replica. The retention sizes are split evenly among the shards. */
@@ -434,16 +342,16 @@ public record Settings(
             return new ReplicaSettings(
                     maxClockDriftMillis * MICROS,
                     windowBytes,
-                    pullBytes,
+                    Math.min(windowBytes, PULL_BYTES),
                     relayGraceMillis,
                     standard.resendMillis(),
                     standard.deltaBytes(),
                     new RetentionSettings(
                             logRetentionBytes / shards,
-                            logRetentionMillis,
-                            eventsRetentionBytes / shards,
+                            LOG_RETENTION_MILLIS,
+                            logRetentionBytes / shards,
                             eventsRetentionMillis,
-                            trimMillis),
+                            Math.min(purgeMillis, TRIM_MILLIS)),
                     new PurgeSettings(tapAgeLimitMillis * MICROS, purgeMillis, PurgeSettings.STANDARD.rows()),
                     new SnapshotSettings(
                             snapshotChunkRows,
@@ -463,17 +371,5 @@ public record Settings(
                     value = "text",
                     pattern = "text|json",
                     help = "The log format: text for people, or json for one object per line.")
-            String format,
-
-            @Setting(
-                    name = "log-repeats-max",
-                    value = "10",
-                    range = "0 to 1000000",
-                    help = "The maximum number of lines with the same message in 10 s; 0 for no limit. An"
-                            + " additional line reports how many were suppressed.")
-            int repeatsMax) {
-
-        /** The default values. */
-        public static final LogSettings DEFAULT = SettingValues.defaults(LogSettings.class);
-    }
+            String format) {}
 }

@@ -12,14 +12,6 @@ public record ViewerSettings(
         long intervalMillis,
 
         @Setting(
-                name = "views-memory-bytes",
-                value = "a thirty-second of the heap, at most 16MiB",
-                range = "1KiB to 4GiB",
-                nodeOnly = true,
-                help = "The memory for buffered views. When it is exhausted, views are rejected with 503.")
-        long memoryBytes,
-
-        @Setting(
                 name = "rate-views",
                 value = "600",
                 range = "0 to 1000000",

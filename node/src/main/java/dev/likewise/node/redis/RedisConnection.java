@@ -515,11 +515,11 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
             return;
         }
         if (unauthenticatedMillis > timeouts.requestMillis()) {
-            disconnect(new RedisError("NOAUTH closing the connection after " + timeouts.requestMillis()
-                    + " ms without a valid token (http-request-timeout)"));
+            disconnect(new RedisError(
+                    "NOAUTH closing the connection after " + timeouts.requestMillis() + " ms without a valid token"));
         } else if (unreadMillis > DEADLOCK_MILLIS && !wantsInput()) {
             rejectQueued(RedisError.tooLarge("a pipeline whose replies are not read may take half of the free"
-                    + " bodies-bytes-max, now " + queue.unparsedBytes() + " bytes: send it in parts"));
+                    + " memory for requests, now " + queue.unparsedBytes() + " bytes: send it in parts"));
         }
         // Releases the memory of replies that have been sent since, and resumes reading if the budget allows it.
         advance();

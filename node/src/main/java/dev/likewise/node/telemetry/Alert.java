@@ -185,7 +185,7 @@ public enum Alert {
             "{} is dropping views",
             SAFE,
             "No likes are affected. Viewer counts are too low unless clients resend their views.",
-            "If the node is accepting writes, raise views-memory-bytes or lower views-interval."),
+            "If the node is accepting writes, lower views-interval, or raise memory-budget and the heap size."),
     LOG_NEAR_LIMIT(
             WARNING,
             ofMinutes(5),

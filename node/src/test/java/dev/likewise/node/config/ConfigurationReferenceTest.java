@@ -15,7 +15,6 @@ import dev.likewise.node.config.Settings.GossipTlsSettings;
 import dev.likewise.node.config.Settings.LogSettings;
 import dev.likewise.node.config.Settings.NodeSettings;
 import dev.likewise.node.config.Settings.ReplicationSettings;
-import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.testkit.GeneratedDocs;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -46,7 +45,7 @@ class ConfigurationReferenceTest {
             new Chapter("Viewers and trending posts", List.of(ViewerSettings.class)),
             new Chapter("TLS", List.of(TlsSettings.class, GossipTlsSettings.class)),
             new Chapter("Write path", List.of(EngineSettings.class)),
-            new Chapter("Memory and disk", List.of(StoreSettings.class)),
+            new Chapter("Memory", List.of(ApiSettings.class)),
             new Chapter("Audits", List.of(AuditSettings.class)),
             new Chapter("Replication", List.of(ReplicationSettings.class)),
             new Chapter("HTTP server", List.of(Limits.class, Timeouts.class, ServingSettings.class)),
@@ -85,6 +84,16 @@ class ConfigurationReferenceTest {
                     .forEach(value ->
                             assertThat(item.parse(item.format(List.of(value)))).isEqualTo(value));
         });
+    }
+
+    @Test
+    void nodesAndGatewaysTogetherHaveAtMostNinetyPublicSettings() {
+        assertThat(Stream.concat(NodeConfig.ITEMS.values().stream(), GatewayConfig.ITEMS.values().stream())
+                        .filter(item -> !item.setting().fixed())
+                        .map(SettingItem::name)
+                        .distinct())
+                .as("derive a new value from an existing setting, or make it a constant")
+                .hasSizeLessThanOrEqualTo(90);
     }
 
     private static String nodeSettings() {

@@ -14,7 +14,7 @@ class GatewayConfigTest {
     private final GatewayConfig config = GatewayConfig.of("us");
 
     @ParameterizedTest
-    @ValueSource(strings = {"cluster", "data", "gossip", "chaos", "heartbeat", "comment-edit-time", "rate-views"})
+    @ValueSource(strings = {"cluster", "data", "gossip", "chaos", "acks", "comment-edit-time", "rate-views"})
     void nodeOnlySettingIsRejected(String name) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> GatewayConfig.parse(Map.of("region", List.of("us"), name, List.of("1")), Map.of()))

@@ -2,6 +2,7 @@ package dev.likewise.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.config.Settings.StoreSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,16 +37,36 @@ class MemorySharesTest {
     @Test
     void composeMemoryLimitIsEnoughForTheCaches() throws IOException {
         long limit = number("compose.yaml", "LIKEWISE_MEMORY:-(\\d+)m") * MIB;
-        MemoryShares shares = MemoryShares.of(limit, limit * number("Dockerfile", "MaxRAMPercentage=(\\d+)") / 100);
+        MemoryShares shares = defaults(limit, limit * number("Dockerfile", "MaxRAMPercentage=(\\d+)") / 100);
 
-        assertThat(shares.blockCache()).isGreaterThanOrEqualTo(64 * MIB);
-        assertThat(shares.writeBuffer()).isGreaterThanOrEqualTo(16 * MIB);
+        assertThat(shares.store().blockCacheBytes()).isGreaterThanOrEqualTo(64 * MIB);
+        assertThat(shares.store().writeBufferBytes()).isGreaterThanOrEqualTo(16 * MIB);
+    }
+
+    @Test
+    void aLargerBudgetGrowsTheCachesOnlyAsFarAsTheyFit() {
+        long limit = 8_192 * MIB;
+        long heap = 3_072 * MIB;
+
+        assertThat(defaults(limit, heap).store())
+                .isEqualTo(new StoreSettings(256 * MIB, 128 * MIB, 32 * MIB, 245 * MIB, 48 * MIB, 128 * MIB));
+        assertThat(MemoryShares.of(2_048 * MIB, limit, heap).store().countCacheBytes())
+                .isEqualTo(256 * MIB);
+        assertThat(MemoryShares.of(100 * limit, limit, heap)).isEqualTo(MemoryShares.of(limit, limit, heap));
+    }
+
+    private static MemoryShares defaults(long limit, long heap) {
+        return MemoryShares.of(MemoryShares.defaultBudget(heap), limit, heap);
     }
 
     /** The count cache is part of the heap, and a write buffer counts twice while it is flushed. */
     private static long total(long limit, long heap) {
-        MemoryShares shares = MemoryShares.of(limit, heap);
-        return heap + MemoryShares.JVM + shares.blockCache() + 2 * shares.writeBuffer() + shares.direct();
+        MemoryShares shares = defaults(limit, heap);
+        return heap
+                + MemoryShares.JVM
+                + shares.store().blockCacheBytes()
+                + 2 * shares.store().writeBufferBytes()
+                + shares.direct();
     }
 
     private static long number(String file, String pattern) throws IOException {

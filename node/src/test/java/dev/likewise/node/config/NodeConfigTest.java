@@ -42,7 +42,7 @@ class NodeConfigTest {
     @Test
     void flagsOverrideEnvironmentWhichOverridesFile() throws IOException {
         Path file = dir.resolve("node.properties");
-        Files.writeString(file, "shards=4\nspread=2\nheartbeat=3s\npeer=a:1,b:2\n");
+        Files.writeString(file, "shards=4\nspread=2\nlink-timeout=3s\npeer=a:1,b:2\n");
         Map<String, List<String>> flags = new TreeMap<>(REQUIRED);
         flags.put("config", List.of(file.toString()));
         flags.put("shards", List.of("8"));
@@ -50,7 +50,7 @@ class NodeConfigTest {
                 flags, Map.of("LIKEWISE_SHARDS", "32", "LIKEWISE_SPREAD", "3", "LIKEWISE_PEER", "c:3, d:4"));
 
         assertThat(config.placement()).isEqualTo(new ShardPlacement(8, 3));
-        assertThat(config.settings().replication().heartbeatMillis()).isEqualTo(3_000);
+        assertThat(config.settings().replication().linkTimeoutMillis()).isEqualTo(3_000);
         assertThat(config.peers()).containsExactly("c:3", "d:4");
     }
 
@@ -93,14 +93,13 @@ class NodeConfigTest {
                     http | 8080 | http: '8080' in --http (expected: host:port, with a resolvable host and a port from 0 to 65535)
                     http | nowhere.invalid:1 | http: 'nowhere.invalid:1' in --http (expected: host:port, with a resolvable host and a port from 0 to 65535)
                     peer | a:0 | peer: 'a:0' in --peer (expected: host:port, with a port from 1 to 65535)
-                    heartbeat | 1000 | heartbeat: '1000' in --heartbeat (expected: a duration from 10ms to 1min)
-                    heartbeat | 6s | link-timeout: 5s (expected: more than heartbeat)
-                    window-bytes | 1 GiB | window-bytes: '1 GiB' in --window-bytes (expected: a size from 1 to 64MiB)
-                    count-cache-bytes | 9999999999GiB | count-cache-bytes: '9999999999GiB' in --count-cache-bytes (expected: a size from 0 to 1024GiB)
+                    acks-timeout | 1000 | acks-timeout: '1000' in --acks-timeout (expected: a duration from 10ms to 1min)
+                    link-timeout | 1s | link-timeout: 1s (expected: more than the heartbeat interval, 1s)
+                    memory-budget | 1 GiB | memory-budget: '1 GiB' in --memory-budget (expected: a size from 32KiB to 1024GiB)
+                    memory-budget | 9999999999GiB | memory-budget: '9999999999GiB' in --memory-budget (expected: a size from 32KiB to 1024GiB)
                     writers | 0 | writers: '0' in --writers (expected: 1 to 256)
-                    block-cache-bytes | 1048575 | block-cache-bytes: '1048575' in --block-cache-bytes (expected: a size from 1MiB to 1024GiB)
-                    write-buffer-bytes | 0 | write-buffer-bytes: '0' in --write-buffer-bytes (expected: a size from 1MiB to 1024GiB)
-                    wal-bytes | -1 | wal-bytes: '-1' in --wal-bytes (expected: a size from 1MiB to 1024GiB)
+                    memory-budget | 32767 | memory-budget: '32767' in --memory-budget (expected: a size from 32KiB to 1024GiB)
+                    memory-budget | -1 | memory-budget: '-1' in --memory-budget (expected: a size from 32KiB to 1024GiB)
                     bootstrap | yes | bootstrap: 'yes' in --bootstrap (expected: true or false)
                     auth | basic | auth: 'basic' in --auth (expected: none or jwt or visitor or jwt,visitor or none,visitor)
                     auth | jwt | auth: jwt (expected: with jwt-secret-file or jwt-jwks-file)
@@ -109,9 +108,7 @@ class NodeConfigTest {
                     jwt-issuer | a | jwt-issuer: a (expected: with auth jwt)
                     jwt-audience | a | jwt-audience: a (expected: with auth jwt)
                     jwt-audience | a,b | jwt-audience: 'a,b' in --jwt-audience (expected: one name of 1 to 255 characters without spaces or commas)
-                    jwt-leeway | 1h | jwt-leeway: '1h' in --jwt-leeway (expected: a duration from 0ms to 10min)
                     rate-user | -1 | rate-user: '-1' in --rate-user (expected: 0 to 1000000)
-                    rate-address-burst | 0 | rate-address-burst: '0' in --rate-address-burst (expected: 1 to 1000000)
                     trusted-proxies | proxy.example | trusted-proxies: 'proxy.example' in --trusted-proxies (expected: an address, or a block like 10.0.0.0/8)
                     trusted-proxies | 10.0.0.1/8 | trusted-proxies: '10.0.0.1/8' in --trusted-proxies (expected: an address, or a block like 10.0.0.0/8)
                     trusted-proxies | 0.0.0.0 | trusted-proxies: '0.0.0.0' in --trusted-proxies (expected: an address, or a block like 10.0.0.0/8)
@@ -182,22 +179,22 @@ class NodeConfigTest {
 
     @Test
     void onlyTestsCanChangeAFixedSetting() throws IOException {
-        Path file = Files.writeString(dir.resolve("node.properties"), "step-writes=7\n");
+        Path file = Files.writeString(dir.resolve("node.properties"), "step-inputs=7\n");
         Map<String, List<String>> flags = new TreeMap<>(REQUIRED);
-        flags.put("step-writes", List.of("7"));
+        flags.put("step-inputs", List.of("7"));
         NodeConfig config = NodeConfig.parse(REQUIRED, Map.of());
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> NodeConfig.parse(flags, Map.of()))
-                .withMessageStartingWith("setting 'step-writes' in --step-writes is not known");
+                .withMessageStartingWith("setting 'step-inputs' in --step-inputs is not known");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> NodeConfig.parse(REQUIRED, Map.of("LIKEWISE_STEP_WRITES", "7")))
-                .withMessageContaining("LIKEWISE_STEP_WRITES: names no setting");
+                .isThrownBy(() -> NodeConfig.parse(REQUIRED, Map.of("LIKEWISE_STEP_INPUTS", "7")))
+                .withMessageContaining("LIKEWISE_STEP_INPUTS: names no setting");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> config.with("config", file.toString()))
-                .withMessageStartingWith("setting 'step-writes' in " + file + " is not known");
-        assertThat(config.effective()).doesNotContainKey("step-writes");
-        assertThat(config.with("step-writes", "7").settings().engine().stepWrites())
+                .withMessageStartingWith("setting 'step-inputs' in " + file + " is not known");
+        assertThat(config.effective()).doesNotContainKey("step-inputs");
+        assertThat(config.with("step-inputs", "7").settings().engine().stepInputs())
                 .isEqualTo(7);
     }
 
@@ -322,8 +319,8 @@ class NodeConfigTest {
     void effectiveSettingsRoundTrip() {
         NodeConfig config = NodeConfig.of("c", "eu", "eu-1", dir)
                 .with("peer", "a:1", "b:2")
-                .with("heartbeat", "250ms")
-                .with("window-bytes", "1MiB")
+                .with("acks-timeout", "250ms")
+                .with("memory-budget", "1MiB")
                 .with("bootstrap", "true");
         Map<String, List<String>> again = new TreeMap<>();
         config.effective().forEach((name, value) -> {
@@ -334,8 +331,8 @@ class NodeConfigTest {
 
         assertThat(config.effective())
                 .containsEntry("peer", "a:1,b:2")
-                .containsEntry("heartbeat", "250ms")
-                .containsEntry("window-bytes", "1MiB")
+                .containsEntry("acks-timeout", "250ms")
+                .containsEntry("memory-budget", "1MiB")
                 .containsEntry("advertise-http", "");
         assertThat(NodeConfig.parse(again, Map.of()).effective()).isEqualTo(config.effective());
         assertThat(config.with("peer").peers()).isEmpty();
@@ -365,7 +362,7 @@ class NodeConfigTest {
                 .isFalse();
         assertThat(List.of(open.with("auth", "visitor"), open.with("rate-address", "5")))
                 .map(config -> config.api().rates().newPosts())
-                .containsOnly(new NewPostSettings(Optional.empty(), 60, 1_000, 6_000));
+                .containsOnly(new NewPostSettings(Optional.empty(), 60));
     }
 
     @Test
@@ -379,13 +376,25 @@ class NodeConfigTest {
     @ParameterizedTest
     @CsvSource({
         "read-threads, 0, 1 to 256",
-        "rate-buckets-max, 0, 1 to 10000000",
-        "request-line-bytes-max, 1, a size from 256 to 1MiB",
+        "body-bytes-max, 1, a size from 256 to 64MiB",
         "http-idle-timeout, 1ms, a duration from 10ms to 1h"
     })
     void apiSettingsAreCheckedAgainstTheirDeclaredRanges(String name, String value, String expected) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> NodeConfig.parse(REQUIRED, Map.of()).with(name, value))
                 .withMessage(name + ": '" + value + "' in --" + name + " (expected: " + expected + ")");
+    }
+
+    @Test
+    void burstsAndWiderLimitsFollowFromTheRates() {
+        ApiSettings api =
+                NodeConfig.of("c", "eu", "eu-1", dir).with("auth", "visitor").api();
+
+        assertThat(api.rates().userBurst()).isEqualTo(40);
+        assertThat(api.rates().addressBurst()).isEqualTo(400);
+        assertThat(api.rates().visitorsBurst()).isEqualTo(300);
+        assertThat(api.rates().newPosts().addressBurst()).isEqualTo(1_000);
+        assertThat(api.rates().newPosts().totalPerMinute()).isEqualTo(6_000);
+        assertThat(api.comments().addressPerMinute()).isEqualTo(120);
     }
 }

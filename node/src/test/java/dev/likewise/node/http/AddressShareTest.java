@@ -8,7 +8,6 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.Limits;
-import dev.likewise.node.config.RateSettings.Rate;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.testkit.Slow;
 import java.io.ByteArrayOutputStream;
@@ -38,19 +37,9 @@ class AddressShareTest {
     private static final int BUDGET_BYTES = 1 << 20;
 
     private final RunningNode running = TestNodes.withTokens(
-            TestSettings.rates(Rate.OFF, Rate.OFF, List.of(AddressBlock.parse(PROXY)), 100),
-            new Limits(
-                    16 << 10,
-                    16 << 10,
-                    1 << 20,
-                    8 << 20,
-                    128,
-                    50,
-                    128,
-                    BUDGET_BYTES,
-                    4 * BUDGET_BYTES,
-                    BUDGET_BYTES,
-                    25));
+            TestSettings.addressShares(AddressBlock.parse(PROXY)),
+            new Limits(1 << 20, 128, 50),
+            TestSettings.memory(BUDGET_BYTES, 4 * BUDGET_BYTES, BUDGET_BYTES, TestSettings.SUBSCRIPTIONS_MAX));
     private final List<Socket> sockets = new ArrayList<>();
 
     @AfterEach
@@ -137,7 +126,7 @@ class AddressShareTest {
         RawClient.ReceivedResponse tooMuch =
                 post(honest(), batch, gzippedBlanks(2 * BUDGET_BYTES), bearer("likes:batch"), NDJSON, GZIP);
         assertThat(tooMuch.status()).isEqualTo(503);
-        assertThat(tooMuch.body()).contains("bodies-bytes-max");
+        assertThat(tooMuch.body()).contains("request bodies (memory-budget");
     }
 
     @Test

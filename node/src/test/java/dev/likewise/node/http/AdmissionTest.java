@@ -12,7 +12,7 @@ import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.config.NewPostSettings;
-import dev.likewise.node.config.RateSettings.Rate;
+import dev.likewise.node.config.RateSettings;
 import dev.likewise.node.feature.likes.NewPostOutcome;
 import dev.likewise.node.feature.likes.SessionToken;
 import dev.likewise.node.host.Feature;
@@ -46,6 +46,9 @@ import org.junit.jupiter.api.Test;
 /** Every write by an end user passes admission. A new write route fails here until it does, or is listed as exempt. */
 @Slow
 class AdmissionTest {
+    /** The burst size at one new post per minute. */
+    private static final int BURST = 16;
+
     /** These use POST, but write nothing. */
     private static final Set<String> READ_ONLY_POSTS = Set.of(
             "POST /v1/likes:lookup", "POST /v1/posts:warm", "POST /v1/visitors", "POST /v1/changes", "POST /v1/export");
@@ -70,7 +73,7 @@ class AdmissionTest {
             "PUT /v1/posts/{post}/comments/{id}/status",
             "POST /v1/posts/{post}/comments/{id}/reports");
 
-    private static final NewPostSettings ONLY_OK = new NewPostSettings(Optional.of("ok-[0-9]+"), 0, 1, 0);
+    private static final NewPostSettings ONLY_OK = new NewPostSettings(Optional.of("ok-[0-9]+"), 0);
 
     private final Queue<String> hookRequests = new ConcurrentLinkedQueue<>();
     private final AtomicInteger writes = new AtomicInteger();
@@ -106,12 +109,11 @@ class AdmissionTest {
         return new RunningNode(TestSettings.with(
                 TestSettings.authWithVisitors(
                         tokens ? Optional.of(TestNodes.JWT) : Optional.empty(), TestNodes.VISITOR_KEY, 0),
-                TestSettings.rates(Rate.OFF, Rate.OFF, proxies, 100, 0, 1, newPosts),
+                new RateSettings(0, 0, proxies, 0, newPosts),
                 filtered
                         ? new CommentSettings(
                                 usual.reactions(),
                                 usual.editMillis(),
-                                0,
                                 0,
                                 url,
                                 Optional.empty(),
@@ -323,18 +325,27 @@ class AdmissionTest {
     /** A backtracking matcher would need years for this id. */
     @Test
     void hostileIdCannotMakeThePatternBacktrack() {
-        try (RunningNode node = start(true, false, new NewPostSettings(Optional.of("(.*a){30}b"), 0, 1, 0))) {
+        try (RunningNode node = start(true, false, new NewPostSettings(Optional.of("(.*a){30}b"), 0))) {
             assertThat(like(node, "a".repeat(Ids.MAX_BYTES), "10.0.0.1")).isEqualTo(400);
         }
     }
 
+    private static String[] posts(int count) {
+        return IntStream.range(0, count).mapToObj(i -> "new" + i).toArray(String[]::new);
+    }
+
+    private void likeNewPosts(RunningNode node, int count, String address) {
+        Stream.of(posts(count)).forEach(post -> like(node, post + "-" + address, address));
+    }
+
     @Test
     void addressThatHasUsedItsShareCanWriteOnlyToKnownPosts() {
-        try (RunningNode node = start(true, false, new NewPostSettings(Optional.empty(), 1, 2, 0))) {
+        try (RunningNode node = start(true, false, new NewPostSettings(Optional.empty(), 1))) {
+            likeNewPosts(node, BURST - 2, "10.0.0.1");
             assertThat(Stream.of("a", "b", "c", "a").map(post -> like(node, post, "10.0.0.1")))
                     .containsExactly(201, 201, 429, 200);
             assertThat(like(node, "c", "10.0.0.2")).isEqualTo(201);
-            assertThat(node.counters.newPosts().get(NewPostOutcome.ADMITTED)).isEqualTo(3);
+            assertThat(node.counters.newPosts().get(NewPostOutcome.ADMITTED)).isEqualTo(BURST + 1);
             assertThat(node.counters.newPosts().get(NewPostOutcome.RATE_LIMITED))
                     .isEqualTo(1);
 
@@ -346,10 +357,11 @@ class AdmissionTest {
 
     @Test
     void viewsCommentsAndRemovalsCountAsNewPosts() {
-        try (RunningNode node = start(true, false, new NewPostSettings(Optional.empty(), 1, 1, 0))) {
-            assertThat(view(node, "ann", "a", "b").statusCode())
+        try (RunningNode node = start(true, false, new NewPostSettings(Optional.empty(), 1))) {
+            assertThat(view(node, "ann", posts(BURST + 1)).statusCode())
                     .as("more than the burst")
                     .isEqualTo(429);
+            assertThat(view(node, "ann", posts(BURST - 1)).statusCode()).isEqualTo(202);
             assertThat(view(node, "ann", "a", "a").statusCode()).isEqualTo(202);
             assertThat(view(node, "ann", "a").statusCode())
                     .as("not written yet, but admitted")
@@ -357,6 +369,7 @@ class AdmissionTest {
             assertThat(view(node, "ann", "b").statusCode()).isEqualTo(429);
 
             // Behind a gateway, each process has its own share, so the second write is the one that must fail.
+            likeNewPosts(node, BURST, "127.0.0.1");
             for (String request : List.of(
                     "POST /v1/posts/p%/comments",
                     "DELETE /v1/me/likes/q%",
@@ -375,7 +388,8 @@ class AdmissionTest {
 
     @Test
     void networkAndAllVisitorsTogetherHaveLimitsToo() {
-        try (RunningNode node = start(true, false, new NewPostSettings(Optional.empty(), 1, 1, 1))) {
+        try (RunningNode node = start(true, false, new NewPostSettings(Optional.empty(), 1))) {
+            IntStream.range(0, 4).forEach(i -> likeNewPosts(node, BURST - 1, "10.0.0." + i));
             assertThat(IntStream.range(0, 5).mapToObj(i -> like(node, "p" + i, "10.0.0." + i)))
                     .containsExactly(201, 201, 201, 201, 429);
             assertThat(node.counters.sheds().get(ShedReason.NEW_POSTS)).isZero();
@@ -383,7 +397,7 @@ class AdmissionTest {
             String visitor = "Bearer "
                     + TestJson.at(
                             node.call("POST", node.uri("/v1/visitors"), "").body(), "token");
-            assertThat(IntStream.of(1, 2)
+            assertThat(IntStream.rangeClosed(1, 101)
                             .mapToObj(i -> node.call(
                                     "POST",
                                     node.uri("/v1/posts/q" + i + "/likes"),
@@ -393,7 +407,9 @@ class AdmissionTest {
                                     "X-Forwarded-For",
                                     "10.0." + i + ".1")))
                     .map(HttpResponse::statusCode)
-                    .containsExactly(201, 429);
+                    .containsOnly(201, 429)
+                    .containsOnlyOnce(429)
+                    .endsWith(429);
             assertThat(like(node, "r", "10.0.3.1")).as("an account").isEqualTo(201);
             assertThat(node.counters.sheds().get(ShedReason.NEW_POSTS)).isEqualTo(1);
         }

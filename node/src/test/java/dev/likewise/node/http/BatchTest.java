@@ -277,15 +277,15 @@ class BatchTest {
         List<Runnable> held = new CopyOnWriteArrayList<>();
         running.node.deliverBy(
                 (pending, completion) -> held.add(() -> pending.executor().execute(completion)));
-        List<CompletableFuture<HttpResponse<String>>> both = new ArrayList<>();
-        for (String user : List.of("u1", "u2")) {
-            both.add(CompletableFuture.supplyAsync(() -> batch(line(user, "p", "like"))));
-        }
-        await().until(() -> held.size() == 2);
+        List<CompletableFuture<HttpResponse<String>>> admitted = IntStream.range(0, 16)
+                .mapToObj(i -> CompletableFuture.supplyAsync(
+                        () -> batch(line("held" + i, "p", "like")), task -> new Thread(task).start()))
+                .toList();
+        await().until(() -> held.size() == admitted.size());
 
         assertThat(batch(line("u3", "p", "like")).statusCode()).isEqualTo(503);
         held.forEach(Runnable::run);
-        both.forEach(one -> assertThat(result(one.join())).containsEntry("accepted", 1L));
+        admitted.forEach(one -> assertThat(result(one.join())).containsEntry("accepted", 1L));
         running.node.deliverBy((pending, completion) -> pending.executor().execute(completion));
         assertThat(result(batch(line("u3", "p", "like")))).containsEntry("accepted", 1L);
     }

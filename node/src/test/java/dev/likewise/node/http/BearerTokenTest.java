@@ -48,7 +48,7 @@ class BearerTokenTest {
 
     @BeforeEach
     void start() throws IOException {
-        running = new RunningNode(TestSettings.with(settings(LikersVisibility.USERS, 2, 1_000)));
+        running = new RunningNode(TestSettings.with(settings(LikersVisibility.USERS)));
     }
 
     @AfterEach
@@ -56,18 +56,11 @@ class BearerTokenTest {
         running.close();
     }
 
-    private static AuthSettings settings(LikersVisibility likers, int threads, int queueMax) throws IOException {
+    private static AuthSettings settings(LikersVisibility likers) throws IOException {
         Path secret = Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
         Path admin = Files.writeString(dir.resolve("admin"), ADMIN_TOKEN + "\n");
         return TestSettings.auth(
-                Optional.of(new JwtSettings(
-                        Optional.of(secret),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        0,
-                        threads,
-                        queueMax)),
+                Optional.of(new JwtSettings(Optional.of(secret), Optional.empty(), Optional.empty(), Optional.empty())),
                 likers,
                 Optional.of(admin));
     }
@@ -262,7 +255,7 @@ class BearerTokenTest {
     void likersVisibilityFollowsTheSetting(
             LikersVisibility likers, int anonymous, int user, int scoped, String sample, String usersSample)
             throws IOException {
-        restart(settings(likers, 1, 10));
+        restart(settings(likers));
         running.call("POST", running.uri(COUNT), "", bearer("u1", ""));
         String path = "/v1/posts/p1/likers";
 
@@ -312,7 +305,6 @@ class BearerTokenTest {
 
     @Test
     void pipelinedTapsKeepTheirOrderDuringTokenVerification() throws IOException {
-        restart(settings(LikersVisibility.USERS, 4, 1_000));
         for (int i = 0; i < 200; i++) {
             String user = "u" + i;
             String head = " /v1/posts/p1/likes HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer "
@@ -331,7 +323,6 @@ class BearerTokenTest {
 
     @Test
     void excessTokenVerificationsAreShed() throws IOException {
-        restart(settings(LikersVisibility.USERS, 1, 1));
         StringBuilder requests = new StringBuilder();
         int sent = 128;
         for (int i = 0; i < sent; i++) {
@@ -347,7 +338,7 @@ class BearerTokenTest {
                     .budgets()
                     .of(Resource.QUEUED_TOKEN_CHECKS)
                     .lease(Client.TRUSTED);
-            others.force(1);
+            others.force(256);
             client.send(requests.toString());
             await().until(() -> running.counters.sheds().get(ShedReason.BUDGET) > 0);
             others.release();

@@ -6,10 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.budget.Resource;
-import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.Limits.Timeouts;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,9 +28,7 @@ class BodyBudgetTest {
     private RunningNode running = with(TestSettings.TIMEOUTS);
 
     private static RunningNode with(Timeouts timeouts) {
-        Limits limits =
-                new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 64, 128, BUDGET_BYTES, 64L << 20, 64L << 20, 0);
-        return new RunningNode(TestSettings.with(limits, timeouts, List.of()));
+        return new RunningNode(TestSettings.with(TestSettings.LIMITS, timeouts, TestSettings.bodyBudget(BUDGET_BYTES)));
     }
 
     @AfterEach

@@ -44,7 +44,7 @@ final class CommonErrorCases {
             new Rule(
                     "above the rate limit",
                     op -> !isAdmin(op),
-                    call -> call.on(TestNodes::withOneRequestPerAddress)
+                    call -> call.on(TestNodes::withTwoRequestsPerAddress)
                             .after(CommonErrorCases::calledBefore)
                             .refused(429, "too-many-requests")),
             new Rule(
@@ -73,7 +73,7 @@ final class CommonErrorCases {
                     "with too large a body",
                     CommonErrorCases::takesJson,
                     call -> call.on(TestNodes::withSmallBodies)
-                            .sendingJson(" ".repeat(300))
+                            .sendingJson(" ".repeat(3_000))
                             .refused(413, "content-too-large")),
             new Rule(
                     "with an unsupported media type",
@@ -146,6 +146,7 @@ final class CommonErrorCases {
 
     /** Sends the first requests from this address. */
     private static void calledBefore(RunningNode running) {
+        running.get("/v1/ping");
         running.get("/v1/ping");
     }
 

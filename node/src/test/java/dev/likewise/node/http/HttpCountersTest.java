@@ -109,7 +109,8 @@ class HttpCountersTest {
 
     @Test
     void rateLimitedRequestsAreCounted() {
-        try (RunningNode running = TestNodes.withOneRequestPerAddress()) {
+        try (RunningNode running = TestNodes.withTwoRequestsPerAddress()) {
+            running.get("/v1/ping");
             running.get("/v1/ping");
             running.get("/v1/ping");
 

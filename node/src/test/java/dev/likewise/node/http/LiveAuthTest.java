@@ -49,7 +49,7 @@ class LiveAuthTest {
     @Test
     void gatewayScopeRaisesTheSubscriptionLimit() {
         try (SocketClient client = authenticated(TestTokens.longLived("edge", "live:gateway"))) {
-            assertThat(client.next("hello").get("posts_max").asInt()).isEqualTo(8);
+            assertThat(client.next("hello").get("posts_max").asInt()).isEqualTo(400);
         }
     }
 
@@ -133,7 +133,7 @@ class LiveAuthTest {
         try (SocketClient client = authenticated(TestTokens.longLived("u1", ""))) {
             client.next("hello");
             client.send(auth(TestTokens.longLived("u1", "live:gateway")));
-            assertThat(client.next("hello").get("posts_max").asInt()).isEqualTo(8);
+            assertThat(client.next("hello").get("posts_max").asInt()).isEqualTo(400);
             client.send(auth(TestTokens.longLived("u2", "")));
             assertThat(client.closeCode()).isEqualTo(4403);
         }
@@ -144,7 +144,7 @@ class LiveAuthTest {
         String token = TestTokens.longLived("u1", "");
         try (RunningNode quick = new RunningNode(TestSettings.with(
                         TestSettings.auth(Optional.of(TestNodes.JWT), LikersVisibility.SCOPE, Optional.empty()),
-                        new LiveSettings(100, 100, 1_000, 4, 8, 64 << 10, 4)));
+                        new LiveSettings(100, 100, 4)));
                 SocketClient client = SocketClient.to(quick, "").send(auth(token));
                 EventWatcher watcher = EventWatcher.Version.HTTP_1_1.watch(
                         quick.http.httpAddress(), "/v1/posts/p/likes/stream", "Authorization", "Bearer " + token)) {

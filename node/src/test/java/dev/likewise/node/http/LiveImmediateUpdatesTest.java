@@ -16,7 +16,7 @@ class LiveImmediateUpdatesTest {
     private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
 
     private static RunningNode node(long tickMillis) {
-        return new RunningNode(TestSettings.with(new LiveSettings(tickMillis, DAY_MILLIS, 1_000, 4, 8, 64 << 10, 4)));
+        return new RunningNode(TestSettings.with(new LiveSettings(tickMillis, DAY_MILLIS, 4)));
     }
 
     private static SocketClient watching(RunningNode node, String user) {

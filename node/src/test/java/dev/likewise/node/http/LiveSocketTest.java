@@ -12,6 +12,7 @@ import dev.likewise.testkit.Slow;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -276,11 +277,13 @@ class LiveSocketTest {
             client.next("count");
             client.next("count");
             client.next("count");
-            // Under auth none, every client has the gateway scope, whose subscription limit is twice as high here.
-            client.subscribe("d", "e", "f", "g", "h", "i");
+            // Under auth none, every client has the gateway scope, whose subscription limit is 100 times as high.
+            client.subscribe(IntStream.rangeClosed(3, 100 * POSTS_MAX)
+                    .mapToObj(i -> "p" + i)
+                    .toArray(String[]::new));
             JsonNode error = client.next("error");
             assertThat(error.get("field").asText()).isEqualTo("posts");
-            assertThat(error.get("detail").asText()).contains(2 * POSTS_MAX + " in total");
+            assertThat(error.get("detail").asText()).contains(100 * POSTS_MAX + " in total");
             assertThat(running.used(Resource.SUBSCRIPTIONS)).isEqualTo(3);
             client.subscribe("a", "b", "c", "d");
             assertThat(client.next("count").get("post").asText()).isEqualTo("a");

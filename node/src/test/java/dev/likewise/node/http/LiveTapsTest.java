@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.RateSettings;
-import dev.likewise.node.config.RateSettings.Rate;
 import java.net.http.HttpResponse;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -18,8 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Taps over a WebSocket are acknowledged like HTTP taps, and share their idempotency records and limits. */
 class LiveTapsTest {
-    /** As in {@link TestSettings}. */
-    private static final int TAPS_MAX = 4;
+    private static final int TAPS_MAX = 64;
 
     private final RunningNode running = new RunningNode();
 
@@ -121,7 +119,7 @@ class LiveTapsTest {
         running.node.deliverBy((pending, completion) -> held.add(completion));
         try (SocketClient client = SocketClient.of(running, "u1");
                 SocketClient other = SocketClient.of(running, "u2")) {
-            int taps = 50;
+            int taps = TAPS_MAX + 50;
             for (int i = 0; i < taps; i++) {
                 client.tap("like", "p" + i, "k" + i);
             }
@@ -163,11 +161,11 @@ class LiveTapsTest {
 
     @Test
     void tapsAreLimitedLikeRequests() {
-        RateSettings rates = TestSettings.rates(new Rate(1, 5), Rate.OFF, List.of(), 100);
+        RateSettings rates = TestSettings.rates(2, 0, List.of());
         try (RunningNode limited = new RunningNode(TestSettings.with(AuthSettings.NONE, rates));
                 SocketClient client = SocketClient.of(limited, "u1")) {
             // The handshake counted as the first request.
-            for (int i = 0; i < 4; i++) {
+            for (int i = 0; i < 3; i++) {
                 client.tap("like", "p", "k" + i).next("ack");
             }
             JsonNode error = client.tap("like", "p", "k5").next("error");

@@ -7,7 +7,6 @@ import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.RateSettings;
-import dev.likewise.node.config.RateSettings.Rate;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.security.CapturedLog;
 import dev.likewise.replication.store.StoreException;
@@ -187,9 +186,10 @@ class LoggedRequestsTest {
 
     @Test
     void rateLimits() {
-        RateSettings rates = TestSettings.rates(new Rate(1, 1), Rate.OFF, List.of(), 100);
+        RateSettings rates = TestSettings.rates(1, 0, List.of());
         try (RunningNode running = new RunningNode(TestSettings.with(AuthSettings.NONE, rates))) {
             assertStatus(running.like(POST, USER), 201);
+            assertStatus(running.like(POST, USER), 200);
             assertStatus(running.like(POST, USER), 429);
         }
         assertLogIsClean();

@@ -147,7 +147,7 @@ class PipeliningTest {
 
     @Test
     void bodyIsReadWithAPipelineLimitOfOne() {
-        Limits one = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 1, 64, 128, 64L << 20, 64L << 20, 64L << 20, 0);
+        Limits one = new Limits(1 << 20, 1, 64);
         try (RunningNode narrow = new RunningNode(TestSettings.with(one, TestSettings.TIMEOUTS, List.of()));
                 RawClient client = narrow.raw()) {
             client.request(

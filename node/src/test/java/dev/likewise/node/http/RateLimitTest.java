@@ -7,7 +7,6 @@ import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.config.AuthSettings.LikersVisibility;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.config.RateSettings.Rate;
 import dev.likewise.node.http.auth.TestTokens;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -22,7 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests rate limits through real sockets, with a clock that advances only when the test moves it. */
 class RateLimitTest {
     private static final String COUNT = "/v1/posts/p1/likes";
-    private static final Rate TWO = new Rate(1, 2);
+
+    /** The rate whose burst is two requests. */
+    private static final int ONE_PER_SECOND = 1;
 
     private RunningNode running;
 
@@ -31,14 +32,14 @@ class RateLimitTest {
         running.close();
     }
 
-    private void start(AuthSettings auth, Rate user, Rate address, String... proxies) {
+    private void start(AuthSettings auth, int user, int address, String... proxies) {
         List<AddressBlock> trusted = NodeConfig.of("c", "eu", "eu-1", Path.of("d"))
                 .with("insecure", "true")
                 .with("trusted-proxies", proxies)
                 .api()
                 .rates()
                 .trustedProxies();
-        running = new RunningNode(TestSettings.with(auth, TestSettings.rates(user, address, trusted, 100)));
+        running = new RunningNode(TestSettings.with(auth, TestSettings.rates(user, address, trusted)));
     }
 
     private static void assertRateLimited(HttpResponse<String> response) {
@@ -50,7 +51,7 @@ class RateLimitTest {
 
     @Test
     void userIsLimitedAndRejectedRequestsHaveNoEffect() {
-        start(AuthSettings.NONE, TWO, Rate.OFF);
+        start(AuthSettings.NONE, ONE_PER_SECOND, 0);
         running.like("p1", "u1");
         running.like("p2", "u1");
 
@@ -67,7 +68,7 @@ class RateLimitTest {
 
     @Test
     void unroutedRequestsCountToo() {
-        start(AuthSettings.NONE, Rate.OFF, TWO);
+        start(AuthSettings.NONE, 0, ONE_PER_SECOND);
         assertThat(running.get("/nowhere").statusCode()).isEqualTo(404);
         assertThat(running.call("PATCH", running.uri("/v1/ping"), "").statusCode())
                 .isEqualTo(405);
@@ -78,9 +79,8 @@ class RateLimitTest {
     @Test
     void limitAppliesOnlyToTheUserOfTheToken(@TempDir Path dir) throws IOException {
         Path secret = Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
-        JwtSettings jwt =
-                new JwtSettings(Optional.of(secret), Optional.empty(), Optional.empty(), Optional.empty(), 0, 1, 100);
-        start(TestSettings.auth(Optional.of(jwt), LikersVisibility.USERS, Optional.empty()), TWO, Rate.OFF);
+        JwtSettings jwt = new JwtSettings(Optional.of(secret), Optional.empty(), Optional.empty(), Optional.empty());
+        start(TestSettings.auth(Optional.of(jwt), LikersVisibility.USERS, Optional.empty()), ONE_PER_SECOND, 0);
         String[] token = {"Authorization", "Bearer " + TestTokens.longLived("u1", "")};
         for (int i = 0; i < 5; i++) {
             assertThat(running.get(COUNT + "?user=u1", "X-User-Id", "u1").statusCode())
@@ -99,7 +99,10 @@ class RateLimitTest {
 
     @Test
     void backEndIsExemptButAnEndUserWithAScopeIsNot() {
-        start(TestSettings.auth(Optional.of(TestNodes.JWT), LikersVisibility.USERS, Optional.empty()), TWO, TWO);
+        start(
+                TestSettings.auth(Optional.of(TestNodes.JWT), LikersVisibility.USERS, Optional.empty()),
+                ONE_PER_SECOND,
+                ONE_PER_SECOND);
         String[] backEnd = {"Authorization", "Bearer " + TestTokens.longLived("shop", "posts:write")};
         String[] user = {"Authorization", "Bearer " + TestTokens.longLived("u1", "likers:read follows:bob")};
         assertThat(running.get(COUNT, backEnd).statusCode()).isEqualTo(200);
@@ -113,7 +116,7 @@ class RateLimitTest {
 
     @Test
     void addressIsLimitedAcrossUsers() {
-        start(AuthSettings.NONE, Rate.OFF, TWO);
+        start(AuthSettings.NONE, 0, ONE_PER_SECOND);
         running.like("p1", "u1");
         running.get("/v1/ping");
 
@@ -129,9 +132,8 @@ class RateLimitTest {
     @Test
     void addressIsRejectedBeforeItsTokenIsVerified(@TempDir Path dir) throws IOException {
         Path secret = Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
-        JwtSettings jwt =
-                new JwtSettings(Optional.of(secret), Optional.empty(), Optional.empty(), Optional.empty(), 0, 1, 100);
-        start(TestSettings.auth(Optional.of(jwt), LikersVisibility.USERS, Optional.empty()), Rate.OFF, TWO);
+        JwtSettings jwt = new JwtSettings(Optional.of(secret), Optional.empty(), Optional.empty(), Optional.empty());
+        start(TestSettings.auth(Optional.of(jwt), LikersVisibility.USERS, Optional.empty()), 0, ONE_PER_SECOND);
         running.get("/v1/ping");
         running.get("/v1/ping");
 
@@ -140,14 +142,14 @@ class RateLimitTest {
 
     @Test
     void manyUsersBehindOneLimitedAddressProduceAProxyHint() {
-        start(AuthSettings.NONE, Rate.OFF, new Rate(1, 15));
-        for (int user = 0; user < 15; user++) {
+        start(AuthSettings.NONE, 0, 8);
+        for (int user = 0; user < 16; user++) {
             running.like("p1", "u" + user);
         }
         assertThat(running.http.services().rates().hint())
                 .as("no request has been rate limited")
                 .isEmpty();
-        assertRateLimited(running.like("p1", "u15"));
+        assertRateLimited(running.like("p1", "u16"));
         running.nanos.addAndGet(15_000_000_000L);
         for (int time = 0; time < 9; time++) {
             running.like("p1", "u" + time);
@@ -165,7 +167,7 @@ class RateLimitTest {
 
     @Test
     void forwardedHeadersProduceAProxyHintWithoutUsers() {
-        start(AuthSettings.NONE, Rate.OFF, TWO);
+        start(AuthSettings.NONE, 0, ONE_PER_SECOND);
         running.get("/v1/ping");
         running.get("/v1/ping");
         for (int client = 0; client < 10; client++) {
@@ -178,7 +180,7 @@ class RateLimitTest {
 
     @Test
     void forwardedHeaderOfAnUntrustedPeerIsIgnored() {
-        start(AuthSettings.NONE, Rate.OFF, TWO, "10.0.0.0/8");
+        start(AuthSettings.NONE, 0, ONE_PER_SECOND, "10.0.0.0/8");
         running.get("/v1/ping", "X-Forwarded-For", "203.0.113.1");
         running.get("/v1/ping", "X-Forwarded-For", "203.0.113.2");
 
@@ -187,7 +189,7 @@ class RateLimitTest {
 
     @Test
     void eachClientBehindATrustedProxyHasItsOwnLimit() {
-        start(AuthSettings.NONE, Rate.OFF, TWO, "127.0.0.1");
+        start(AuthSettings.NONE, 0, ONE_PER_SECOND, "127.0.0.1");
         for (int i = 0; i < 4; i++) {
             assertThat(running.get("/v1/ping", "X-Forwarded-For", "203.0.113." + i)
                             .statusCode())

@@ -15,7 +15,7 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.Limits.Timeouts;
-import dev.likewise.node.config.RateSettings;
+import dev.likewise.node.config.MemoryShares;
 import dev.likewise.node.feature.likes.TapCounters.TapStatus;
 import dev.likewise.node.feature.likes.TapCounters.Via;
 import dev.likewise.node.http.auth.TestTokens;
@@ -242,7 +242,7 @@ class RedisPortTest {
         assertThat(client.endOutput()
                         .rest()
                         .replace(ECHOED + "|", "r")
-                        .replaceAll("-TOOLARGE a pipeline [^|]* bodies-bytes-max, now \\d+ bytes[^|]*\\|", "e"))
+                        .replaceAll("-TOOLARGE a pipeline [^|]* memory for requests, now \\d+ bytes[^|]*\\|", "e"))
                 .hasSize(2_000)
                 .matches("r+e+r*");
         others.release();
@@ -256,7 +256,7 @@ class RedisPortTest {
         String large = "MULTI" + ("|" + ECHO).repeat(40);
         first.send(large).expect("+OK" + "|+QUEUED".repeat(40));
         assertThat(connect().send(large + "|SADD p b|EXEC|QUIT").rest())
-                .contains("-EXECABORT Transaction discarded because of TRYAGAIN", "bodies-bytes-max")
+                .contains("-EXECABORT Transaction discarded because of TRYAGAIN", "request bodies (memory-budget")
                 .endsWith("+OK|");
 
         others.force(1 << 20);
@@ -285,7 +285,7 @@ class RedisPortTest {
         String words = (ECHOED + "|").repeat(9) + ECHOED;
         client.send("*31|$4|ECHO|" + words);
         await(() -> budget(BODY_BYTES).used() - others.amount() > 150_000);
-        assertThat(client.send(words).line()).startsWith("-TRYAGAIN").contains("bodies-bytes-max");
+        assertThat(client.send(words).line()).startsWith("-TRYAGAIN").contains("request bodies (memory-budget");
         await(() -> budget(BODY_BYTES).used() == others.amount());
         client.send(words + "|PING").expect("+PONG");
     }
@@ -326,9 +326,7 @@ class RedisPortTest {
     void unauthenticatedClientTimesOutWithinACommand() throws IOException {
         RedisSocket client = start(TestNodes.withTokens(new Timeouts(LONG, 2_000, LONG, 2_000)))
                 .send("*3|$4|AUTH");
-        assertThat(client.rest())
-                .isEqualTo(
-                        "-NOAUTH closing the connection after 2000 ms without a valid token (http-request-timeout)|");
+        assertThat(client.rest()).isEqualTo("-NOAUTH closing the connection after 2000 ms without a valid token|");
     }
 
     @Test
@@ -413,7 +411,7 @@ class RedisPortTest {
         RedisSocket second = connect();
         assertThat(second.send("SUBSCRIBE likes:p").line())
                 .startsWith("-TRYAGAIN")
-                .contains("live-watched-max");
+                .contains("live counts (the heap size");
         assertThat(second.send("PSUBSCRIBE *").line()).startsWith("-TRYAGAIN").contains("256");
         assertThat(second.send("SUBSCRIBE news").line()).startsWith("-ERR no such channel");
         first.close();
@@ -455,7 +453,7 @@ class RedisPortTest {
         RedisSocket subscriber =
                 connect().send(expiring + "|SUBSCRIBE likes:p").expect("+OK|*3|$9|subscribe|$7|likes:p|:1");
         client.send(expiring).expect("+OK");
-        running.setTime(expiry);
+        running.setTime(expiry.plusSeconds(TestTokens.LEEWAY_SECONDS));
         client.send("SADD q a").expect("-NOAUTH the token has expired");
         other.send("SADD p a").expect(":1");
         stays(subscriber::isSilent);
@@ -504,8 +502,11 @@ class RedisPortTest {
     @Test
     void connectionsShareTheBudgetAndAuthenticationLiftsTheShareOfAnAddress() throws IOException {
         String auth = "AUTH " + TestTokens.longLived("app", "likes:batch");
-        Limits limits = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 4, 128, 1 << 20, 1 << 20, 1 << 20, 25);
-        start(TestNodes.withTokens(RateSettings.OFF, limits)).send(auth).expect("+OK");
+        MemoryShares memory = TestSettings.memory(1 << 20, 1 << 20, 1 << 20, TestSettings.SUBSCRIPTIONS_MAX);
+        Limits limits = new Limits(1 << 20, 8, 4);
+        start(TestNodes.withTokens(TestSettings.addressShares(), limits, memory))
+                .send(auth)
+                .expect("+OK");
         List<RedisSocket> unauthenticated = List.of(connect(), connect(), connect());
         for (RedisSocket client : unauthenticated) {
             client.send("PING").expect("-NOAUTH Authentication required.");

@@ -30,11 +30,10 @@ class RevocationTest {
 
     private RunningNode start(long beatMillis) throws IOException {
         Path secret = Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
-        JwtSettings jwt =
-                new JwtSettings(Optional.of(secret), Optional.empty(), Optional.empty(), Optional.empty(), 0, 1, 100);
+        JwtSettings jwt = new JwtSettings(Optional.of(secret), Optional.empty(), Optional.empty(), Optional.empty());
         return new RunningNode(TestSettings.with(
                 TestSettings.auth(Optional.of(jwt), LikersVisibility.USERS, Optional.empty()),
-                new LiveSettings(100, beatMillis, 1_000, 4, 8, 64 << 10, 4),
+                new LiveSettings(100, beatMillis, 4),
                 new Timeouts(LONG, 10_000, LONG, 2_000)));
     }
 

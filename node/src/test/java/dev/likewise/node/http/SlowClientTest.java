@@ -179,7 +179,7 @@ class SlowClientTest {
 
     @Test
     void connectionsBeyondTheLimitAreClosedImmediately() {
-        Limits one = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 1, 128, 64L << 20, 64L << 20, 64L << 20, 0);
+        Limits one = new Limits(1 << 20, 8, 1);
         running = new RunningNode(TestSettings.with(one, TestSettings.TIMEOUTS, List.of()));
         try (RawClient first = running.raw()) {
             first.request("GET", "/v1/ping");

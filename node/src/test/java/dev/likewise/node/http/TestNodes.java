@@ -10,8 +10,8 @@ import dev.likewise.node.config.AuthSettings.LikersVisibility;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.Limits.Timeouts;
+import dev.likewise.node.config.MemoryShares;
 import dev.likewise.node.config.RateSettings;
-import dev.likewise.node.config.RateSettings.Rate;
 import dev.likewise.node.http.auth.TestTokens;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,7 +30,7 @@ final class TestNodes {
 
     static final Path VISITOR_KEY = file("v".repeat(32));
     static final JwtSettings JWT =
-            new JwtSettings(Optional.of(SECRET), Optional.empty(), Optional.empty(), Optional.empty(), 0, 1, 100);
+            new JwtSettings(Optional.of(SECRET), Optional.empty(), Optional.empty(), Optional.empty());
 
     private TestNodes() {}
 
@@ -50,29 +50,29 @@ final class TestNodes {
     }
 
     static RunningNode withSmallBodies() {
-        Limits limits = new Limits(16 << 10, 16 << 10, 256, 256, 8, 64, 128, 64L << 20, 64L << 20, 64L << 20, 0);
+        Limits limits = new Limits(256, 8, 64);
         return new RunningNode(TestSettings.with(limits, TestSettings.TIMEOUTS, List.of()));
     }
 
     /** Creates a node with a budget of 256 bytes for all request bodies. */
     static RunningNode withSmallBodyBudget() {
-        Limits limits = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 64, 128, 256, 64L << 20, 64L << 20, 0);
-        return new RunningNode(TestSettings.with(limits, TestSettings.TIMEOUTS, List.of()));
+        return new RunningNode(TestSettings.with(TestSettings.LIMITS, TestSettings.bodyBudget(256)));
     }
 
     /** Creates a node that allows no live subscribers. */
     static RunningNode withoutWatchers() {
-        return new RunningNode(TestSettings.with(new LiveSettings(100, LONG, 0, 4, 8, 64 << 10, 4)));
+        return new RunningNode(TestSettings.with(TestSettings.subscriptions(0)));
     }
 
     /** Creates a node on which a socket may subscribe to this many posts. */
     static RunningNode withManyPosts(int posts) {
-        return new RunningNode(TestSettings.with(new LiveSettings(100, LONG, 1_000_000, posts, posts, 64 << 10, 4)));
+        return new RunningNode(
+                TestSettings.with(new LiveSettings(100, LONG, posts), TestSettings.subscriptions(1_000_000)));
     }
 
     /** Creates a node with the shortest heartbeat interval. */
     static RunningNode withFastHeartbeats() {
-        return new RunningNode(TestSettings.with(new LiveSettings(100, 100, 1_000, 4, 8, 64 << 10, 4)));
+        return new RunningNode(TestSettings.with(new LiveSettings(100, 100, 4)));
     }
 
     /** Creates a node that allows no change streams. */
@@ -85,9 +85,9 @@ final class TestNodes {
         return withTokens(TestSettings.TIMEOUTS);
     }
 
-    static RunningNode withTokens(RateSettings rates, Limits limits) {
+    static RunningNode withTokens(RateSettings rates, Limits limits, MemoryShares memory) {
         return new RunningNode(TestSettings.with(
-                TestSettings.auth(Optional.of(JWT), LikersVisibility.SCOPE, Optional.empty()), rates, limits));
+                TestSettings.auth(Optional.of(JWT), LikersVisibility.SCOPE, Optional.empty()), rates, limits, memory));
     }
 
     static RunningNode withTokens(Timeouts timeouts) {
@@ -147,15 +147,7 @@ final class TestNodes {
     static RunningNode withFilter(String url, String late) {
         CommentSettings usual = CommentSettings.DEFAULT;
         return new RunningNode(TestSettings.with(new CommentSettings(
-                usual.reactions(),
-                usual.editMillis(),
-                0,
-                0,
-                Optional.of(url),
-                Optional.empty(),
-                LONG,
-                late,
-                "refuse")));
+                usual.reactions(), usual.editMillis(), 0, Optional.of(url), Optional.empty(), LONG, late, "refuse")));
     }
 
     /** Creates a node that accepts plain user names and visitors, as under {@code dev}. */
@@ -174,9 +166,9 @@ final class TestNodes {
                 RateSettings.OFF);
     }
 
-    /** Creates a node that allows only one request per address, because its clock is frozen. */
-    static RunningNode withOneRequestPerAddress() {
-        return with(AuthSettings.NONE, TestSettings.rates(Rate.OFF, new Rate(1, 1), List.of(), 100));
+    /** Creates a node that allows only two requests per address, because its clock is frozen. */
+    static RunningNode withTwoRequestsPerAddress() {
+        return with(AuthSettings.NONE, TestSettings.rates(0, 1, List.of()));
     }
 
     private static RunningNode with(AuthSettings auth, RateSettings rates) {

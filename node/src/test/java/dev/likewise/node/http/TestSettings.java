@@ -13,9 +13,9 @@ import dev.likewise.node.config.AuthSettings.VisitorSettings;
 import dev.likewise.node.config.CorsOrigin;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.Limits.Timeouts;
+import dev.likewise.node.config.MemoryShares;
 import dev.likewise.node.config.NewPostSettings;
 import dev.likewise.node.config.RateSettings;
-import dev.likewise.node.config.RateSettings.Rate;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.testkit.Waits;
 import java.net.InetAddress;
@@ -29,8 +29,7 @@ import java.util.stream.Stream;
 final class TestSettings {
 
     /** Small enough for a test to exceed. */
-    static final Limits LIMITS =
-            new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 64, 128, 64L << 20, 64L << 20, 64L << 20, 0);
+    static final Limits LIMITS = new Limits(1 << 20, 8, 64);
 
     /** A time in milliseconds that no test waits for. */
     static final long LONG = 3_600_000;
@@ -38,10 +37,13 @@ final class TestSettings {
     /** Long, so that no timeout closes a connection that a test expects to be closed for another reason. */
     static final Timeouts TIMEOUTS = new Timeouts(LONG, LONG, LONG, Timeouts.DEFAULT.lingerMillis());
 
+    static final int SUBSCRIPTIONS_MAX = 1_000;
+
+    private static final long AMPLE_BYTES = 64L << 20;
     private static final InetSocketAddress FREE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     /** Uses the shortest allowed tick, and no heartbeats, which would repeat counts at arbitrary points of a test. */
-    private static final LiveSettings QUICK = new LiveSettings(100, LONG, 1_000, 4, 8, 64 << 10, 4);
+    private static final LiveSettings QUICK = new LiveSettings(100, LONG, 4);
 
     private static final ServingSettings SERVING = ApiSettings.DEFAULT.serving();
 
@@ -56,8 +58,6 @@ final class TestSettings {
                         eventLoops,
                         SERVING.readThreads(),
                         SERVING.readQueueMax(),
-                        SERVING.batchesMax(),
-                        SERVING.sampleCacheBytes(),
                         SERVING.eventsFollowersMax(),
                         SERVING.pauseThresholdMillis(),
                         SERVING.drainNoticeMillis(),
@@ -71,6 +71,7 @@ final class TestSettings {
                 ports(FREE, FREE, List.of()),
                 serving(2, 64, SERVING.eventsFollowersMax()),
                 QUICK,
+                subscriptions(SUBSCRIPTIONS_MAX),
                 TIMEOUTS);
     }
 
@@ -114,7 +115,7 @@ final class TestSettings {
                         Optional.empty(),
                         auth.jwtSettings(),
                         auth.visitorSettings()),
-                rates(Rate.OFF, Rate.OFF, List.of(), 100, 0, 1, gateway.rates().newPosts()),
+                new RateSettings(0, 0, List.of(), 0, gateway.rates().newPosts()),
                 gateway.comments());
     }
 
@@ -137,32 +138,38 @@ final class TestSettings {
                 LikersVisibility.USERS,
                 Optional.empty(),
                 jwt.orElse(AuthSettings.NONE.jwtSettings()),
-                new VisitorSettings(Optional.of(keyFile), Optional.empty(), 3_600_000, workBits));
+                new VisitorSettings(Optional.of(keyFile), Optional.empty(), workBits));
     }
 
     /** Returns rate limits that do not restrict new visitors or new posts. */
-    static RateSettings rates(Rate user, Rate address, List<AddressBlock> trustedProxies, int bucketsMax) {
-        return rates(user, address, trustedProxies, bucketsMax, 0, 1, NewPostSettings.OFF);
+    static RateSettings rates(int userPerSecond, int addressPerSecond, List<AddressBlock> trustedProxies) {
+        return new RateSettings(userPerSecond, addressPerSecond, trustedProxies, 0, NewPostSettings.OFF);
     }
 
-    static RateSettings rates(
-            Rate user,
-            Rate address,
-            List<AddressBlock> trustedProxies,
-            int bucketsMax,
-            int visitorsPerHour,
-            int visitorsBurst,
-            NewPostSettings newPosts) {
-        return new RateSettings(
-                user.perSecond(),
-                user.burst(),
-                address.perSecond(),
-                address.burst(),
-                trustedProxies,
-                bucketsMax,
-                visitorsPerHour,
-                visitorsBurst,
-                newPosts);
+    /** Returns rates that no test reaches, but that enable the shares of addresses. */
+    static RateSettings addressShares(AddressBlock... trustedProxies) {
+        return rates(0, 1_000_000, List.of(trustedProxies));
+    }
+
+    static MemoryShares bodyBudget(long bytes) {
+        return memory(bytes, AMPLE_BYTES, AMPLE_BYTES, SUBSCRIPTIONS_MAX);
+    }
+
+    static MemoryShares subscriptions(long max) {
+        return memory(AMPLE_BYTES, AMPLE_BYTES, AMPLE_BYTES, max);
+    }
+
+    static MemoryShares memory(long bodies, long requests, long responses, long subscriptions) {
+        MemoryShares usual = ApiSettings.DEFAULT.memory();
+        return new MemoryShares(
+                usual.store(),
+                usual.samples(),
+                usual.views(),
+                bodies,
+                requests,
+                responses,
+                subscriptions,
+                usual.direct());
     }
 
     private static PortSettings ports(InetSocketAddress http, InetSocketAddress admin, List<String> corsOrigins) {
@@ -175,8 +182,6 @@ final class TestSettings {
                 2,
                 readThreads,
                 readQueueMax,
-                2,
-                SERVING.sampleCacheBytes(),
                 followersMax,
                 Waits.TIMEOUT.toMillis(),
                 SERVING.drainNoticeMillis(),
@@ -195,7 +200,8 @@ final class TestSettings {
                 pick(base.live(), sections),
                 pick(base.comments(), sections),
                 pick(base.relations(), sections),
-                pick(base.viewers(), sections));
+                pick(base.viewers(), sections),
+                pick(base.memory(), sections));
     }
 
     @SuppressWarnings("unchecked") // Records are final, so an instance of the same class is a T.

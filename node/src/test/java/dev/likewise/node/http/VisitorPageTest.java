@@ -189,7 +189,17 @@ class VisitorPageTest {
     void twoTabsShareOneVisitorAndTheNextVisitorSeesTheLimit() throws IOException {
         ann.expectError("/v1/visitors.*403");
         bob.expectError("/v1/visitors.*(403|429)");
-        start(0, "auth=visitor", "visitor-work-bits=10", "rate-visitors=1", "rate-visitors-burst=1");
+        start(0, "auth=visitor", "visitor-work-bits=10", "rate-visitors=1");
+        // Leaves one visitor of the burst.
+        for (int i = 0; i < 4; i++) {
+            ann.open(page);
+            awaitHeart(ann, 0, false);
+            ann.clickLikeButton();
+            awaitCount(1);
+            ann.clickLikeButton();
+            awaitCount(0);
+            ann.script("localStorage.clear()");
+        }
         ann.open(page);
         awaitHeart(ann, 0, false);
         ann.script("globalThis.other = open(location.href)");

@@ -14,7 +14,6 @@ import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.NewPostSettings;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.RateSettings;
-import dev.likewise.node.config.RateSettings.Rate;
 import dev.likewise.testkit.Slow;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -36,9 +35,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the limits, proof of work and keys of visitors, and interrupted adoptions. The clock is frozen. */
 class VisitorRoutesTest {
     private static final String[] JSON = {"Content-Type", "application/json"};
+
+    /** The burst size at one visitor per hour. */
     private static final int BURST = 5;
 
-    private static RunningNode limited(int burst, String... proxies) {
+    private static RunningNode limited(int perHour, String... proxies) {
         List<AddressBlock> trusted = NodeConfig.of("c", "r", "n", Path.of("unused"))
                 .with("insecure", "true")
                 .with("trusted-proxies", proxies)
@@ -46,9 +47,7 @@ class VisitorRoutesTest {
                 .rates()
                 .trustedProxies();
         return TestNodes.withVisitors(
-                TestNodes.VISITOR_KEY,
-                0,
-                TestSettings.rates(Rate.OFF, Rate.OFF, trusted, 1_000, 60, burst, NewPostSettings.OFF));
+                TestNodes.VISITOR_KEY, 0, new RateSettings(0, 0, trusted, perHour, NewPostSettings.OFF));
     }
 
     private static HttpResponse<String> visit(RunningNode node, String... headers) {
@@ -75,7 +74,7 @@ class VisitorRoutesTest {
     @Test
     @Slow
     void tenThousandNewVisitorsFromOneAddressAreLimited() {
-        try (RunningNode node = limited(300);
+        try (RunningNode node = limited(60);
                 RawClient client = node.raw()) {
             int admitted = 0;
             for (int i = 0; i < 10_000; i++) {
@@ -98,7 +97,7 @@ class VisitorRoutesTest {
 
     @Test
     void behindAProxyAddressesAndNetworksAreLimited() {
-        try (RunningNode node = limited(BURST, "127.0.0.1")) {
+        try (RunningNode node = limited(1, "127.0.0.1")) {
             assertThat(admitted(node, 30, i -> "192.0.2.1")).isEqualTo(BURST);
             assertThat(admitted(node, 30, i -> "192.0.2." + (i + 2))).isEqualTo(3 * BURST);
             assertThat(admitted(node, 1, i -> "192.0.3.1")).isOne();
@@ -111,7 +110,7 @@ class VisitorRoutesTest {
 
     @Test
     void limitedAddressBehindAProxyIsNamedForTenMinutes() {
-        try (RunningNode node = limited(BURST, "127.0.0.1")) {
+        try (RunningNode node = limited(1, "127.0.0.1")) {
             admitted(node, BURST + 9, i -> "192.0.2.1");
             assertThat(node.http.services().rates().hint()).isEmpty();
 

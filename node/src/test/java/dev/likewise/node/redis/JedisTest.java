@@ -48,7 +48,7 @@ class JedisTest {
                         .with("redis", "127.0.0.1:0")
                         .with("spread", "4")
                         .with("live-tick", "100ms")
-                        .with("shutdown-sync-timeout", "100ms"));
+                        .with("drain-timeout", "200ms"));
     }
 
     private static Jedis connect(Node node, RedisProtocol protocol) {

@@ -129,11 +129,8 @@ final class Workloads {
                 testbed.directory("tokens").resolve("secret"), UUID.randomUUID().toString());
         // All users share the generator's address, so its limits are as high as possible or off. Those of a user apply.
         List<String> settings = options.settingsAnd(
-                "auth=jwt",
-                "jwt-secret-file=" + secret,
-                "rate-address=1000000",
-                "rate-address-burst=1000000",
-                "rate-new-posts=0");
+                "auth=jwt", "jwt-secret-file=" + secret, "rate-address=1000000", "rate-new-posts=0");
+
         Protocol signed = Protocol.signed(user -> token(user, secret));
         for (Nodes nodes : testbed.nodes("", new Nodes.Topology(options.nodes, options.otherRegions, true, settings))) {
             comparison.addContender(

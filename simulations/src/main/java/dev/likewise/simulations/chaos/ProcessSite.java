@@ -47,7 +47,7 @@ final class ProcessSite implements Site, AutoCloseable {
         Path data = disk.map(LoopDisk::mountPoint).orElse(home).resolve("data-" + node);
         this.process = new NodeProcess(home, data, region, node, host);
         if (role != Role.GATEWAY) {
-            process.with("--chaos=true", "--write-buffer-bytes=1MiB", "--wal-bytes=4MiB", "--store-retry=200ms");
+            process.with("--chaos=true", "--memory-budget=8MiB");
         }
         if (tools.contains(Tool.CLOCKS)) {
             setClock(0);

@@ -89,7 +89,7 @@ class AbuseTest {
         // One address prepares all large comments, and one attacker's token stands for any number of visitors.
         node = new NodeProcess(home, "us")
                 .with(access.toArray(String[]::new))
-                .with("--rate-comments=0", "--rate-comments-address=0", "--rate-views=0")
+                .with("--rate-comments=0", "--rate-views=0")
                 .wrappedIn(SMALL.toArray(String[]::new));
     }
 

@@ -37,7 +37,7 @@ class DiskFailureTest {
     private NodeProcess node(LoopDisk disk) {
         return new NodeProcess(home, disk.mountPoint().resolve("data"), "us")
                 .with(LenientSettings.forNode())
-                .with("--write-buffer-bytes=1MiB", "--wal-bytes=4MiB", "--store-retry=200ms");
+                .with("--memory-budget=8MiB");
     }
 
     private static void awaitMore(AcknowledgedLikes likes) {

@@ -63,7 +63,7 @@ class EndToEndTest {
 
     private static NodeProcess node(String region, String name) {
         return new NodeProcess(home, region, name)
-                .with("--chaos=true", "--shards=4", "--heartbeat=200ms")
+                .with("--chaos=true", "--shards=4")
                 .with(LenientSettings.forNode());
     }
 

@@ -29,7 +29,7 @@ class PowerLossTest {
         try (LoopDisk disk = LoopDisk.create(home.resolve("disk.img"), home.resolve("mount"), 512);
                 NodeProcess node = new NodeProcess(home, disk.mountPoint().resolve("data"), "us")
                         .with(LenientSettings.forNode())
-                        .with("--write-buffer-bytes=1MiB", "--wal-bytes=1MiB");
+                        .with("--memory-budget=2MiB");
                 AcknowledgedLikes likes = new AcknowledgedLikes("p1")) {
             node.start(List.of());
             node.awaitReady();

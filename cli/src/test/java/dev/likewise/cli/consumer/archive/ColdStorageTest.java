@@ -122,7 +122,7 @@ class ColdStorageTest {
     void aClusterThatIsRebuiltFromTheArchiveAloneCountsTheSame(String kind) throws Exception {
         use(kind);
         Forum us = start(Forum.config("old", "us", dir.resolve("us")).with("chaos", "true"));
-        Forum eu = start(Forum.config("old", "eu", dir.resolve("eu"), us).with("shutdown-sync-timeout", "10ms"));
+        Forum eu = start(Forum.config("old", "eu", dir.resolve("eu"), us).with("drain-timeout", "20ms"));
         us.ok("import", file("post,base_count\np0,1000\np1,7\n"));
         tapWhileKilling(us, us, eu);
         us.discuss();
@@ -260,7 +260,7 @@ class ColdStorageTest {
     @Test
     void aNodeThatIsBehindTheArchiveMakesNoExport() throws IOException {
         Forum us = start(Forum.config("old", "us", dir.resolve("us")).with("chaos", "true"));
-        Forum eu = start(Forum.config("old", "eu", dir.resolve("eu"), us).with("shutdown-sync-timeout", "10ms"));
+        Forum eu = start(Forum.config("old", "eu", dir.resolve("eu"), us).with("drain-timeout", "20ms"));
         eu.call("ann", "PUT /v1/me/likes/p0");
         withRetries().until(() -> TestCluster.count(us.node(), "p0") == 1);
         us.node().faults().orElseThrow().putLinkFault("eu", PARTITION);

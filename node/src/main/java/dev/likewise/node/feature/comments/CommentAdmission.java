@@ -41,7 +41,7 @@ final class CommentAdmission {
         RateLimits rates = likes.services().rates();
         this.userLimit = rates.perMinute("comments of this user", settings.userPerMinute());
         this.addressLimit = rates.byAddress(
-                "rate-comments-address", rates.perMinute("comments of this address", settings.addressPerMinute()));
+                "rate-comments", rates.perMinute("comments of this address", settings.addressPerMinute()));
         this.events = events;
     }
 

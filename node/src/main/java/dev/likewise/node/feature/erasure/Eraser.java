@@ -9,11 +9,13 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
+import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings;
+import dev.likewise.node.config.Settings.ReplicationSettings;
 import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.node.feature.erasure.ErasureRounds.PassContext;
 import dev.likewise.node.runtime.disk.ActiveStore;
@@ -122,10 +124,8 @@ public final class Eraser implements Erasures, Monitored {
         long interval = config.replica().digestMillis();
         long passes =
                 interval < ageLimit ? 2 * (interval + load.antiEntropyPass().toMillis()) : 0;
-        long logs = Math.max(
-                settings.replication().eventsRetentionMillis(),
-                settings.replication().logRetentionMillis());
-        long idempotencyMillis = settings.store().idempotencyTtlMillis() + TimeUnit.DAYS.toMillis(2);
+        long logs = Math.max(settings.replication().eventsRetentionMillis(), ReplicationSettings.LOG_RETENTION_MILLIS);
+        long idempotencyMillis = TimeUnit.DAYS.toMillis(IdempotencyRecords.KEPT_DAYS + 2L);
         return 2 * Math.max(ageLimit, passes)
                 + Math.max(logs, idempotencyMillis)
                 + settings.audit().scrubMillis();

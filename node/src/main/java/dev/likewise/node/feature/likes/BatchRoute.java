@@ -46,20 +46,18 @@ import java.util.concurrent.atomic.AtomicInteger;
  * users have different home nodes.
  */
 final class BatchRoute implements Route {
+    /** How many batches may run at once. Further ones get 503 before their body is read. */
+    private static final int BATCHES_MAX = 16;
+
     private static final int RETRY_SECONDS = 1;
 
     private final LikeServices likes;
     private final Services services;
-    private final int batchesMax;
     private final AtomicInteger running = new AtomicInteger();
 
-    /**
-     * @param batchesMax the maximum number of concurrent batches
-     */
-    BatchRoute(LikeServices likes, int batchesMax) {
+    BatchRoute(LikeServices likes) {
         this.likes = likes;
         this.services = likes.services();
-        this.batchesMax = batchesMax;
     }
 
     @Override
@@ -73,7 +71,7 @@ final class BatchRoute implements Route {
             throw services.credentials().missing();
         }
         services.writes().requireRoomForBulk();
-        if (running.get() >= batchesMax) {
+        if (running.get() >= BATCHES_MAX) {
             throw tooManyBatches();
         }
     }
@@ -81,7 +79,7 @@ final class BatchRoute implements Route {
     @Override
     public void handle(Request request, Responder responder) {
         services.credentials().requireScope(request, Admission.BATCH_SCOPE);
-        if (running.incrementAndGet() > batchesMax) {
+        if (running.incrementAndGet() > BATCHES_MAX) {
             running.decrementAndGet();
             throw tooManyBatches();
         }

@@ -41,7 +41,7 @@ public final class LikesFeature implements Feature {
         counts = new CountRoutes(
                 likes,
                 Stream.concat(Stream.of(reactions, sample), extras.stream()).toList());
-        batches = new BatchRoute(likes, services.settings().serving().batchesMax());
+        batches = new BatchRoute(likes);
         settings = new SettingsRoutes(likes);
         lists = new ListRoutes(likes, sample);
         warm = new WarmRoute(services, counts, warmNodes);

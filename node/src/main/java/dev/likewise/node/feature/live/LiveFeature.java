@@ -122,8 +122,7 @@ public final class LiveFeature implements Feature {
             boolean anonymous = WebSocket.offered(request).contains(ANONYMOUS);
             LiveSocket socket =
                     new LiveSocket(hub, request, anonymous, request.query().words("with", LiveCount.EXTRAS));
-            responder.respond(WebSocket.accept(
-                    request, protocol(request), socket, hub.settings().messageBytesMax()));
+            responder.respond(WebSocket.accept(request, protocol(request), socket, SocketMessages.BYTES_MAX));
         }
 
         private static Optional<String> protocol(Request request) {

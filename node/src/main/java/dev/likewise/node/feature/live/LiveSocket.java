@@ -52,6 +52,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveSocket.class);
     private static final String GATEWAY_SCOPE = "live:gateway";
+    private static final int TAPS_IN_FLIGHT_MAX = 64;
     private static final long AUTH_SECONDS = 5;
 
     /** A post's order outlives its taps, because one may complete before the next has been read. */
@@ -373,8 +374,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     }
 
     private void updateReading() {
-        socket.read(
-                !draining && !verifyingToken && tapsInFlight < hub.settings().tapsMax());
+        socket.read(!draining && !verifyingToken && tapsInFlight < TAPS_IN_FLIGHT_MAX);
     }
 
     @Override

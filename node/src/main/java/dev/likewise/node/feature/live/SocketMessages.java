@@ -20,6 +20,9 @@ import java.util.Optional;
  * See {@code docs/live.schema.json}.
  */
 final class SocketMessages {
+    /** The size of the largest message that a client may send. */
+    static final int BYTES_MAX = 64 << 10;
+
     private static final byte[] COUNT = JsonBytes.ascii("{\"type\":\"count\",");
     private static final byte[] HIDDEN = JsonBytes.ascii(",\"hidden\":true");
     private static final byte[] ACK = JsonBytes.ascii("{\"type\":\"ack\",\"id\":");
@@ -55,7 +58,7 @@ final class SocketMessages {
                 settings.tickMillis(),
                 settings.heartbeatMillis(),
                 postsMax,
-                settings.messageBytesMax()));
+                BYTES_MAX));
     }
 
     /**

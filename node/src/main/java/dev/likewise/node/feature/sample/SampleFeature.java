@@ -46,7 +46,7 @@ public final class SampleFeature implements Feature, SampleExtra.SampleSource {
         cache = new LikerCache(
                 likes.reader(),
                 likes.relations().follows(),
-                services.settings().serving().sampleCacheBytes(),
+                services.settings().memory().samples(),
                 services.supervisor().worker("sample-scans"));
     }
 

@@ -33,6 +33,8 @@ public final class Auth implements Monitored, AutoCloseable {
     private static final long POLL_MILLIS = 1_000;
     private static final String ADMIN_SETTING = "admin-token-file";
 
+    private static final int JWT_THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
     /** Without {@code auth jwt} all checks are cheap, and one thread is enough. */
     private static final int VISITOR_THREADS = 1;
 
@@ -67,7 +69,7 @@ public final class Auth implements Monitored, AutoCloseable {
         pool = cache.map(used -> new FairExecutor(
                 supervisor,
                 "auth",
-                settings.jwt().map(JwtSettings::threads).orElse(VISITOR_THREADS),
+                settings.jwt().isPresent() ? JWT_THREADS : VISITOR_THREADS,
                 budgets.of(Resource.QUEUED_TOKEN_CHECKS)));
         Optional<BearerCredentials> bearer =
                 cache.map(tokens -> new BearerCredentials(tokens, pool.orElseThrow(), counters));

@@ -30,8 +30,7 @@ import java.util.function.Supplier;
  * tokens.
  */
 final class TokenCache {
-    private static final long VALID_BYTES_MAX =
-            Math.min(32L << 20, MemoryShares.ofProcess().heap() / 32);
+    private static final long VALID_BYTES_MAX = Math.min(32L << 20, MemoryShares.HEAP / 32);
     private static final Duration VALID_IDLE_TTL = Duration.ofMinutes(10);
     private static final int INVALID_MAX = 10_000;
     private static final Duration INVALID_TTL = Duration.ofSeconds(10);

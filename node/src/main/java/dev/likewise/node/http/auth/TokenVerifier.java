@@ -28,6 +28,9 @@ import java.util.stream.Stream;
  * from files, never from a token's header. Immutable and thread-safe.
  */
 final class TokenVerifier {
+    /** The tolerated clock skew of the issuer of account tokens. */
+    private static final long LEEWAY_MILLIS = 30_000;
+
     private static final Set<JWSAlgorithm> ALGORITHMS =
             Set.of(JWSAlgorithm.HS256, JWSAlgorithm.RS256, JWSAlgorithm.ES256);
     /** The accepted types. Other types serve other purposes, such as logout, events or proof of possession. */
@@ -59,7 +62,7 @@ final class TokenVerifier {
         this.visitors = visitors.isPresent() ? Optional.of(new VisitorTokens(visitors.get())) : Optional.empty();
         this.issuer = accounts.flatMap(JwtSettings::issuer);
         this.audience = accounts.flatMap(JwtSettings::audience);
-        this.leewayMillis = accounts.map(JwtSettings::leewayMillis).orElse(0L);
+        this.leewayMillis = accounts.isPresent() ? LEEWAY_MILLIS : 0;
     }
 
     Optional<VisitorTokens> visitors() {

@@ -39,6 +39,8 @@ import java.util.stream.Stream;
  * about them. Immutable and thread-safe; a call takes tens of microseconds.
  */
 public final class VisitorTokens {
+    private static final Duration LIFETIME = Duration.ofDays(365);
+
     /** The greatest id that is reserved for visitors: the highest possible 128 bytes of UTF-8 with their prefix. */
     public static final String LAST_ID = Relation.VISITOR_PREFIX
             + Character.toString(Character.MAX_CODE_POINT).repeat(29)
@@ -154,9 +156,9 @@ public final class VisitorTokens {
         return Relation.VISITOR_PREFIX + random(ID_BYTES);
     }
 
-    /** Issues a token that is valid for {@code visitor-ttl} from now. */
+    /** Issues a token that is valid for a year from now. */
     public Issued issue(String visitor, Instant now) {
-        Instant expiresAt = now.plusMillis(settings.ttlMillis()).truncatedTo(ChronoUnit.SECONDS);
+        Instant expiresAt = now.plus(LIFETIME).truncatedTo(ChronoUnit.SECONDS);
         return new Issued(sign(TOKEN, visitor, expiresAt), expiresAt);
     }
 

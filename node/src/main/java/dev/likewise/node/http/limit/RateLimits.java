@@ -2,6 +2,7 @@ package dev.likewise.node.http.limit;
 
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Client;
+import dev.likewise.node.config.MemoryShares;
 import dev.likewise.node.config.RateSettings;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.Dispatcher.Authenticator;
@@ -26,6 +27,9 @@ import java.util.function.Predicate;
  * key and a number of tokens, and throws a {@link ServiceException} with the status 429. Thread-safe.
  */
 public final class RateLimits implements Monitored {
+    /** The maximum number of users or addresses that one limit tracks. */
+    private static final int BUCKETS_MAX = (int) Math.min(100_000, MemoryShares.HEAP / (32 << 10));
+
     /** A /24 or /48 gets the rate of this many addresses. */
     private static final int ADDRESSES_PER_NETWORK = 4;
 
@@ -75,7 +79,7 @@ public final class RateLimits implements Monitored {
 
     /** Wraps an authenticator so that it also applies the per-user limit. */
     public Authenticator users(Authenticator authenticator) {
-        return !settings.address().isOn() && !settings.user().isOn()
+        return settings.addressPerSecond() == 0 && settings.userPerSecond() == 0
                 ? authenticator
                 : (request, requester, next) -> authenticator.identify(request, requester, () -> {
                     countCaller(request);
@@ -152,7 +156,7 @@ public final class RateLimits implements Monitored {
     public <K> ObjIntConsumer<K> perKey(String what, int tokens, Duration period, int burst) {
         return tokens == 0
                 ? (key, count) -> {}
-                : new Buckets<K>(what, tokens, period, burst, settings.bucketsMax(), nanos)::consume;
+                : new Buckets<K>(what, tokens, period, burst, BUCKETS_MAX, nanos)::consume;
     }
 
     /** Like {@link #perKey}, with a burst of one minute's tokens. */

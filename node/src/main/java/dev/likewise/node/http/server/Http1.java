@@ -55,10 +55,10 @@ final class Http1 extends HttpRequestDecoder {
     /** Bounds the decoder's buffer for lines, which never shrinks. */
     private int longestHeadBytes;
 
-    private Http1(Connection connection, Limits limits) {
+    private Http1(Connection connection) {
         super(new HttpDecoderConfig()
-                .setMaxInitialLineLength(limits.requestLineBytesMax())
-                .setMaxHeaderSize(limits.headerBytesMax())
+                .setMaxInitialLineLength(Limits.REQUEST_LINE_BYTES_MAX)
+                .setMaxHeaderSize(Limits.HEADER_BYTES_MAX)
                 .setAllowDuplicateContentLengths(false)
                 .setStrictLineParsing(true)
                 .setUseRfc9112TransferEncoding(true));
@@ -66,7 +66,7 @@ final class Http1 extends HttpRequestDecoder {
     }
 
     static Http1 addTo(ChannelPipeline pipeline, Connection connection) {
-        Http1 decoder = new Http1(connection, connection.server().limits());
+        Http1 decoder = new Http1(connection);
         pipeline.addLast(decoder, decoder.new Encoder(), new RequestHandler(connection, () -> true));
         return decoder;
     }

@@ -94,7 +94,7 @@ final class Http2 extends ChannelDuplexHandler {
 
     private Http2(Connection connection) {
         this.connection = connection;
-        this.codec = codec(connection.server().limits());
+        this.codec = codec();
     }
 
     static void addTo(ChannelPipeline pipeline, Connection connection) {
@@ -112,12 +112,12 @@ final class Http2 extends ChannelDuplexHandler {
                 }));
     }
 
-    private static Http2FrameCodec codec(Limits limits) {
+    private static Http2FrameCodec codec() {
         // Twice our own limits: Netty's 431 has no body, so our check should come first.
-        long headBytesMax = 2L * (limits.requestLineBytesMax() + limits.headerBytesMax());
+        long headBytesMax = 2L * (Limits.REQUEST_LINE_BYTES_MAX + Limits.HEADER_BYTES_MAX);
         return new CodecBuilder()
                 .initialSettings(Http2Settings.defaultSettings()
-                        .maxConcurrentStreams(limits.http2StreamsMax())
+                        .maxConcurrentStreams(Limits.HTTP2_STREAMS_MAX)
                         .maxHeaderListSize(headBytesMax)
                         .initialWindowSize(WINDOW_BYTES))
                 .validateHeaders(true)
@@ -315,7 +315,7 @@ final class Http2 extends ChannelDuplexHandler {
 
         private HttpRequest head(Http2Headers fields) {
             try {
-                requireWithinLimits(fields, connection.server().limits());
+                requireWithinLimits(fields);
                 requireTarget(fields);
                 return HttpConversionUtil.toHttpRequest(channel.stream().id(), fields, false);
             } catch (ServiceException problem) {
@@ -384,9 +384,9 @@ final class Http2 extends ChannelDuplexHandler {
     }
 
     /** Counts bytes as HTTP/1.1 does, so that both versions accept the same requests. */
-    private static void requireWithinLimits(Http2Headers fields, Limits limits) {
+    private static void requireWithinLimits(Http2Headers fields) {
         int pathBytes = fields.path() == null ? 0 : fields.path().length();
-        if (fields.method().length() + pathBytes + "  HTTP/1.1".length() > limits.requestLineBytesMax()) {
+        if (fields.method().length() + pathBytes + "  HTTP/1.1".length() > Limits.REQUEST_LINE_BYTES_MAX) {
             throw new HttpException(ProtocolError.URI_TOO_LONG, "the path");
         }
         int bytes = 0;
@@ -397,7 +397,7 @@ final class Http2 extends ChannelDuplexHandler {
                         + field.getValue().length();
             }
         }
-        if (bytes > limits.headerBytesMax()) {
+        if (bytes > Limits.HEADER_BYTES_MAX) {
             throw new HttpException(ProtocolError.HEADERS_TOO_LARGE, "all headers together");
         }
     }

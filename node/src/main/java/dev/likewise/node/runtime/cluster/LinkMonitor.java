@@ -59,11 +59,10 @@ public record LinkMonitor(NodeConfig config, Engine engine, PeerLinks links) imp
         checkClocks(check);
     }
 
-    /** Returns the size limit of all members' delta logs. The local log is also retained for the change feed. */
+    /** Returns the size limit of all members' delta logs. */
     private long logBytesMax() {
-        long forPeers = config.settings().replication().logRetentionBytes();
-        long own = Math.max(forPeers, config.settings().replication().eventsRetentionBytes());
-        return own + forPeers * Math.max(0, engine.members().active().size() - 1);
+        return config.settings().replication().logRetentionBytes()
+                * Math.max(1, engine.members().active().size());
     }
 
     private record Peer(String name, PeerStatus status) {

@@ -72,13 +72,8 @@ public final class Replicator implements EngineListener, AutoCloseable {
                 engine.clock()::now,
                 new EngineInbox(config.peers(), engine, store, verifier, retirement::complete),
                 supervisor);
-        idempotencyRecords = new SiblingIdempotencyRecords(
-                files,
-                engine,
-                engine.clock(),
-                config.settings().store().idempotencyTtlMillis(),
-                links::onLoop,
-                supervisor);
+        idempotencyRecords = new SiblingIdempotencyRecords(files, engine, engine.clock(), links::onLoop, supervisor);
+
         siblings = new SiblingLinks(config.siblings(), config.placement().shards(), links, idempotencyRecords, engine);
         retiringPreviousIncarnations = files.mayHavePreviousIncarnations();
         lifecycle = engine.lifecycle();
@@ -211,7 +206,7 @@ public final class Replicator implements EngineListener, AutoCloseable {
     public void drain() {
         SystemClock clock = engine.clock();
         boolean anyPeer = !links.linked().isEmpty();
-        long syncDeadline = clock.ticks() + config.settings().replication().shutdownSyncMillis();
+        long syncDeadline = clock.ticks() + config.api().serving().shutdownSyncMillis();
         if (!engine.await(siblings::haveAllDeltas, syncDeadline - clock.ticks())) {
             LOG.warn("Stopping with unreplicated deltas that a sibling does not have");
         }

@@ -54,7 +54,7 @@ public final class DataHome {
 
     public DataHome(NodeConfig config) {
         this.config = config;
-        this.options = config.settings().store();
+        this.options = config.api().memory().store();
         this.files = new DataFiles(config.data());
         this.rebootstrap = new Rebootstrap(files, options);
     }

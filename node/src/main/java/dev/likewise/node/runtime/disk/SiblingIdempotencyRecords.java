@@ -2,6 +2,7 @@ package dev.likewise.node.runtime.disk;
 
 import com.google.protobuf.ByteString;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.engine.EngineStore;
 import dev.likewise.node.runtime.engine.SystemClock;
@@ -48,7 +49,6 @@ public final class SiblingIdempotencyRecords implements IdempotencyExchange.Disk
     private final DataFiles files;
     private final Engine engine;
     private final SystemClock clock;
-    private final long ttlMillis;
     private final Executor links;
     private final Worker worker;
     private final AtomicLong round = new AtomicLong();
@@ -58,16 +58,14 @@ public final class SiblingIdempotencyRecords implements IdempotencyExchange.Disk
     private boolean fileMayExist;
 
     /**
-     * @param ttlMillis the minimum retention of an idempotency record
      * @param links runs the callbacks
      */
     public SiblingIdempotencyRecords(
-            DataFiles files, Engine engine, SystemClock clock, long ttlMillis, Executor links, Supervisor supervisor) {
+            DataFiles files, Engine engine, SystemClock clock, Executor links, Supervisor supervisor) {
         this.worker = supervisor.worker("sibling-idempotency");
         this.files = files;
         this.engine = engine;
         this.clock = clock;
-        this.ttlMillis = ttlMillis;
         this.links = links;
         complete = files.read(FILE).orElse(List.of());
         fileMayExist = !complete.isEmpty();
@@ -120,7 +118,7 @@ public final class SiblingIdempotencyRecords implements IdempotencyExchange.Disk
         run(
                 () -> {
                     long nowMillis = TimeUnit.MICROSECONDS.toMillis(clock.wallMicros());
-                    int added = engine.runDurably(store -> merge(store, page, nowMillis, ttlMillis));
+                    int added = engine.runDurably(store -> merge(store, page, nowMillis));
                     LOG.debug("{} idempotency records from {} were new", added, sibling);
                     if (page.getNext().isEmpty()) {
                         markComplete(sibling, ofRound);
@@ -135,8 +133,8 @@ public final class SiblingIdempotencyRecords implements IdempotencyExchange.Disk
      * Commits the records that are missing or newer, and returns their number. A missing record keeps its original day;
      * otherwise siblings would keep renewing it for each other.
      */
-    static int merge(EngineStore store, IdempotencyPageFrame page, long nowMillis, long ttlMillis) {
-        if (TimeUnit.DAYS.toMillis(page.getDay() + 1L) + ttlMillis <= nowMillis) {
+    static int merge(EngineStore store, IdempotencyPageFrame page, long nowMillis) {
+        if (TimeUnit.DAYS.toMillis(page.getDay() + 1L + IdempotencyRecords.KEPT_DAYS) <= nowMillis) {
             return 0;
         }
         List<IdempotencyRecord> missing = new ArrayList<>();

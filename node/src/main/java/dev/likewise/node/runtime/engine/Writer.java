@@ -34,6 +34,12 @@ import java.util.function.LongConsumer;
  * confined to the writer's own thread.
  */
 final class Writer implements Runnable {
+    static final long TICK_MILLIS = 500;
+
+    private static final int STEP_PEER_BYTES = 16 << 10;
+
+    /** The share of its time that a busy writer spends deleting the other half's likes during a split. */
+    private static final int SPLIT_PERCENT = 15;
 
     /**
      * If a write waits longer than this within the node, the wait is added to its age, because the user may have tapped
@@ -42,7 +48,7 @@ final class Writer implements Runnable {
     private static final long NEGLIGIBLE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * A pause leaves time for writes, so a writer that has none may shorten it. With the default {@code split-percent},
+     * A pause leaves time for writes, so a writer that has none may shorten it. With {@link #SPLIT_PERCENT},
      * a split then gets about three quarters of the time that writes leave unused.
      */
     private static final int SPLIT_IDLE_WEIGHT = 20;
@@ -102,10 +108,9 @@ final class Writer implements Runnable {
         this.context = context;
         this.driver = driver;
         this.mailbox = new Mailbox(context.self(), context.settings().mailboxWrites(), context.clock()::nanos, wakeup);
-        this.ticks = new TickSchedule(
-                context.settings().tickMillis(), context.clock().ticks());
+        this.ticks = new TickSchedule(TICK_MILLIS, context.clock().ticks());
         this.deltaThrottle = new Throttle(context.settings().catchUpPercent(), 1);
-        this.longWorkThrottle = new Throttle(context.settings().splitPercent(), SPLIT_IDLE_WEIGHT);
+        this.longWorkThrottle = new Throttle(SPLIT_PERCENT, SPLIT_IDLE_WEIGHT);
     }
 
     /** See {@link Mailbox#reserveWrite}. */
@@ -300,15 +305,15 @@ final class Writer implements Runnable {
     /** Passes one step's share of the mailbox to the driver, and returns whether there was more than that. */
     private boolean drainMailbox() {
         EngineSettings settings = context.settings();
-        mailbox.drainUrgent(this::enqueuePeerInput, settings.stepPeerInputs(), settings.stepPeerBytes());
+        mailbox.drainUrgent(this::enqueuePeerInput, settings.stepInputs(), STEP_PEER_BYTES);
         if (deltaThrottle.mayWork() || stopping) {
-            mailbox.drainFromPeers(this::enqueuePeerInput, settings.stepPeerInputs(), settings.stepPeerBytes());
+            mailbox.drainFromPeers(this::enqueuePeerInput, settings.stepInputs(), STEP_PEER_BYTES);
             deltaThrottle.recordWork(mailbox.deltaBytes() > 0);
         }
         // The step has already read the clock, so a pause after this check cannot make a timestamp too recent.
         context.pauses().sample();
         List<Input.LocalWrite> ofUnknownAge = new ArrayList<>();
-        int writes = mailbox.drainWrites(input -> enqueueWrite(input, ofUnknownAge), settings.stepWrites());
+        int writes = mailbox.drainWrites(input -> enqueueWrite(input, ofUnknownAge), settings.stepInputs());
         if (writes > 0) {
             deltaThrottle.recordWrites();
             longWorkThrottle.recordWrites();
@@ -316,7 +321,7 @@ final class Writer implements Runnable {
         if (!ofUnknownAge.isEmpty()) {
             context.groupCommit().fail(ofUnknownAge, "the node was paused, so the age of this write is unknown");
         }
-        return writes >= settings.stepWrites() || mailbox.deltaBytes() > 0;
+        return writes >= settings.stepInputs() || mailbox.deltaBytes() > 0;
     }
 
     /** Passes a write to the driver, or adds it to {@code ofUnknownAge} if its age is unknown (ADR 0015). */

@@ -2,6 +2,7 @@ package dev.likewise.node.runtime.store;
 
 import com.google.protobuf.ByteString;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.replication.proto.IdempotencyPageFrame;
 import dev.likewise.replication.store.IdempotencyRecord;
@@ -29,18 +30,14 @@ final class IdempotencyTable {
     private final ReplicaTable replicas;
     private final RowDamage damage;
     private final NavigableSet<Integer> days = new ConcurrentSkipListSet<>();
-    private final int keptDays;
 
     /**
      * Loads the set of days that have records.
-     *
-     * @param ttlMillis the minimum retention of a record
      */
-    IdempotencyTable(Database database, ReplicaTable replicas, long ttlMillis, RowDamage damage) {
+    IdempotencyTable(Database database, ReplicaTable replicas, RowDamage damage) {
         this.damage = damage;
         this.database = database;
         this.replicas = replicas;
-        this.keptDays = Math.toIntExact(Math.floorDiv(ttlMillis + DAY_MILLIS - 1, DAY_MILLIS));
         byte[] from = FIRST;
         while (from != null) {
             from = addDayFrom(from);
@@ -81,7 +78,7 @@ final class IdempotencyTable {
 
     /** Adds the deletion of the expired days to a batch. */
     void expire(Batch batch, long wallMillis) {
-        int firstKept = day(wallMillis) - keptDays;
+        int firstKept = day(wallMillis) - IdempotencyRecords.KEPT_DAYS;
         days.headSet(firstKept).clear();
         Keys.idempotencyDay(batch.key(), 0);
         Keys.idempotencyDay(batch.value(), firstKept);

@@ -37,8 +37,6 @@ final class RegisterFilter {
     /** Leaves room for the store to grow by a third before it needs a second layer. */
     private static final int BYTES_PER_REGISTER = 2;
 
-    private static final long BYTES_MIN = 32L << 20;
-
     private final long bytesMax;
     private final LongAdder keysInNewest = new LongAdder();
 
@@ -58,8 +56,8 @@ final class RegisterFilter {
     }
 
     /** Returns the initial size of the filter for a store with about this many registers. */
-    static long bytesFor(long registers) {
-        return Math.max(BYTES_MIN, BYTES_PER_REGISTER * registers);
+    static long bytesFor(long registers, long bytesMin) {
+        return Math.max(bytesMin, BYTES_PER_REGISTER * registers);
     }
 
     /** Triples the size if the newest layer is full. The allocation is slow, so writers should not call this. */

@@ -78,11 +78,11 @@ public final class RocksNodeStore implements EngineStore {
         this.replicas = ReplicaTable.read(database);
         this.sparse = SparseRelations.of(database, identity.placement().shards(), damage);
         this.filter = new RegisterFilter(
-                RegisterFilter.bytesFor(database.tables().estimatedRows(Family.REGISTERS)),
-                options.registerFilterBytes());
+                RegisterFilter.bytesFor(database.tables().estimatedRows(Family.REGISTERS), options.filterBytesMin()),
+                options.filterBytesMax());
         this.counters = new RowCache(options.countCacheBytes());
         this.writes = new WritePath(database.dir(), database, this::hasSpace);
-        this.idempotencyRecords = new IdempotencyTable(database, replicas, options.idempotencyTtlMillis(), damage);
+        this.idempotencyRecords = new IdempotencyTable(database, replicas, damage);
         RocksShardReader.Shared shared =
                 new RocksShardReader.Shared(database, replicas, sparse, filter, counters, damage);
         this.readers = IntStream.range(0, identity.placement().shards())

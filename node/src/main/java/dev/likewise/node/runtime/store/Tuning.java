@@ -22,6 +22,8 @@ import org.rocksdb.util.StdErrLogger;
 
 /** RocksDB options. */
 final class Tuning {
+    private static final int BACKGROUND_JOBS = 4;
+
     private static final double FILTER_BITS_PER_KEY = 10;
     /** The filter's share of a memtable. Measured: reading a missing key takes 1 µs instead of 4 µs. */
     private static final double MEMTABLE_FILTER_RATIO = 0.1;
@@ -58,10 +60,10 @@ final class Tuning {
                 // The files of all families must contain the same write-backs; see Database.
                 .setAtomicFlush(true)
                 .setAvoidFlushDuringShutdown(true)
-                .setMaxOpenFiles(options.openFilesMax())
+                .setMaxOpenFiles(StoreSettings.OPEN_FILES_MAX)
                 // The default starts 16 threads for each family, however few files it has.
                 .setMaxFileOpeningThreads(2)
-                .setMaxBackgroundJobs(options.backgroundJobs())
+                .setMaxBackgroundJobs(BACKGROUND_JOBS)
                 .setBytesPerSync(BYTES_PER_BACKGROUND_SYNC)
                 // At the default level, a scrub logs keys, whose ids would then survive a later erasure.
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)

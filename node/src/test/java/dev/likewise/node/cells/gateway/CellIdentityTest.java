@@ -67,7 +67,7 @@ class CellIdentityTest {
                 .toArray(String[]::new);
         return nodes.config("eu", name)
                 .with("cell", name.substring(0, 1))
-                .with("shutdown-sync-timeout", "100ms")
+                .with("drain-timeout", "200ms")
                 .with("peer", addresses);
     }
 
@@ -353,7 +353,7 @@ class CellIdentityTest {
         Node c = join("c-1", a());
         Node stray = nodes.start(nodes.config("us", "c-2")
                 .with("cell", "c")
-                .with("shutdown-sync-timeout", "100ms")
+                .with("drain-timeout", "200ms")
                 .with("peer", "127.0.0.1:" + nodes.get("b-1").gossipAddress().getPort()));
         await().until(() -> stray.view().notReady().isEmpty());
         split(a(), c);

@@ -195,8 +195,7 @@ class ColdPagesTest {
 
     @Test
     void readsBeyondTheBudgetAreShedWhileCachedOnesSucceed() {
-        Gateway gateway =
-                cells.gateway(config().with("requests-bytes-max", "1MiB").with("count-cache", "1min"));
+        Gateway gateway = cells.gateway(config().with("memory-budget", "1MiB").with("count-cache", "1min"));
         Client anyone = Client.of(gateway);
         anyone.get(page(-1));
         freezeLinkToB(gateway);
@@ -283,8 +282,7 @@ class ColdPagesTest {
 
     @Test
     void largestPageFitsIntoAShareOfTheBudgetAndALargerReadIsRejected() {
-        Gateway gateway =
-                cells.gateway(config().with("requests-bytes-max", "8MiB").with("address-share", "25"));
+        Gateway gateway = cells.gateway(config().with("memory-budget", "8MiB").with("rate-address", "1000000"));
         LikeReader reader = gateway.http().feature(LikesFeature.class).likes().reader();
         var address = dev.likewise.node.budget.Client.of(InetAddress.getLoopbackAddress());
 

@@ -232,7 +232,7 @@ class GatewayFeedsTest {
         TestCluster cell = cells.cell(
                 "a",
                 config -> config.region().equals("us")
-                        ? config.with("events-retention", "0ms").with("trim-interval", "10ms")
+                        ? config.with("events-retention", "0ms").with("purge-interval", "10ms")
                         : config,
                 "us",
                 "eu");

@@ -47,7 +47,7 @@ class GatewayRoutesTest {
     static void setUp(@TempDir Path dir) throws Exception {
         cells = new TestCells(dir);
         UnaryOperator<NodeConfig> settings =
-                config -> config.with("views-interval", "100ms").with("rate-comments-address", "1");
+                config -> config.with("views-interval", "100ms").with("rate-comments", "3");
         first = cells.cell("a", settings, "us").get("us");
         second = cells.cell("b", settings, "us").get("us");
         GatewayConfig config = cells.config("us")
@@ -115,17 +115,19 @@ class GatewayRoutesTest {
 
     @Test
     void addressLimitAppliesToTheClientNotTheGateway() {
-        assertThat(comment(Client.of(gateway, "a", 1), "limit", 3, "k").statusCode())
+        // Each user sends one comment, so only the limit of their address can reject it.
+        HttpResponse<String> rejected = IntStream.range(100, 300)
+                .mapToObj(user -> comment(Client.of(gateway, "b", user), "limit", 3, "k"))
+                .dropWhile(response -> response.statusCode() == 201)
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(rejected.statusCode()).isEqualTo(429);
+        assertThat(rejected.headers().firstValue("Retry-After")).isPresent();
+        assertThat(comment(Client.of(gateway, "a", 1), "limit", 4, "k").statusCode())
                 .isEqualTo(201);
         assertThat(comment(Client.of(gateway, "a", 2), "limit", 4, "k").statusCode())
                 .isEqualTo(201);
-
-        // An address's bucket refills after a minute, which the test may take on a loaded machine.
-        Client third = Client.of(gateway, "b", 1);
-        comment(third, "limit", 3, "k");
-        HttpResponse<String> refused = comment(third, "limit", 3, "other");
-        assertThat(refused.statusCode()).isEqualTo(429);
-        assertThat(refused.headers().firstValue("Retry-After")).isPresent();
     }
 
     @Test

@@ -8,7 +8,6 @@ import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.cells.link.GatewayCounters;
 import dev.likewise.node.cells.link.GatewayLinks;
-import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -69,9 +68,8 @@ class ManyReadersTest {
 
     @Test
     void gatewaySubscribesOnceForAllViewersAndItsCrashDoesNotAffectOthers() throws Exception {
-        GatewayConfig roomy = cells.config("us").with("live-watched-max", Integer.toString(2 * VIEWERS));
-        Gateway dies = cells.gateway(roomy);
-        Gateway stays = cells.gateway(roomy);
+        Gateway dies = cells.gateway(cells.config("us"));
+        Gateway stays = cells.gateway(cells.config("us"));
         try (Viewers moving = new Viewers(VIEWERS, "hot", dies.httpAddress(), stays.httpAddress());
                 Viewers staying = new Viewers(VIEWERS, "hot", stays.httpAddress(), stays.httpAddress())) {
             await().until(() -> moving.seeing(0) + staying.seeing(0) == 2L * VIEWERS);

@@ -90,7 +90,7 @@ class SampleClusterTest {
         importLikes(cluster.get("us"), "p", 5_000);
         cluster.stop("us");
         Node node = cluster.start(
-                cluster.config("us").with("bootstrap", "true").with("cell", "a").with("sample-cache-bytes", "1MiB"));
+                cluster.config("us").with("bootstrap", "true").with("cell", "a").with("memory-budget", "4MiB"));
         Client viewer = at(node, "me");
         String follows = "follows=" + ids("stranger", 200) + ",u2500";
         eventually(() -> assertThat(sample(viewer, follows)).containsExactly("u2500", "u4999", "u4998"));

@@ -165,7 +165,7 @@ class TraceAcrossSplitTest {
     }
 
     private static NodeConfig withQuickShutdown(NodeConfig config) {
-        return config.with("shutdown-sync-timeout", "100ms");
+        return config.with("drain-timeout", "200ms");
     }
 
     private static List<Node> nodes(TestCluster cell) {

@@ -80,7 +80,7 @@ class SplitTest {
 
     private NodeConfig config(String name) {
         String[] parts = name.split("-");
-        return cluster.config(parts[0], name).with("cell", parts[1]).with("shutdown-sync-timeout", "100ms");
+        return cluster.config(parts[0], name).with("cell", parts[1]).with("drain-timeout", "200ms");
     }
 
     private Node start(String name) {

@@ -3,6 +3,7 @@ package dev.likewise.node.feature.comments;
 import static dev.likewise.node.feature.comments.Site.comments;
 import static dev.likewise.node.feature.comments.Site.textsIn;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.Comment;
@@ -12,9 +13,11 @@ import dev.likewise.node.feature.comments.Site.UserClient;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -352,13 +355,18 @@ class ModerationTest extends SingleNodeFixture {
     @Test
     void commentsAreRateLimitedPerUserAndAddress(@TempDir Path dir) throws IOException {
         try (Site strict = new Site(dir)) {
-            Node limited = strict.start(
-                    "us", "us-1", config -> config.with("rate-comments", "2").with("rate-comments-address", "3"));
+            Node limited = strict.start("us", "us-1", config -> config.with("rate-comments", "2"));
             strict.as(limited, "a").comment("p", "1");
             strict.as(limited, "a").comment("p", "2");
             strict.as(limited, "a").tryComment("p", "3").isProblem(429, "too-many-requests");
             strict.as(limited, "b").comment("p", "3");
-            strict.as(limited, "c").tryComment("p", "4").isProblem(429, "too-many-requests");
+            // The address may send 24 at once, and gains another one every 2.5 s.
+            AtomicInteger sent = new AtomicInteger(3);
+            await().pollInterval(Duration.ofMillis(1))
+                    .untilAsserted(() -> strict.as(limited, "u" + sent.incrementAndGet())
+                            .tryComment("p", "4")
+                            .isProblem(429, "too-many-requests"));
+            assertThat(sent).hasValueBetween(24, 50);
             strict.as(limited, "a").call("PUT", "/v1/me/likes/p").is(201);
         }
     }

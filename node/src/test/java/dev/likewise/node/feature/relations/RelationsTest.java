@@ -130,8 +130,9 @@ class RelationsTest {
                     "us",
                     "us-1",
                     config -> config.with("relation", "follows", "mutes:target=user")
-                            .with("rate-new-posts", "1")
-                            .with("rate-new-posts-burst", "2"));
+                            .with("rate-new-posts", "1"));
+            // Leaves two new targets of the burst.
+            IntStream.range(0, 14).forEach(i -> add(limited.as(other, "ann"), "follows", "friend" + i));
             add(limited.as(other, "ann"), "follows", "famous");
             add(limited.as(other, "ann"), "mutes", "loud");
             UserClient next = limited.as(other, "cy");

@@ -124,7 +124,7 @@ class ViewersFeatureTest {
 
     @Test
     void viewsAreBufferedInBoundedMemoryDuringDiskFailure() throws IOException {
-        start("views-memory-bytes", "4KiB");
+        start("memory-budget", "256KiB");
         ViewerClient app = as("app", "views:write");
         node.faults().orElseThrow().putDiskFault(new DiskFault(0, true));
 

@@ -39,8 +39,7 @@ class KeySetTest {
     }
 
     private KeySet set() throws KeyFileException {
-        return KeySet.read(
-                new JwtSettings(Optional.empty(), Optional.of(file), Optional.empty(), Optional.empty(), 0, 1, 1));
+        return KeySet.read(new JwtSettings(Optional.empty(), Optional.of(file), Optional.empty(), Optional.empty()));
     }
 
     private KeySet set(JWK... keys) throws IOException {

@@ -26,6 +26,9 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** Valid and invalid tokens and keys for tests. */
 public final class TestTokens {
+    /** How long before and after its validity period a token is accepted. */
+    public static final long LEEWAY_SECONDS = 30;
+
     public static final String SECRET = "correct horse battery staple, twice over";
     public static final long NOW_SECONDS = 1_800_000_000L;
 
@@ -82,7 +85,7 @@ public final class TestTokens {
     /** Returns a token that expires in the distant future. */
     public static String longLived(String user, String scope) {
         Map<String, Object> claims = claims(user);
-        claims.put("exp", LONG_LIVED_EXPIRY.getEpochSecond());
+        claims.put("exp", LONG_LIVED_EXPIRY.getEpochSecond() - LEEWAY_SECONDS);
         claims.put("scope", scope);
         return hs256(claims);
     }

@@ -40,7 +40,7 @@ class TokenCacheTest {
         secretFile = Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
         jwksFile = dir.resolve("jwks.json");
         JwtSettings settings =
-                new JwtSettings(Optional.of(secretFile), Optional.empty(), Optional.empty(), Optional.empty(), 0, 1, 1);
+                new JwtSettings(Optional.of(secretFile), Optional.empty(), Optional.empty(), Optional.empty());
         files = watch(List.of(secretFile), settings);
     }
 
@@ -73,7 +73,7 @@ class TokenCacheTest {
             clock.advance(Duration.ofMinutes(1));
             assertThat(recall(token).user()).isEqualTo("u1");
         }
-        clock.advance(Duration.ofSeconds(59));
+        clock.advance(Duration.ofSeconds(59 + TestTokens.LEEWAY_SECONDS));
         assertThat(recall(token).user()).isEqualTo("u1");
         clock.advance(Duration.ofSeconds(1));
         assertThatThrownBy(() -> recall(token)).hasMessage("the token has expired");
@@ -81,7 +81,7 @@ class TokenCacheTest {
 
     @Test
     void cachedTokenIsRejectedBeforeItsValidityPeriod() throws Exception {
-        String token = TestTokens.hs256(TestTokens.with("nbf", TestTokens.NOW_SECONDS));
+        String token = TestTokens.hs256(TestTokens.with("nbf", TestTokens.NOW_SECONDS + TestTokens.LEEWAY_SECONDS));
         check(token);
         clock.advance(Duration.ofSeconds(-1));
 
@@ -100,7 +100,7 @@ class TokenCacheTest {
 
     @Test
     void notYetValidTokenIsNotCachedAsInvalid() throws Exception {
-        String early = TestTokens.hs256(TestTokens.with("nbf", TestTokens.NOW_SECONDS + 1));
+        String early = TestTokens.hs256(TestTokens.with("nbf", TestTokens.NOW_SECONDS + TestTokens.LEEWAY_SECONDS + 1));
         assertThatThrownBy(() -> check(early)).hasMessage("the token is not valid yet");
         clock.advance(Duration.ofSeconds(1));
 
@@ -182,7 +182,7 @@ class TokenCacheTest {
     @Test
     void keysCanBeRotated() throws Exception {
         JwtSettings settings =
-                new JwtSettings(Optional.empty(), Optional.of(jwksFile), Optional.empty(), Optional.empty(), 0, 1, 1);
+                new JwtSettings(Optional.empty(), Optional.of(jwksFile), Optional.empty(), Optional.empty());
         Files.writeString(jwksFile, new JWKSet(TestTokens.rsa()).toString());
         files = watch(List.of(jwksFile), settings);
         String old = TestTokens.rs256("r1", TestTokens.claims("u1"));
@@ -201,7 +201,7 @@ class TokenCacheTest {
     @Test
     void callerIsRevokedOnlyWhenItsOwnKeyIsRemoved() throws Exception {
         JwtSettings settings =
-                new JwtSettings(Optional.empty(), Optional.of(jwksFile), Optional.empty(), Optional.empty(), 0, 1, 1);
+                new JwtSettings(Optional.empty(), Optional.of(jwksFile), Optional.empty(), Optional.empty());
         Files.writeString(jwksFile, new JWKSet(TestTokens.rsa()).toString());
         files = watch(List.of(jwksFile), settings);
         Caller old = check(TestTokens.rs256("r1", TestTokens.claims("u1")));
@@ -226,7 +226,7 @@ class TokenCacheTest {
     @Test
     void visitorIsRevokedOnlyWhenItsOwnKeyIsRemoved() throws Exception {
         Optional<AuthSettings.VisitorSettings> visitors =
-                Optional.of(new AuthSettings.VisitorSettings(Optional.of(secretFile), Optional.empty(), 60_000, 0));
+                Optional.of(new AuthSettings.VisitorSettings(Optional.of(secretFile), Optional.empty(), 0));
         files = TokenCache.watching(
                 List.of(secretFile), () -> new TokenVerifier(Optional.empty(), visitors), clock, clock);
         String token = files.current()

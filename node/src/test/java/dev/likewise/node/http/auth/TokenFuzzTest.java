@@ -33,10 +33,7 @@ class TokenFuzzTest {
                 Optional.of(Files.writeString(
                         dir.resolve("k"), new JWKSet(List.of(TestTokens.rsa(), TestTokens.EC)).toString())),
                 Optional.empty(),
-                Optional.empty(),
-                0,
-                1,
-                1);
+                Optional.empty());
         TokenVerifier verifier = new TokenVerifier(settings);
         // ES256 is a hundred times slower than the others.
         List<String> good = List.of(

@@ -59,8 +59,7 @@ class TokenVerifierTest {
 
     private Caller verify(String token, Optional<String> issuer, Optional<String> audience)
             throws RejectedToken, KeyFileException {
-        JwtSettings settings = new JwtSettings(
-                Optional.of(secretFile), Optional.of(jwksFile), issuer, audience, LEEWAY_SECONDS * 1_000, 1, 1);
+        JwtSettings settings = new JwtSettings(Optional.of(secretFile), Optional.of(jwksFile), issuer, audience);
         return new TokenVerifier(settings).verify(token).at(clock.millis());
     }
 

@@ -148,9 +148,9 @@ class RandomDamageTest {
     private static NodeConfig config(TestCluster cluster, String region, boolean withPeer) {
         return cluster.config(region)
                 .with("auth", withPeer ? "none" : "none,visitor")
-                .with("wal-bytes", "16MiB")
+                .with("memory-budget", "32MiB")
                 .with("audit-interval", "4s")
-                .with("shutdown-sync-timeout", "100ms");
+                .with("drain-timeout", "200ms");
     }
 
     /** Copies the files as {@code kill -9} would leave them, at a moment when they do not change. */

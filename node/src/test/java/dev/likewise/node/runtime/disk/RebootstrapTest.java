@@ -151,8 +151,7 @@ class RebootstrapTest {
             Node us = cluster.start(cluster.config("us")
                     .with("tap-age-limit", "0ms")
                     .with("purge-interval", "100ms")
-                    .with("events-retention", "0ms")
-                    .with("trim-interval", "100ms"));
+                    .with("events-retention", "0ms"));
             TestCluster.tap(us, "p0", "u0", false).get();
             await().atMost(Duration.ofMinutes(3))
                     .until(() -> us.reads()

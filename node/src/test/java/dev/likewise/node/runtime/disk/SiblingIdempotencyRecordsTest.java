@@ -60,7 +60,7 @@ class SiblingIdempotencyRecordsTest {
     }
 
     private void copy(long nowMillis) {
-        pages(source).forEach(page -> SiblingIdempotencyRecords.merge(target, page, nowMillis, DAY));
+        pages(source).forEach(page -> SiblingIdempotencyRecords.merge(target, page, nowMillis));
     }
 
     @Test

@@ -76,7 +76,7 @@ final class EngineFixture implements AutoCloseable {
      * One writer, 100 writes per mailbox, 50 per step, two steps per sync, and a recovery attempt every
      * 10 ms.
      */
-    static final EngineSettings SMALL = new EngineSettings(1, 100, 50, 100, 1 << 20, 100, 15, 2, 1_000, 10);
+    static final EngineSettings SMALL = new EngineSettings(1, 100, 50, 100, 2, 10);
 
     /** Long enough that nothing is retransmitted to silent peers during a test, however slow the machine is. */
     private static final ReplicaSettings LONG_TIMEOUTS =

@@ -17,8 +17,7 @@ class OverloadTest {
     private static final long LIKE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
     /** Its mailbox never fills. */
-    private final EngineFixture node =
-            EngineFixture.running(new EngineSettings(1, 2 * LIKES_MAX, 256, 100, 1 << 20, 100, 15, 1, 1_000, 10));
+    private final EngineFixture node = EngineFixture.running(new EngineSettings(1, 2 * LIKES_MAX, 256, 100, 1, 10));
 
     private final AtomicInteger users = new AtomicInteger();
 

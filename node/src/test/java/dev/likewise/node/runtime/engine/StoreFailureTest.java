@@ -25,7 +25,7 @@ class StoreFailureTest {
     @Test
     void tapWhoseSyncFailsIsNeitherAcknowledgedNorCounted() throws Exception {
         // A recovery attempt would replace the reason of the refusal.
-        EngineSettings noRecovery = new EngineSettings(1, 100, 50, 100, 1 << 20, 100, 15, 2, 1_000, 3_600_000);
+        EngineSettings noRecovery = new EngineSettings(1, 100, 50, 100, 2, 3_600_000);
         try (EngineFixture node = EngineFixture.running(noRecovery)) {
             EngineFixture.responded(node.likes("p1", 5));
             node.disk.syncsFail = true;

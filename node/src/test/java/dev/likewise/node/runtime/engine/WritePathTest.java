@@ -41,7 +41,7 @@ class WritePathTest {
 
     @Test
     void tapsSubmittedTogetherShareOneCommitUpToCapacity() throws Exception {
-        EngineSettings oneTapAStep = new EngineSettings(1, 50, 1, 100, 1 << 20, 100, 15, 2, 1_000, 10);
+        EngineSettings oneTapAStep = new EngineSettings(1, 50, 1, 100, 2, 10);
         try (EngineFixture node = EngineFixture.running(oneTapAStep)) {
             List<TestTap> taps = Stream.generate(TestTap::new).limit(60).toList();
             int taken = node.engine
@@ -61,7 +61,7 @@ class WritePathTest {
 
     @Test
     void manyTapsShareFewSyncs() throws Exception {
-        EngineSettings roomy = new EngineSettings(1, 10_000, 10_000, 100, 1 << 20, 100, 15, 2, 1_000, 10);
+        EngineSettings roomy = new EngineSettings(1, 10_000, 10_000, 100, 2, 10);
         try (EngineFixture node = EngineFixture.running(roomy)) {
             node.disk.holdSyncs();
             List<TestTap> taps = node.likes("p1", 2_000);
@@ -179,10 +179,10 @@ class WritePathTest {
 
     @Test
     void ticksOfIdleShardsShareOneCommitPerWriter() throws Exception {
-        EngineSettings two = new EngineSettings(2, 100, 50, 100, 1 << 20, 100, 15, 2, 100, 10);
+        EngineSettings two = new EngineSettings(2, 100, 50, 100, 2, 10);
         try (EngineFixture node = new EngineFixture(two, new ShardPlacement(64, 1), EngineFixture.replicas())) {
             node.start();
-            node.nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(two.tickMillis()));
+            node.nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(Writer.TICK_MILLIS));
             await().until(() -> node.engine.views().stream()
                     .allMatch(view -> view.includedUntil().micros() > 0));
 
@@ -193,7 +193,7 @@ class WritePathTest {
     @Test
     void countOfSpreadPostIsTheSumOverItsShards() throws Exception {
         ShardPlacement spread = new ShardPlacement(8, 4);
-        EngineSettings two = new EngineSettings(2, 1_000, 50, 100, 1 << 20, 100, 15, 2, 1_000, 10);
+        EngineSettings two = new EngineSettings(2, 1_000, 50, 100, 2, 10);
         try (EngineFixture node = new EngineFixture(two, spread, EngineFixture.replicas())) {
             node.start();
             EngineFixture.responded(node.likes("p1", 100));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class CheckpointCrashTest {
     /** The buffers are so large that nothing is written back or flushed unless a test asks for it. */
-    private static final StoreSettings SETTINGS = new StoreSettings(4 << 20, 0, 1 << 10, 64 << 20, 8 << 20, 64, 2, 0);
+    private static final StoreSettings SETTINGS = new StoreSettings(4 << 20, 0, 1 << 10, 1 << 10, 64 << 20, 8 << 20);
 
     private static final int PADDING_BYTES = 100 << 10;
     private static final int BATCHES_PER_SEGMENT = 6;

@@ -57,7 +57,7 @@ class DatabaseModelTest {
     @CsvSource({"1, 64", "2, 64", "3, 256", "4, 8192"})
     void databaseBehavesLikeSortedMaps(long seed, long bufferKib) throws IOException {
         random = new SplittableRandom(seed);
-        settings = new StoreSettings(4 << 20, 0, 1 << 10, bufferKib << 10, bufferKib << 12, 64, 2, 0);
+        settings = new StoreSettings(4 << 20, 0, 1 << 10, 1 << 10, bufferKib << 10, bufferKib << 12);
         open(temp.resolve("first"));
         synced();
         for (int operation = 0; operation < OPERATIONS; operation++) {

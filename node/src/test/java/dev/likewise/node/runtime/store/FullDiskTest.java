@@ -48,8 +48,7 @@ class FullDiskTest {
     @Test
     void storeRecoversWhenSpaceIsFreed() throws IOException {
         for (long bufferMib : new long[] {4, 16}) {
-            StoreSettings options =
-                    new StoreSettings(4 << 20, 1 << 20, 1 << 20, bufferMib << 20, 512 << 20, 64, 2, 86_400_000);
+            StoreSettings options = new StoreSettings(4 << 20, 1 << 20, 1 << 20, 1 << 20, bufferMib << 20, 512 << 20);
             fillAndFree(disk.resolve("data-" + bufferMib), options);
         }
     }
@@ -57,7 +56,7 @@ class FullDiskTest {
     @Test
     void storeReportsWhetherItCanBeReopened() throws IOException, InterruptedException {
         Path dir = disk.resolve("data");
-        StoreSettings options = new StoreSettings(4 << 20, 1 << 20, 1 << 20, 8 << 20, 512 << 20, 64, 2, 86_400_000);
+        StoreSettings options = new StoreSettings(4 << 20, 1 << 20, 1 << 20, 1 << 20, 8 << 20, 512 << 20);
         try (RocksNodeStore store = RocksNodeStore.create(dir, StoreFiles.IDENTITY, options)) {
             store.requireReopenable();
             Path filler = Files.write(disk.resolve("filler"), new byte[(DISK_MIB - 6) << 20]);

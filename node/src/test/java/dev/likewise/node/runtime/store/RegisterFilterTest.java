@@ -87,8 +87,8 @@ class RegisterFilterTest {
 
     @Test
     void sizeFollowsTheStoreWithinTheLimit() {
-        assertThat(RegisterFilter.bytesFor(0)).isEqualTo(32L << 20);
-        assertThat(RegisterFilter.bytesFor(100_000_000)).isEqualTo(200_000_000);
+        assertThat(RegisterFilter.bytesFor(0, 32L << 20)).isEqualTo(32L << 20);
+        assertThat(RegisterFilter.bytesFor(100_000_000, 32L << 20)).isEqualTo(200_000_000);
         assertThat(new RegisterFilter(200_000_000, 1_024).bytes()).isEqualTo(1_024);
     }
 

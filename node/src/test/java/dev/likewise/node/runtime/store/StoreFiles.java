@@ -21,12 +21,10 @@ final class StoreFiles {
     static final StoreIdentity IDENTITY = new StoreIdentity("test", PLACEMENT, A);
 
     /** Small, so that tests also flush and compact. */
-    static final StoreSettings SMALL =
-            new StoreSettings(4 << 20, 1 << 20, 1 << 20, 4 << 20, 16 << 20, 64, 2, 86_400_000);
+    static final StoreSettings SMALL = new StoreSettings(4 << 20, 1 << 20, 1 << 20, 1 << 20, 4 << 20, 16 << 20);
 
     /** So small that a few kilobytes of writes pass through every stage of a checkpoint. */
-    static final StoreSettings TINY =
-            new StoreSettings(4 << 20, 1 << 20, 1 << 20, 64 << 10, 256 << 10, 64, 2, 86_400_000);
+    static final StoreSettings TINY = new StoreSettings(4 << 20, 1 << 20, 1 << 20, 1 << 20, 64 << 10, 256 << 10);
 
     /** Sorts after all keys. */
     static final byte[] BEYOND = new byte[512];

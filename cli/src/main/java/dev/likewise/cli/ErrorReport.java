@@ -8,7 +8,7 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.node.config.EditDistance;
+import dev.likewise.common.EditDistance;
 import dev.likewise.node.runtime.disk.DiskException;
 import java.io.IOException;
 import java.util.Comparator;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.ExitCode;
-import dev.likewise.node.net.ConnectionFailure;
+import dev.likewise.common.ConnectionFailure;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.JavaProcess;
 import dev.likewise.testkit.Slow;

@@ -1,5 +1,6 @@
 package dev.likewise.node;
 
+import dev.likewise.common.HostPort.ListenException;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Backups;
@@ -10,7 +11,6 @@ import dev.likewise.node.api.Retirements;
 import dev.likewise.node.api.Splits;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.cells.local.LocalCell;
-import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.config.MemoryShares;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.feature.erasure.Erasures;

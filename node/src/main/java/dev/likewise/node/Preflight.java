@@ -1,11 +1,11 @@
 package dev.likewise.node;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.likewise.common.HostPort.ListenException;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.cells.gateway.LinkPool;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
-import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.feature.likes.FilterHook;

@@ -5,11 +5,11 @@ import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.common.Trees;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.runtime.disk.Trees;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;

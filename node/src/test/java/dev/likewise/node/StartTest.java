@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.common.Trees;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.runtime.disk.Trees;
 import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package dev.likewise.node;
 
+import dev.likewise.common.Trees;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.Node.LocalRegions;
@@ -7,7 +8,6 @@ import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Writes.SubmitResult;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.runtime.disk.Trees;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.testkit.LenientSettings;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.common.Trees;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
@@ -21,7 +22,6 @@ import dev.likewise.node.feature.likes.SessionToken;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.runtime.disk.FileDamage;
 import dev.likewise.node.runtime.disk.Restore;
-import dev.likewise.node.runtime.disk.Trees;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;

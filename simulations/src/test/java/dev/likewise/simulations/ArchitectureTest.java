@@ -101,7 +101,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_NODES_USE_NETTY = noClasses()
             .that()
-            .resideOutsideOfPackages("dev.likewise.node..", "dev.likewise.simulations.bench..")
+            .resideOutsideOfPackages("dev.likewise.node..", "dev.likewise.common", "dev.likewise.simulations.bench..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty..");

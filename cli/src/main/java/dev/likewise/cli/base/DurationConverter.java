@@ -1,6 +1,6 @@
 package dev.likewise.cli.base;
 
-import dev.likewise.node.config.Units;
+import dev.likewise.common.Units;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

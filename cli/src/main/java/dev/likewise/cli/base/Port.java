@@ -1,7 +1,7 @@
 package dev.likewise.cli.base;
 
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.node.config.HttpUrl;
+import dev.likewise.common.HttpUrl;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package dev.likewise.cli.client;
 
 import dev.likewise.cli.client.RawResponse.NoResponseException;
 import dev.likewise.cli.client.RawResponse.ResponseReader;
-import dev.likewise.node.config.HttpUrl;
+import dev.likewise.common.HttpUrl;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

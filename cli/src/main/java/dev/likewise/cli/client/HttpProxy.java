@@ -1,8 +1,8 @@
 package dev.likewise.cli.client;
 
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.node.config.HttpUrl;
-import dev.likewise.node.net.ConnectionFailure;
+import dev.likewise.common.ConnectionFailure;
+import dev.likewise.common.HttpUrl;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Map;

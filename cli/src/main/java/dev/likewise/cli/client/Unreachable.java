@@ -2,7 +2,7 @@ package dev.likewise.cli.client;
 
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.node.net.ConnectionFailure;
+import dev.likewise.common.ConnectionFailure;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
-import dev.likewise.node.runtime.disk.Trees;
+import dev.likewise.common.Trees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
-import dev.likewise.node.config.HostPort;
+import dev.likewise.common.HostPort;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;

@@ -2,6 +2,8 @@ package dev.likewise.cli.consumer;
 
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.common.PrivateFiles;
+import dev.likewise.common.Trees;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
@@ -10,8 +12,6 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.feature.changes.Change;
-import dev.likewise.node.runtime.disk.Trees;
-import dev.likewise.node.security.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,8 @@
 package dev.likewise.node.config;
 
 import com.google.re2j.PatternSyntaxException;
+import dev.likewise.common.HostPort;
+import dev.likewise.common.HttpUrl;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.node.text.UnicodeText;

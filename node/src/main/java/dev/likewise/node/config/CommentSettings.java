@@ -1,5 +1,6 @@
 package dev.likewise.node.config;
 
+import dev.likewise.common.HostPort;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package dev.likewise.node.config;
 
+import dev.likewise.common.HostPort;
+import dev.likewise.common.HttpUrl;
 import dev.likewise.node.config.SettingSources.RawValue;
 import dev.likewise.node.config.Settings.LogSettings;
 import java.nio.file.Path;

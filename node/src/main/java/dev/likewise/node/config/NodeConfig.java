@@ -1,5 +1,7 @@
 package dev.likewise.node.config;
 
+import dev.likewise.common.HostPort;
+import dev.likewise.common.Units;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.SettingSources.RawValue;
 import dev.likewise.node.config.Settings.NodeSettings;

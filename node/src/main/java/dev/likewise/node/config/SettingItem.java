@@ -1,5 +1,7 @@
 package dev.likewise.node.config;
 
+import dev.likewise.common.HostPort;
+import dev.likewise.common.Units;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;

@@ -1,5 +1,6 @@
 package dev.likewise.node.config;
 
+import dev.likewise.common.EditDistance;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package dev.likewise.node.config;
 
+import dev.likewise.common.HostPort;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.replication.replica.ReplicaSettings;

@@ -1,11 +1,11 @@
 package dev.likewise.node.host;
 
+import dev.likewise.common.HostPort.ListenException;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.budget.Budgets;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.CorsOrigin;
-import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.http.auth.Auth;
 import dev.likewise.node.http.auth.BrowserGates;
 import dev.likewise.node.http.limit.RateLimits;

@@ -1,5 +1,6 @@
 package dev.likewise.node.net;
 
+import dev.likewise.common.ConnectionFailure;
 import dev.likewise.node.work.Supervisor;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;

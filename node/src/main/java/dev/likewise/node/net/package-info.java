@@ -1,2 +1,2 @@
-/** Outgoing connections and the causes of their failures, for nodes, gateways and the command line. */
+/** Outgoing connections of nodes and gateways. */
 package dev.likewise.node.net;

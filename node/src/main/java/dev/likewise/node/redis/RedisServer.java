@@ -1,9 +1,9 @@
 package dev.likewise.node.redis;
 
+import dev.likewise.common.HostPort.ListenException;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
-import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.feature.likes.LikeServices;
 import dev.likewise.node.feature.live.LiveCounters;
 import dev.likewise.node.host.Feature;

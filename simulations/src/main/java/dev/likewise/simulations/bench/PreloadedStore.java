@@ -1,6 +1,6 @@
 package dev.likewise.simulations.bench;
 
-import dev.likewise.node.runtime.disk.Trees;
+import dev.likewise.common.Trees;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.likewise.cli.consumer.archive;
 import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.node.config.HttpUrl;
+import dev.likewise.common.HttpUrl;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

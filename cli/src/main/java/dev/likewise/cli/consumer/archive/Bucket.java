@@ -2,7 +2,7 @@ package dev.likewise.cli.consumer.archive;
 
 import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.client.Trust;
-import dev.likewise.node.net.ConnectionFailure;
+import dev.likewise.common.ConnectionFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

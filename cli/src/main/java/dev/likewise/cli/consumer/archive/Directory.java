@@ -1,6 +1,6 @@
 package dev.likewise.cli.consumer.archive;
 
-import dev.likewise.node.security.PrivateFiles;
+import dev.likewise.common.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

@@ -4,7 +4,7 @@ import dev.likewise.cli.consumer.ConsumerCommand;
 import dev.likewise.cli.consumer.Follower;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
-import dev.likewise.node.config.Units;
+import dev.likewise.common.Units;
 import dev.likewise.notifications.NotificationRules;
 import dev.likewise.notifications.OptOuts;
 import io.micrometer.core.instrument.Gauge;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.node.config.HttpUrl;
+import dev.likewise.common.HttpUrl;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpHeaders;

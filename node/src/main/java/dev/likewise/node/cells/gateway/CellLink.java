@@ -1,6 +1,7 @@
 package dev.likewise.node.cells.gateway;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.likewise.common.ConnectionFailure;
 import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.MemberTable;
@@ -8,7 +9,6 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.http.server.Problems;
-import dev.likewise.node.net.ConnectionFailure;
 import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;

@@ -1,9 +1,9 @@
 package dev.likewise.node.cells.gateway;
 
+import dev.likewise.common.HttpUrl;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.GatewayConfig.CellSettings;
-import dev.likewise.node.config.HttpUrl;
 import dev.likewise.node.http.auth.AdminTokens;
 import dev.likewise.node.net.Dialer;
 import dev.likewise.node.security.TlsFiles.PemFile;

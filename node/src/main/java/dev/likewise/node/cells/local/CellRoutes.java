@@ -1,12 +1,12 @@
 package dev.likewise.node.cells.local;
 
+import dev.likewise.common.HttpUrl;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
 import dev.likewise.node.api.CellStatus;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.config.HttpUrl;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.ReadPool;

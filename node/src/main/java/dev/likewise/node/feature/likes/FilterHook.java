@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.likes;
 
+import dev.likewise.common.ConnectionFailure;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
@@ -8,7 +9,6 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.json.Json;
-import dev.likewise.node.net.ConnectionFailure;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.work.Supervisor;
 import java.io.ByteArrayOutputStream;

@@ -1,10 +1,11 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.common.PrivateFiles;
+import dev.likewise.common.Trees;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.Splits.SavedWrites;
 import dev.likewise.node.runtime.engine.Engine;
-import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.replication.cells.CellIdentity;
 import dev.likewise.replication.replica.LostWrites.Finding;
 import dev.likewise.replication.replica.LostWrites.LostWrite;

@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.common.Trees;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;

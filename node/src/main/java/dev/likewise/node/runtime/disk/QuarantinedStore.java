@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.common.Trees;
 import dev.likewise.crdt.ReplicaId;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.common.PrivateFiles;
 import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
@@ -8,7 +9,6 @@ import dev.likewise.node.runtime.engine.SystemClock;
 import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.StoreIdentity;
-import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,7 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.common.PrivateFiles;
+import dev.likewise.common.Trees;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
@@ -8,7 +10,6 @@ import dev.likewise.node.runtime.disk.StoreBackups.BackupManifest;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.StoreIdentity;
 import dev.likewise.node.runtime.store.StoreRefusedException;
-import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;

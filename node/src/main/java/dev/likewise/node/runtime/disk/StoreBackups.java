@@ -1,5 +1,7 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.common.PrivateFiles;
+import dev.likewise.common.Trees;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Backups;
@@ -7,7 +9,6 @@ import dev.likewise.node.api.Backups.BackupException;
 import dev.likewise.node.api.Backups.BackupException.Reason;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.runtime.store.RocksNodeStore;
-import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.Formats;
 import dev.likewise.node.telemetry.Health.Step;

@@ -1,5 +1,7 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.common.PrivateFiles;
+import dev.likewise.common.Trees;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.api.PendingWrite;
@@ -9,7 +11,6 @@ import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.Salvage;
-import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.Formats;
 import dev.likewise.node.telemetry.Health.Step;

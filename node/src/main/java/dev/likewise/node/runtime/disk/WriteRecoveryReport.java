@@ -4,10 +4,11 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.likewise.common.PrivateFiles;
+import dev.likewise.common.Trees;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.json.Json;
-import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.UnreadableRow;

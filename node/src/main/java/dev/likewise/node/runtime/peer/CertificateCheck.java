@@ -1,7 +1,7 @@
 package dev.likewise.node.runtime.peer;
 
+import dev.likewise.common.ConnectionFailure;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.net.ConnectionFailure;
 import dev.likewise.node.runtime.peer.FrameCodec.MalformedFrame;
 import dev.likewise.node.runtime.peer.PeerSettings.CertifiedRegion;
 import dev.likewise.node.security.CertificateValidity;

@@ -1,6 +1,6 @@
 package dev.likewise.node.runtime.peer;
 
-import dev.likewise.node.net.ConnectionFailure;
+import dev.likewise.common.ConnectionFailure;
 import dev.likewise.node.runtime.peer.FrameCodec.FrameDecoder;
 import dev.likewise.node.runtime.peer.FrameCodec.FrameEncoder;
 import dev.likewise.node.runtime.peer.FrameCodec.MalformedFrame;

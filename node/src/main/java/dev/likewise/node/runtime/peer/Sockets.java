@@ -1,6 +1,6 @@
 package dev.likewise.node.runtime.peer;
 
-import dev.likewise.node.config.HostPort.ListenException;
+import dev.likewise.common.HostPort.ListenException;
 import dev.likewise.node.net.Dialer;
 import dev.likewise.node.work.Supervisor;
 import io.netty.bootstrap.Bootstrap;

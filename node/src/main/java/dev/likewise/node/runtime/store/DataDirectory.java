@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.store;
 
+import dev.likewise.common.PrivateFiles;
 import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ShardPlacement;
@@ -7,7 +8,6 @@ import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.node.runtime.store.Tables.OpenMode;
-import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.replication.store.StoreException;
 import java.io.File;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.common.Trees;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.Node;
@@ -12,7 +13,6 @@ import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.runtime.disk.Trees;
 import dev.likewise.node.telemetry.Health;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;

@@ -8,6 +8,7 @@ import static dev.likewise.node.feature.viewers.ViewerSketchTest.sketch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import dev.likewise.common.Trees;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -16,7 +17,6 @@ import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.BackdatedWrites;
-import dev.likewise.node.runtime.disk.Trees;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.common.Trees;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.Node;

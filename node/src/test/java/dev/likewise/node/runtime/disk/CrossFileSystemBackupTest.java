@@ -5,6 +5,7 @@ import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.common.Trees;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Backups.BackupException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.common.Trees;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Backups.BackupName;

@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.common.Trees;
 import dev.likewise.replication.wire.Chain;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -3,6 +3,7 @@ package dev.likewise.node.runtime.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.common.Trees;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Backups.BackupName;

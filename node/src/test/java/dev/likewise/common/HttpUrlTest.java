@@ -1,4 +1,4 @@
-package dev.likewise.node.config;
+package dev.likewise.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

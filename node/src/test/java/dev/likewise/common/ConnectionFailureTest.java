@@ -1,8 +1,8 @@
-package dev.likewise.node.net;
+package dev.likewise.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.net.ConnectionFailure.FailureKind;
+import dev.likewise.common.ConnectionFailure.FailureKind;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ProtocolException;

@@ -1,4 +1,4 @@
-package dev.likewise.node.config;
+package dev.likewise.common;
 
 /** The Levenshtein distance between two words, which error messages use to suggest a correction for a typo. */
 public final class EditDistance {

@@ -1,4 +1,4 @@
-package dev.likewise.node.config;
+package dev.likewise.common;
 
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -1,4 +1,4 @@
-package dev.likewise.node.config;
+package dev.likewise.common;
 
 import java.util.Locale;
 import java.util.Map;

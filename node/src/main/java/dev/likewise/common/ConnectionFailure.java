@@ -1,4 +1,4 @@
-package dev.likewise.node.net;
+package dev.likewise.common;
 
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;

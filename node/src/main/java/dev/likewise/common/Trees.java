@@ -1,4 +1,4 @@
-package dev.likewise.node.runtime.disk;
+package dev.likewise.common;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -22,7 +22,7 @@ public final class Trees {
     private Trees() {}
 
     /** Makes a file's content, or the names in a directory, durable. */
-    static void force(Path path) throws IOException {
+    public static void force(Path path) throws IOException {
         StandardOpenOption how = Files.isDirectory(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE;
         try (FileChannel channel = FileChannel.open(path, how)) {
             channel.force(true);
@@ -51,7 +51,7 @@ public final class Trees {
     }
 
     /** The size of all files, in bytes. Files that disappear meanwhile do not count. */
-    static long bytes(Path tree) throws IOException {
+    public static long bytes(Path tree) throws IOException {
         long[] sum = {0};
         Files.walkFileTree(tree, new SimpleFileVisitor<>() {
             @Override
@@ -82,7 +82,7 @@ public final class Trees {
     }
 
     /** Returns a short reason for a failure, because the message of many {@link IOException}s is only a file name. */
-    static String reason(IOException e) {
+    public static String reason(IOException e) {
         if (e instanceof NoSuchFileException) {
             return "no such file or directory";
         }

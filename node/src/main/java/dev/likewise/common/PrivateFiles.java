@@ -1,4 +1,4 @@
-package dev.likewise.node.security;
+package dev.likewise.common;
 
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,4 +1,4 @@
-package dev.likewise.node.config;
+package dev.likewise.common;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -15,14 +15,14 @@ import java.util.regex.Pattern;
  */
 public record HostPort(String host, int port) {
     /** A regular expression for the port of a URL: a colon and 1 to 65535, or nothing. */
-    static final String OPTIONAL_PORT =
+    public static final String OPTIONAL_PORT =
             "(?::(?:[1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?";
 
     /** A regular expression for an HTTP or HTTPS URL without a path. */
-    static final String BASE_URL = "https?://(?:[A-Za-z0-9._-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}])" + OPTIONAL_PORT;
+    public static final String BASE_URL = "https?://(?:[A-Za-z0-9._-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}])" + OPTIONAL_PORT;
 
-    static final String LISTEN_EXPECTED = "host:port, with a resolvable host and a port from 0 to 65535";
-    static final String REMOTE_EXPECTED = "host:port, with a port from 1 to 65535";
+    public static final String LISTEN_EXPECTED = "host:port, with a resolvable host and a port from 0 to 65535";
+    public static final String REMOTE_EXPECTED = "host:port, with a port from 1 to 65535";
 
     private static final int PORT_MAX = 65_535;
     // A scheme is allowed because LIKEWISE_ADMIN is a URL for client commands, and a listen address for a node.
@@ -47,7 +47,7 @@ public record HostPort(String host, int port) {
     }
 
     /** Resolves the host. Blocks. */
-    InetSocketAddress resolve() {
+    public InetSocketAddress resolve() {
         InetSocketAddress address = new InetSocketAddress(host, port);
         if (address.isUnresolved()) {
             throw new IllegalArgumentException("unknown host", new UnknownHostException(host));
@@ -55,7 +55,7 @@ public record HostPort(String host, int port) {
         return address;
     }
 
-    static String text(InetSocketAddress address) {
+    public static String text(InetSocketAddress address) {
         return new HostPort(address.getHostString(), address.getPort()).toString();
     }
 

@@ -21,6 +21,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.likewise</groupId>
+      <artifactId>likewise-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.likewise</groupId>
       <artifactId>likewise-node</artifactId>
     </dependency>
     <dependency>

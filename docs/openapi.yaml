@@ -2586,9 +2586,9 @@ paths:
         - adminToken: []
       summary: Get the status of the node
       description: >-
-        A gateway responds with different fields: `gateway` (its name), `region`, `ready`, `reasons`, `map_version` and
-        `cells`. Each cell has `name`, `share` (of all users, 0 to 1) and `links`, and each link has `url`, `region`,
-        `node`, `up` and `issue`.
+        A gateway responds with different fields: `gateway` (its name), `region`, `ready`, `healthy`, `reasons`,
+        `cells_not_reached`, `read_only_cells`, `map_version` and `cells`. Each cell has `name`, `share` (of all users,
+        0 to 1) and `links`, and each link has `url`, `region`, `node`, `up` and `issue`.
       responses:
         "200":
           description: The node's status.

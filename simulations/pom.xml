@@ -195,6 +195,19 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
+        <!-- ArchitectureTest reads only the module's own classes. -->
+        <dependency>
+          <groupId>dev.likewise</groupId>
+          <artifactId>likewise-kafka</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
         <dependency>
           <groupId>com.deque.html.axe-core</groupId>
           <artifactId>selenium</artifactId>

@@ -15,6 +15,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.likewise</groupId>
+      <artifactId>likewise-crdt</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
@@ -69,6 +73,9 @@
                     <exclude>io.netty:*:*:*:compile</exclude>
                     <exclude>org.rocksdb:*:*:*:compile</exclude>
                   </excludes>
+                  <includes>
+                    <include>dev.likewise:likewise-crdt</include>
+                  </includes>
                 </bannedDependencies>
               </rules>
             </configuration>

@@ -10,6 +10,7 @@
 
   <modules>
     <module>../../testkit</module>
+    <module>../../crdt</module>
     <module>../../clients/java</module>
     <module>spring-boot</module>
   </modules>

@@ -2,6 +2,7 @@ package dev.likewise.cli;
 
 import dev.likewise.cli.base.CommandGroup;
 import dev.likewise.cli.consumer.ConsumerCommand;
+import dev.likewise.cli.local.DiskFailures;
 import dev.likewise.cli.local.GatewayCommand;
 import dev.likewise.cli.local.NodeCommand;
 import dev.likewise.cli.shell.ExitCode;
@@ -9,7 +10,6 @@ import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.common.EditDistance;
-import dev.likewise.node.runtime.disk.DiskException;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -70,10 +70,11 @@ final class ErrorReport {
                     && dependsOnEnvironment(failure);
             return mayPass ? ExitCode.TEMPORARY : failure.exitCode();
         }
-        if (e instanceof DiskException disk) {
-            print(disk.getMessage());
+        Optional<Failure> disk = DiskFailures.of(e);
+        if (disk.isPresent()) {
+            print(disk.get().getMessage());
             trace(e, debug);
-            return disk.isDiskFailure() ? ExitCode.BUG : ExitCode.USAGE;
+            return disk.get().exitCode();
         }
         boolean withTrace = debug || line.getCommandSpec().findOption("--debug") == null;
         print("a bug: " + e + "; please report it" + (withTrace ? "" : ", with what --debug adds to this command"));
@@ -91,7 +92,8 @@ final class ErrorReport {
     /** Whether the same settings may work later, for example once a port is free or a volume is mounted. */
     private static boolean dependsOnEnvironment(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .anyMatch(cause -> cause instanceof IOException || cause instanceof DiskException);
+                .anyMatch(cause ->
+                        cause instanceof IOException || DiskFailures.of(cause).isPresent());
     }
 
     /** Reports an argument with characters that the locale's encoding cannot represent. */

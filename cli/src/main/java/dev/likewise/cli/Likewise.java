@@ -35,6 +35,7 @@ import dev.likewise.cli.local.NodeCommand;
 import dev.likewise.cli.local.RestoreCommand;
 import dev.likewise.cli.local.SalvageCommand;
 import dev.likewise.cli.local.TokenCommand;
+import dev.likewise.cli.local.VerifyBackupCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
@@ -142,8 +143,7 @@ public final class Likewise extends CommandGroup {
                         command(new ExportCommand(shell), "Export likes, comments and settings"),
                         command(new EraseCommand(shell), "Erase users or posts in all regions"),
                         command(new BackupCommand(shell), "Back up the store of a running node, or verify a backup")
-                                .addSubcommand(
-                                        command(new BackupCommand.Verify(shell), "Check every file of a backup")),
+                                .addSubcommand(command(new VerifyBackupCommand(shell), "Check every file of a backup")),
                         command(new RestoreCommand(shell), "Restore a backup into a data directory"),
                         command(new SalvageCommand(shell), "List or remove quarantined stores")));
         sections.put(

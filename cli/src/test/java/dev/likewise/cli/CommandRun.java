@@ -3,7 +3,6 @@ package dev.likewise.cli;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Shell.Prompt;
 import dev.likewise.cli.shell.Time;
-import dev.likewise.node.json.JsonObject;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;

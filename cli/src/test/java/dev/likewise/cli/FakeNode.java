@@ -2,14 +2,14 @@ package dev.likewise.cli;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.likewise.node.json.JsonObject;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.cli.shell.CommandJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -37,7 +37,7 @@ public final class FakeNode implements AutoCloseable {
             return new Reply(
                     status,
                     "application/problem+json",
-                    JsonText.of(Map.of("title", "Refused", "status", status, "detail", detail)),
+                    CommandJson.text(Map.of("type", "/problems/fake", "status", status, "detail", detail)),
                     Map.of());
         }
 
@@ -158,10 +158,11 @@ public final class FakeNode implements AutoCloseable {
             return tap(request, path[2]);
         }
         if (path.length == 4 && path[3].equals("vector")) {
-            return Reply.json(JsonText.of(likes.vector(path[2])));
+            return Reply.json(CommandJson.text(likes.vector(path[2])));
         }
         if (request.path().equals("/v1/likes:lookup")) {
-            return Reply.json(JsonText.of(Map.of("posts", counts(request))));
+            return Reply.json(
+                    CommandJson.text(Map.of("posts", counts(request), "as_of", Instant.now(), "behind", List.of())));
         }
         return Reply.problem(404, "no such path");
     }
@@ -184,7 +185,7 @@ public final class FakeNode implements AutoCloseable {
         return new Reply(
                 like && changed ? 201 : 200,
                 "application/json",
-                JsonText.of(body),
+                CommandJson.text(body),
                 Map.of("Likewise-Session", likes.nextSession()));
     }
 

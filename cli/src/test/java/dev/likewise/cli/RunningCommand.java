@@ -2,7 +2,6 @@ package dev.likewise.cli;
 
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Time;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.LenientSettings;
 import java.io.PrintWriter;
 import java.io.StringWriter;

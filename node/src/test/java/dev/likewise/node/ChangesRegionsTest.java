@@ -5,11 +5,12 @@ import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Faults.LinkFault;
-import dev.likewise.node.feature.changes.Change;
+import dev.likewise.node.feature.changes.ChangeLines;
 import dev.likewise.node.http.TestJson;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -37,8 +38,8 @@ class ChangesRegionsTest {
 
     /** The lines of all pages, and the last cursor. */
     private record Read(String lines, String cursor) {
-        List<Change> changes() {
-            return Change.decode(lines.getBytes(StandardCharsets.UTF_8));
+        List<RegisterChange> changes() {
+            return ChangeLines.decode(lines.getBytes(StandardCharsets.UTF_8));
         }
 
         Map<String, Long> counts() {
@@ -87,7 +88,8 @@ class ChangesRegionsTest {
                     .get();
             cluster.awaitConverged();
 
-            List<Change> hopping = read("/v1/changes?limit=4", "0", us, eu, ap).changes();
+            List<RegisterChange> hopping =
+                    read("/v1/changes?limit=4", "0", us, eu, ap).changes();
             Read export = read("/v1/export?limit=4", null, ap, eu, us);
             Read counts = read("/v1/export?of=counts&limit=2", null, ap, eu, us);
 
@@ -96,9 +98,9 @@ class ChangesRegionsTest {
                     .containsExactlyInAnyOrderElementsOf(
                             read("/v1/changes?of=likes", "0", ap).changes());
             assertThat(export.changes())
-                    .extracting(Change::key)
+                    .extracting(RegisterChange::key)
                     .containsExactlyInAnyOrderElementsOf(
-                            hopping.stream().map(Change::key).toList());
+                            hopping.stream().map(RegisterChange::key).toList());
             assertThat(read("/v1/export?of=everything&limit=4", null, us).changes())
                     .hasSize(61);
             assertThat(counts.lines().lines()).hasSize(7);
@@ -224,7 +226,7 @@ class ChangesRegionsTest {
 
             assertThat(read("/v1/changes?of=likes", afterUnlike, eu).changes()).isEmpty();
             assertThat(read("/v1/changes?of=likes", before, eu).changes())
-                    .extracting(Change::present)
+                    .extracting(RegisterChange::present)
                     .containsExactly(true, false);
         }
     }
@@ -242,7 +244,7 @@ class ChangesRegionsTest {
             await().until(() -> us.reads().registers(key).get(0).isNone());
 
             assertThat(read("/v1/changes?of=likes", "0", us).changes())
-                    .extracting(Change::present)
+                    .extracting(RegisterChange::present)
                     .containsExactly(false);
         }
     }

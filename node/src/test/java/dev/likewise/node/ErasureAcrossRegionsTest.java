@@ -10,6 +10,7 @@ import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
@@ -18,7 +19,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.Faults.LinkFault;
-import dev.likewise.node.feature.changes.Change;
+import dev.likewise.node.feature.changes.ChangeLines;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.feature.erasure.Erasures.ErasureFindings;
@@ -244,10 +245,13 @@ class ErasureAcrossRegionsTest {
                         ap.erasures().status(bots).toCompletableFuture().get().erasures())
                 .allMatch(one -> one.state() == ErasureState.REMOVED && one.likes() == 0));
         // A later tombstone of the same user comes from settling.
-        Map<RegisterKey, Change> firstUnlikes = Change.decode(feed(us).body().getBytes(StandardCharsets.UTF_8)).stream()
-                .filter(change -> !change.present())
-                .collect(Collectors.toMap(
-                        Change::key, change -> change, (one, other) -> one.winsOver(other) ? other : one));
+        Map<RegisterKey, RegisterChange> firstUnlikes =
+                ChangeLines.decode(feed(us).body().getBytes(StandardCharsets.UTF_8)).stream()
+                        .filter(change -> !change.present())
+                        .collect(Collectors.toMap(
+                                RegisterChange::key,
+                                change -> change,
+                                (one, other) -> one.winsOver(other) ? other : one));
         assertThat(firstUnlikes.values())
                 .extracting(change -> change.version().replica().region())
                 .isNotEmpty()

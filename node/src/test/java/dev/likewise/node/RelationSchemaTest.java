@@ -9,6 +9,7 @@ import dev.likewise.crdt.CommentReport;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.IdType;
@@ -19,7 +20,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.BackdatedWrites;
-import dev.likewise.node.feature.changes.Change;
+import dev.likewise.node.feature.changes.ChangeLines;
 import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.comments.HiddenWords;
 import dev.likewise.node.feature.erasure.Erasure;
@@ -145,11 +146,11 @@ class RelationSchemaTest {
             case STAMP, BODY -> micros - 1;
         };
         Stamp changed = new Stamp(HybridTimestamp.ofMicros(created + 1), REPLICA);
-        Change change = new Change(
+        RegisterChange change = new RegisterChange(
                 "", 0, write.key(), 1, write.kind(), write.body(), HybridTimestamp.ofMicros(created), changed, "");
 
         DumpLine line = DumpLine.of(
-                        Change.decode(Change.encode(List.of(change))).get(0),
+                        ChangeLines.decode(ChangeLines.encode(List.of(change))).get(0),
                         comment -> Optional.of(Subject.comments(POST)))
                 .orElseThrow();
 

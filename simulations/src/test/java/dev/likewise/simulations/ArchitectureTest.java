@@ -19,9 +19,23 @@ import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.WriteSubmitter;
 import dev.likewise.node.api.WriteWindow;
 import dev.likewise.node.api.Writes;
+import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.http.server.Query;
+import dev.likewise.node.net.Dialer;
 import dev.likewise.node.work.Supervisor;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.handler.codec.http.HttpClientCodec;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Socket;
+import java.net.URLConnection;
+import java.net.http.HttpRequest;
+import java.nio.channels.AsynchronousSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Set;
 import java.util.Timer;
 import java.util.concurrent.ExecutorService;
@@ -29,7 +43,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 
 /** Enforces one-way dependencies (crdt, replication, node, cli), and keeps the pure modules free of side effects. */
 @AnalyzeClasses(packages = "dev.likewise", importOptions = ArchitectureTest.MainClasses.class)
@@ -44,6 +62,21 @@ class ArchitectureTest {
         public boolean includes(Location location) {
             return !location.contains("/test-classes/") && !location.contains("-tests.jar");
         }
+    }
+
+    @ArchTest
+    static void everyModuleIsAnalyzed(JavaClasses classes) throws IOException {
+        List<Path> sources = Pattern.compile("<module>(.+)</module>")
+                .matcher(Files.readString(Path.of("..", "pom.xml")))
+                .results()
+                .map(module -> Path.of("..", module.group(1), "src/main/java"))
+                .toList();
+
+        assertThat(sources)
+                .isNotEmpty()
+                .allMatch(source -> classes.stream()
+                        .anyMatch(type ->
+                                Files.exists(source.resolve(type.getName().replace('.', '/') + ".java"))));
     }
 
     @ArchTest
@@ -70,7 +103,75 @@ class ArchitectureTest {
             .resideInAPackage("dev.likewise.node..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("dev.likewise.cli..", "dev.likewise.simulations..");
+            .resideInAnyPackage("dev.likewise.cli..", "dev.likewise.client..", "dev.likewise.simulations..");
+
+    @ArchTest
+    static final ArchRule COMMON_UTILITIES_KNOW_NOTHING_OF_LIKEWISE = noClasses()
+            .that()
+            .resideInAPackage("dev.likewise.common..")
+            .should()
+            .dependOnClassesThat(oursExcept("common"));
+
+    @ArchTest
+    static final ArchRule THE_JAVA_CLIENT_DEPENDS_ONLY_ON_CRDT = noClasses()
+            .that()
+            .resideInAPackage("dev.likewise.client..")
+            .should()
+            .dependOnClassesThat(oursExcept("client", "crdt"));
+
+    @ArchTest
+    static final ArchRule INTEGRATIONS_DO_NOT_DEPEND_ON_THE_SERVER = noClasses()
+            .that()
+            .resideInAnyPackage("dev.likewise.kafka..", "dev.likewise.notifications..", "dev.likewise.testcontainers..")
+            .should()
+            .dependOnClassesThat(oursExcept("client", "crdt", "kafka", "notifications", "testcontainers"));
+
+    @ArchTest
+    static final ArchRule CLIENT_COMMANDS_USE_ONLY_THE_LINE_FORMAT_OF_THE_NODE = noClasses()
+            .that()
+            .resideInAPackage("dev.likewise.cli..")
+            .and()
+            .resideOutsideOfPackage("dev.likewise.cli.local..")
+            .should()
+            .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("dev.likewise.node..")
+                    .and(DescribedPredicate.not(JavaClass.Predicates.belongToAnyOf(DumpLine.class))));
+
+    private static DescribedPredicate<JavaClass> oursExcept(String... packages) {
+        return JavaClass.Predicates.resideInAPackage("dev.likewise..")
+                .and(JavaClass.Predicates.resideOutsideOfPackages(Stream.of(packages)
+                        .map(name -> "dev.likewise." + name + "..")
+                        .toArray(String[]::new)));
+    }
+
+    /** An HTTP client of our own would have to open a connection. Gossip and the tests' TCP relay do not speak HTTP. */
+    @ArchTest
+    static final ArchRule ONLY_THE_LOAD_GENERATOR_AND_LINKS_OPEN_CONNECTIONS = noClasses()
+            .that()
+            .haveNameNotMatching(
+                    ".*\\.(bench.Generator|gateway.CellLink|gateway.LinkPool|net.Dialer|peer.Sockets|testkit.Relay)(\\$.*)?")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(
+                    Socket.class,
+                    SSLSocket.class,
+                    SocketFactory.class,
+                    SSLSocketFactory.class,
+                    SocketChannel.class,
+                    AsynchronousSocketChannel.class,
+                    Bootstrap.class,
+                    HttpClientCodec.class,
+                    Dialer.class);
+
+    /** A webhook is not a node. */
+    @ArchTest
+    static final ArchRule COMMANDS_AND_KAFKA_CALL_NODES_THROUGH_THE_JAVA_CLIENT = noClasses()
+            .that()
+            .resideInAnyPackage("dev.likewise.cli..", "dev.likewise.kafka..")
+            .and()
+            .haveSimpleNameNotStartingWith("Webhook")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(HttpRequest.class, URLConnection.class, HttpURLConnection.class);
 
     @ArchTest
     static final ArchRule CLI_DOES_NOT_DEPEND_ON_SIMULATIONS = noClasses()
@@ -151,8 +252,8 @@ class ArchitectureTest {
                     "Cursor",
                     "ChangesFeature",
                     "LiveSocket",
-                    // This reads the change feed for its consumers.
-                    "Change"))
+                    // This reads the change feeds of cells.
+                    "ChangeLines"))
             .should()
             .accessTargetWhere(methodsOf(Ids.class, "check").or(methodsOf(Query.class, "checkedInternalId")));
 

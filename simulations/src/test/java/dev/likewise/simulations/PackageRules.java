@@ -112,14 +112,15 @@ abstract class PackageRules {
     }
 
     /**
-     * The Java client is checked on its own, because it cannot share the server's types, and its users never see them.
+     * The Java client and the Kafka module are checked on their own, because they cannot share the server's types, and
+     * their users never see them.
      */
     @ArchTest
     static void publicTopLevelTypesHaveUniqueSimpleNames(JavaClasses classes) {
         Map<String, List<String>> byName = classes.stream()
                 .filter(type -> type.isTopLevelClass() && type.getModifiers().contains(JavaModifier.PUBLIC))
                 .collect(Collectors.groupingBy(
-                        type -> (type.getPackageName().equals("dev.likewise.client") ? "client " : "")
+                        type -> type.getPackageName().replaceFirst("dev.likewise.(client|kafka)?.*", "$1 ")
                                 + type.getSimpleName(),
                         Collectors.mapping(JavaClass::getName, Collectors.toList())));
 

@@ -1,11 +1,9 @@
 package dev.likewise.cli.base;
 
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.node.http.auth.AdminTokens;
-import dev.likewise.node.http.auth.KeyFileException;
+import dev.likewise.client.AdminClient;
+import dev.likewise.client.CellNodes;
+import dev.likewise.client.NodeBuilder;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +19,9 @@ import picocli.CommandLine.Spec;
  */
 public final class AdminOptions {
     private static final String TOKEN_VARIABLE = "LIKEWISE_ADMIN_TOKEN_FILE";
+
+    /** During a rotation, the file that commands share with nodes holds two tokens. */
+    private static final int TOKENS_MAX = 2;
 
     @Spec(Spec.Target.MIXEE)
     CommandSpec mixee;
@@ -70,21 +71,14 @@ public final class AdminOptions {
     private AdminClient client(URI url, boolean assumed) {
         ClientCommand command = ClientCommand.of(mixee);
         Optional<String> token = tokenFile != null
-                ? Optional.of(readToken("--admin-token-file", tokenFile))
-                : command.variable(TOKEN_VARIABLE).map(file -> readToken(TOKEN_VARIABLE, Path.of(file.trim())));
-        CallerIdentity who = new CallerIdentity(Optional.empty(), token, Optional.empty());
-        AdminClient node =
-                new AdminClient(url, assumed, who, command.trust(), command.callTimeout(), command.output()::detail);
+                ? Optional.of(TokenOption.read("--admin-token-file", tokenFile, TOKENS_MAX))
+                : command.variable(TOKEN_VARIABLE)
+                        .map(file -> TokenOption.read(TOKEN_VARIABLE, Path.of(file.trim()), TOKENS_MAX));
+        NodeBuilder<AdminClient> builder = command.connector("--admin", assumed).admin(url.toString());
+        token.ifPresent(value -> builder.token(() -> value));
+        AdminClient node = builder.build();
         command.closeAtEnd(node::close);
         return node;
-    }
-
-    private static String readToken(String option, Path file) {
-        try {
-            return AdminTokens.read(option, file).first();
-        } catch (KeyFileException e) {
-            throw Failure.usage(e.getMessage(), e);
-        }
     }
 
     private boolean isChosen() {

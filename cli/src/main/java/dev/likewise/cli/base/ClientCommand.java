@@ -1,5 +1,6 @@
 package dev.likewise.cli.base;
 
+import dev.likewise.cli.client.Connector;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
@@ -61,9 +62,10 @@ public abstract class ClientCommand extends BaseCommand {
         closers.add(close);
     }
 
-    /** Returns the timeout of each request. */
-    final Duration callTimeout() {
-        return timeout == null || timeout.compareTo(CALL_TIMEOUT) > 0 ? CALL_TIMEOUT : timeout;
+    /** @param assumed whether the URL is the option's default */
+    final Connector connector(String option, boolean assumed) {
+        long millis = Math.min(timeoutOr(CALL_TIMEOUT).toMillis(), CALL_TIMEOUT.toMillis());
+        return new Connector(option, assumed, trust(), Duration.ofMillis(Math.max(1, millis)), output()::detail);
     }
 
     /** Returns the timeout of the whole command, for commands that wait. */

@@ -60,10 +60,13 @@ enum Port {
         try {
             URI uri = HttpUrl.parse(text.contains("://") ? text : "http://" + text)
                     .uri();
-            if (uri.getRawQuery() != null || uri.getRawFragment() != null) {
+            if (uri.getRawQuery() != null
+                    || uri.getRawFragment() != null
+                    || uri.getRawAuthority().contains("@")
+                    || (uri.getHost() == null && !text.contains("_"))) {
                 throw new IllegalArgumentException(HttpUrl.EXPECTED);
             }
-            return uri;
+            return URI.create(uri.getScheme().toLowerCase(Locale.ROOT) + ":" + uri.getRawSchemeSpecificPart());
         } catch (IllegalArgumentException e) {
             throw Failure.usage(source + ": '" + text + "' (expected: " + e.getMessage() + ")");
         }

@@ -1,10 +1,10 @@
 package dev.likewise.cli.base;
 
-import dev.likewise.cli.client.CallerIdentity;
 import dev.likewise.cli.shell.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -13,6 +13,7 @@ import picocli.CommandLine.Spec;
 /** The mixin of a {@link ClientCommand} whose requests need a scope, but are the same for every user. */
 public class TokenOption {
     private static final String VARIABLE = "LIKEWISE_TOKEN";
+    private static final String TOKEN = "[!-~]+";
 
     @Spec(Spec.Target.MIXEE)
     CommandSpec mixee;
@@ -24,29 +25,48 @@ public class TokenOption {
     Path tokenFile;
 
     /**
-     * The credentials for the public port. Each call reads the token file again.
+     * The token for the public port. Each call reads the token file again.
      *
      * @throws Failure if the file is unusable
      */
-    public CallerIdentity who() {
-        Optional<String> token = tokenFile != null
-                ? Optional.of(read("--token-file", tokenFile))
+    public Optional<String> token() {
+        return tokenFile != null
+                ? Optional.of(read("--token-file", tokenFile, 1))
                 : ClientCommand.of(mixee).variable(VARIABLE).map(String::trim).map(TokenOption::tokenOrFile);
-        return new CallerIdentity(Optional.empty(), token, Optional.empty());
+    }
+
+    /** Returns the user to act as without a token. */
+    public Optional<String> user() {
+        return Optional.empty();
+    }
+
+    final boolean hasToken() {
+        return tokenFile != null || ClientCommand.of(mixee).variable(VARIABLE).isPresent();
     }
 
     /** A token has only letters, digits, '-', '_' and dots, so a slash or an existing file means a path. */
     private static String tokenOrFile(String value) {
-        return value.indexOf('/') >= 0 || Files.exists(Path.of(value)) ? read(VARIABLE, Path.of(value)) : value;
+        if (value.indexOf('/') >= 0 || Files.exists(Path.of(value))) {
+            return read(VARIABLE, Path.of(value), 1);
+        }
+        if (!value.matches(TOKEN)) {
+            throw Failure.usage(VARIABLE + ": neither a token nor a file (expected: one line of ASCII)");
+        }
+        return value;
     }
 
-    static String read(String option, Path file) {
+    /** Returns the first token in a file that has one on each line. */
+    static String read(String option, Path file, int tokensMax) {
         try {
-            String token = Files.readString(file).trim();
-            if (token.isEmpty() || !token.chars().allMatch(c -> c > 0x20 && c < 0x7F)) {
+            List<String> tokens = Files.readString(file)
+                    .lines()
+                    .map(String::trim)
+                    .filter(line -> !line.isEmpty())
+                    .toList();
+            if (tokens.isEmpty() || tokens.size() > tokensMax || !tokens.get(0).matches(TOKEN)) {
                 throw Failure.usage(option + ": " + file + " does not hold a token (expected: one line of ASCII)");
             }
-            return token;
+            return tokens.get(0);
         } catch (IOException e) {
             throw Failure.unreadable(option, file, e);
         }

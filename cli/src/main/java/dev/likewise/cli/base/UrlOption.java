@@ -1,12 +1,14 @@
 package dev.likewise.cli.base;
 
+import dev.likewise.cli.client.Connector;
 import dev.likewise.cli.client.Nearest;
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.client.NodeClient;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -24,19 +26,36 @@ public final class UrlOption {
             description = "A node's HTTP address; repeatable. Default: LIKEWISE_URL, else http://127.0.0.1:8080.")
     List<String> urls = new ArrayList<>();
 
-    /** Returns a client for each address. The command closes them. */
+    /** Returns an anonymous client for each address. The command closes them. */
     public List<NodeClient> nodes() {
+        return connect(Optional.empty());
+    }
+
+    /** Like {@link #nodes()}, with credentials. The token is read once, because its file may be a pipe. */
+    public List<NodeClient> nodes(TokenOption identity) {
+        return connect(identity.token().map(token -> () -> token)).stream()
+                .map(node -> identity.user().map(node::as).orElse(node))
+                .toList();
+    }
+
+    /** Like {@link #nodes(TokenOption)}, but each request reads the token again, so that it can be replaced. */
+    public List<NodeClient> nodesWithCurrentToken(TokenOption identity) {
+        return connect(identity.token().map(first -> () -> identity.token().orElseThrow()));
+    }
+
+    public Nearest nearest(TokenOption identity) {
+        return new Nearest(nodes(identity));
+    }
+
+    private List<NodeClient> connect(Optional<Supplier<String>> token) {
         ClientCommand command = ClientCommand.of(mixee);
-        Trust trust = command.trust();
+        Connector connector = command.connector("--url", !isChosen());
         List<NodeClient> nodes = resolve().stream()
-                .map(url -> new NodeClient(url, !isChosen(), trust, command.callTimeout(), command.output()::detail))
+                .map(url -> connector.node(url.toString()))
+                .map(builder -> token.map(builder::token).orElse(builder).build())
                 .toList();
         nodes.forEach(node -> command.closeAtEnd(node::close));
         return nodes;
-    }
-
-    public Nearest nearest() {
-        return new Nearest(nodes());
     }
 
     private List<URI> resolve() {

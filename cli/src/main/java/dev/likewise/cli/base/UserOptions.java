@@ -1,7 +1,7 @@
 package dev.likewise.cli.base;
 
-import dev.likewise.cli.client.CallerIdentity;
 import dev.likewise.cli.shell.Failure;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The mixin of a {@link ClientCommand} that acts as an end user. */
@@ -12,38 +12,32 @@ public final class UserOptions extends TokenOption {
             description = "The user, for nodes with auth none. Default: LIKEWISE_USER.")
     String user;
 
-    /**
-     * Returns a user or a token but never both, because a node ignores the user if there is a token. Options override
-     * environment variables.
-     */
+    /** There is a user or a token but never both, because a node would ignore the user. Options override variables. */
     @Override
-    public CallerIdentity who() {
-        if (user != null) {
-            if (tokenFile != null) {
-                throw Failure.usage(
-                        "--user has no effect with --token-file, because the token identifies the user: omit it");
-            }
-            return named(user);
+    public Optional<String> user() {
+        if (user != null && tokenFile != null) {
+            throw Failure.usage(
+                    "--user has no effect with --token-file, because the token identifies the user: omit it");
         }
-        CallerIdentity bearer = super.who();
-        return bearer.isKnown()
-                ? bearer
-                : ClientCommand.of(mixee)
-                        .variable("LIKEWISE_USER")
-                        .map(UserOptions::named)
-                        .orElse(CallerIdentity.ANONYMOUS);
+        return Optional.ofNullable(user)
+                .or(() ->
+                        hasToken() ? Optional.empty() : ClientCommand.of(mixee).variable("LIKEWISE_USER"))
+                .map(id -> ClientCommand.checkId("user", id));
+    }
+
+    @Override
+    public Optional<String> token() {
+        return user().isPresent() ? Optional.empty() : super.token();
+    }
+
+    public boolean isKnown() {
+        return user().isPresent() || hasToken();
     }
 
     /** @throws Failure if neither a user nor a token is given */
-    public CallerIdentity whoRequired() {
-        CallerIdentity who = who();
-        if (!who.isKnown()) {
+    public void requireUser() {
+        if (!isKnown()) {
             throw Failure.usage("no user is specified: use --user or --token-file");
         }
-        return who;
-    }
-
-    private static CallerIdentity named(String user) {
-        return CallerIdentity.user(ClientCommand.checkId("user", user));
     }
 }

@@ -1,8 +1,8 @@
 package dev.likewise.cli.client;
 
-import dev.likewise.node.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The copy of the data from which a node has responded.
@@ -10,10 +10,7 @@ import java.util.List;
  * @param clusterId empty for a gateway, and for a node that has not met its cluster
  * @param joining whether the copy is incomplete
  */
-public record DataCopy(String clusterId, boolean joining) {
-    public static DataCopy of(JsonObject json) {
-        return new DataCopy(json.optionalText("cluster_id").orElse(""), json.optionalFlag("joining"));
-    }
+public record DataCopy(Optional<String> clusterId, boolean joining) {
 
     /**
      * Returns why equal responses would not show that nodes have converged. For example, two empty nodes are equal, and
@@ -28,16 +25,11 @@ public record DataCopy(String clusterId, boolean joining) {
             if (copies.get(i).joining) {
                 objections.add(nodes.get(i) + " is still joining");
             }
-            if (!copies.get(i).clusterId.isEmpty()) {
-                clusters.add(nodes.get(i) + " in " + copies.get(i).clusterId);
+            if (copies.get(i).clusterId.isPresent()) {
+                clusters.add(nodes.get(i) + " in " + copies.get(i).clusterId.get());
             }
         }
-        if (copies.stream()
-                        .map(DataCopy::clusterId)
-                        .filter(id -> !id.isEmpty())
-                        .distinct()
-                        .count()
-                > 1) {
+        if (copies.stream().flatMap(copy -> copy.clusterId.stream()).distinct().count() > 1) {
             objections.add("the nodes are in different clusters, which exchange no data (" + String.join(", ", clusters)
                     + "): check their addresses, or see 'likewise cluster join --help'");
         }

@@ -1,13 +1,16 @@
 package dev.likewise.cli.client;
 
+import dev.likewise.client.NodeClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /**
  * Fails over between nodes. Calls go to the nearest node that responds, and to the next one if that node is unreachable
- * or overloaded.
+ * or overloaded. Unlike an application, a command tries each given node only once, and reports all that have failed.
  */
 public final class Nearest {
     private final List<NodeClient> nodes;
@@ -54,38 +57,21 @@ public final class Nearest {
     }
 
     private List<NodeClient> race() {
-        List<NodeClient> order = new ArrayList<>();
-        CountDownLatch first = new CountDownLatch(1);
-        CountDownLatch all = new CountDownLatch(nodes.size());
-        for (NodeClient node : nodes) {
-            Thread thread = new Thread(() -> {
-                try {
-                    node.ping();
-                    synchronized (order) {
-                        order.add(node);
-                    }
-                    first.countDown();
-                } catch (Unreachable | Refused e) {
-                    // This node is tried last.
-                } finally {
-                    all.countDown();
-                    if (all.getCount() == 0) {
-                        first.countDown();
-                    }
-                }
-            });
-            thread.setDaemon(true);
-            thread.start();
-        }
+        List<NodeClient> order = new ArrayList<>(nodes);
+        ExecutorService threads = Executors.newCachedThreadPool();
         try {
-            first.await();
+            NodeClient first = threads.invokeAny(nodes.stream()
+                    .map(node -> Executors.callable(node::ping, node))
+                    .toList());
+            order.remove(first);
+            order.add(0, first);
+        } catch (ExecutionException e) {
+            // No node has responded, and the call will report why.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } finally {
+            threads.shutdown();
         }
-        synchronized (order) {
-            List<NodeClient> result = new ArrayList<>(order);
-            nodes.stream().filter(node -> !result.contains(node)).forEach(result::add);
-            return result;
-        }
+        return order;
     }
 }

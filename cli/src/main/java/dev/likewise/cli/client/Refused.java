@@ -3,42 +3,34 @@ package dev.likewise.cli.client;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.node.json.JsonException;
-import dev.likewise.node.json.JsonObject;
+import dev.likewise.client.Problem;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Set;
 
 /** A node responded with an error. */
 public final class Refused extends Failure {
     private static final long serialVersionUID = 1L;
-    private static final int RETRY_SECONDS_MAX = 3600;
-    private static final int TEXT_BYTES_MAX = 500;
     private static final String NO_REASON = "no reason given";
+    private static final String WRONG_CLUSTER = "wrong-cluster";
     /** The problem details for an unknown path, which usually means that the port is wrong. */
     private static final Set<String> NO_ROUTE = Set.of("no such path", NO_REASON);
 
-    private final int status;
-    private final long retryAfterSeconds;
-    private final boolean isWrongCluster;
+    private final Problem problem;
 
-    private Refused(String message, RawResponse response) {
+    private Refused(String message, Problem problem) {
         super(ExitCode.REFUSED, message);
-        this.status = response.status();
-        this.retryAfterSeconds = retryAfter(response);
-        this.isWrongCluster = namesWrongCluster(response);
+        this.problem = problem;
     }
 
     /** @param option the command line option for the URL */
-    static Refused of(URI url, String option, RawResponse response) {
+    static Refused of(URI url, String option, Problem response) {
         int status = response.status();
         String problem = problem(response);
-        // Suggest no other port or token if a comment is missing or belongs to another user.
+        // Suggest no other port or token if the node has understood the request.
         boolean plain = (status == 404 && !NO_ROUTE.contains(problem))
                 || (status == 403 && !isText(response) && !problem.contains("scope"));
-        String message = plain || namesWrongCluster(response)
+        String message = plain || response.type().equals(WRONG_CLUSTER)
                 ? url + ": " + problem
                 : url + " " + statusPhrase(status) + " (" + status + ": " + problem + "): "
                         + remedy(response, url, option);
@@ -46,30 +38,22 @@ public final class Refused extends Failure {
     }
 
     public int status() {
-        return status;
+        return problem.status();
     }
 
     /** Whether a node has refused a cursor because another cluster issued it. */
     public static boolean isWrongCluster(Failure failure) {
-        return failure instanceof Refused refused && refused.isWrongCluster;
-    }
-
-    private static boolean namesWrongCluster(RawResponse response) {
-        try {
-            return JsonObject.read(response.body()).text("type").equals("/problems/wrong-cluster");
-        } catch (JsonException e) {
-            return false;
-        }
+        return failure instanceof Refused refused && refused.problem.type().equals(WRONG_CLUSTER);
     }
 
     @Override
     public boolean isTemporary() {
-        return status >= 500 || status == 429 || status == 408;
+        return problem.isTemporary();
     }
 
-    /** Returns the delay from the {@code Retry-After} header. */
-    public Optional<Duration> retryAfter() {
-        return retryAfterSeconds < 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(retryAfterSeconds));
+    /** Returns the delay from the {@code Retry-After} header, or zero. */
+    public Duration retryAfter() {
+        return problem.retryAfter();
     }
 
     private static String statusPhrase(int status) {
@@ -84,7 +68,7 @@ public final class Refused extends Failure {
         };
     }
 
-    private static String remedy(RawResponse response, URI url, String option) {
+    private static String remedy(Problem response, URI url, String option) {
         int status = response.status();
         if (isText(response) && status < 500) {
             return "check that this is the right port";
@@ -107,38 +91,14 @@ public final class Refused extends Failure {
     }
 
     /** A gossip port, like most other servers, responds in plain text. */
-    private static boolean isText(RawResponse response) {
-        return response.header("Content-Type").orElse("").startsWith("text/plain");
+    private static boolean isText(Problem response) {
+        return response.type().isEmpty() && !response.detail().equals(Problem.NO_DETAIL);
     }
 
-    private static String problem(RawResponse response) {
-        if (isText(response)) {
-            return Text.printable(new String(
-                            response.body(),
-                            0,
-                            Math.min(response.body().length, TEXT_BYTES_MAX),
-                            StandardCharsets.UTF_8)
-                    .lines()
-                    .findFirst()
-                    .orElse(NO_REASON)
-                    .replaceFirst("\\.$", ""));
-        }
-        try {
-            JsonObject problem = JsonObject.read(response.body());
-            return Text.printable(problem.optionalText("detail")
-                    .or(() -> problem.optionalText("title"))
-                    .orElse(NO_REASON));
-        } catch (JsonException e) {
+    private static String problem(Problem response) {
+        if (response.detail().equals(Problem.NO_DETAIL)) {
             return NO_REASON;
         }
-    }
-
-    private static long retryAfter(RawResponse response) {
-        try {
-            String value = response.header("Retry-After").orElse("-1");
-            return Math.min(Long.parseLong(value), RETRY_SECONDS_MAX);
-        } catch (NumberFormatException e) {
-            return -1;
-        }
+        return Text.printable(isText(response) ? response.detail().replaceFirst("\\.$", "") : response.detail());
     }
 }

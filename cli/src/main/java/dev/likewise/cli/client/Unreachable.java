@@ -3,7 +3,6 @@ package dev.likewise.cli.client;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.common.ConnectionFailure;
-import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +25,7 @@ public final class Unreachable extends Failure {
     }
 
     /** @param assumed whether the URL is the default, not given by the user */
-    static Unreachable of(URI url, String option, boolean assumed, IOException cause) {
+    static Unreachable of(URI url, String option, boolean assumed, Throwable cause) {
         ConnectionFailure failure = ConnectionFailure.of(cause);
         String remedy = failure.kind() == ConnectionFailure.FailureKind.REFUSED
                 ? (assumed ? "start a node with 'likewise dev'" : "check that a node is running there")
@@ -36,9 +35,10 @@ public final class Unreachable extends Failure {
                 "could not reach " + url + " (" + failure.reason() + ")", failure.reason(), remedy, cause);
     }
 
-    static Unreachable notLikewise(URI url, String option, Throwable cause) {
+    /** The message omits that of the cause, which may quote the response. */
+    public static Unreachable notLikewise(URI url, String option, Throwable cause) {
         return new Unreachable(
-                url + " does not respond like a Likewise node (" + cause.getMessage() + ")",
+                url + " does not respond like a Likewise node",
                 "does not respond like a Likewise node",
                 "check " + option,
                 cause);

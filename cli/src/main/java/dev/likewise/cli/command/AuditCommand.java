@@ -2,22 +2,22 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.CellNodes;
-import dev.likewise.cli.client.NodeResponse;
+import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.crdt.ReplicaId;
-import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.AuditReport;
-import dev.likewise.node.api.AuditReport.AuditFinding;
-import dev.likewise.node.api.AuditReport.AuditState;
-import dev.likewise.node.api.AuditReport.AuditedShard;
-import dev.likewise.node.api.Audits;
+import dev.likewise.client.Admin.Audit;
+import dev.likewise.client.Admin.AuditProgress;
+import dev.likewise.client.Admin.AuditState;
+import dev.likewise.client.Admin.AuditTotals;
+import dev.likewise.client.Admin.AuditedShard;
+import dev.likewise.client.Admin.Finding;
+import dev.likewise.client.AdminClient;
+import dev.likewise.client.CellNodes;
+import dev.likewise.client.NodeResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,6 +50,7 @@ import picocli.CommandLine.Parameters;
             "  likewise cluster audit --json --admin http://127.0.0.1:7080 --admin http://127.0.0.1:7081"
         })
 public final class AuditCommand extends ClientCommand {
+    private static final int POSTS_MAX = 1_000;
     private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
@@ -90,13 +91,13 @@ public final class AuditCommand extends ClientCommand {
             return proofAudit.run(given, cells, timeoutOr(Duration.ofHours(2)), output);
         }
         List<String> names = checkPosts(posts);
-        if (names.size() > Audits.POSTS_MAX) {
-            throw Failure.usage("audit: " + names.size() + " posts (expected: at most " + Audits.POSTS_MAX
+        if (names.size() > POSTS_MAX) {
+            throw Failure.usage("audit: " + names.size() + " posts (expected: at most " + POSTS_MAX
                     + "): specify fewer, or none to audit all posts");
         }
         List<AdminClient> nodes = admins.clients();
         announce(nodes.stream(), output);
-        List<NodeResponse<AuditReport>> audits = new ArrayList<>();
+        List<NodeResponse<Audit>> audits = new ArrayList<>();
         nodes.forEach(node -> audits.add(node.startAudit(names, acceptLoss)));
         try {
             await(nodes, audits, output);
@@ -110,12 +111,12 @@ public final class AuditCommand extends ClientCommand {
 
     private void announce(Stream<AdminClient> nodes, Output output) {
         if (acceptLoss || proofAudit.scrub) {
-            nodes.distinct().map(AdminClient::describe).forEach(output::target);
+            nodes.distinct().map(NodeNames::describe).forEach(output::target);
         }
     }
 
     /** Polls the reports until all audits have ended. */
-    private void await(List<AdminClient> nodes, List<NodeResponse<AuditReport>> audits, Output output) {
+    private void await(List<AdminClient> nodes, List<NodeResponse<Audit>> audits, Output output) {
         long start = shell.time().nanos();
         Duration pause = FIRST_PAUSE;
         while (audits.stream().anyMatch(AuditCommand::isRunning)) {
@@ -133,40 +134,40 @@ public final class AuditCommand extends ClientCommand {
         }
     }
 
-    private static boolean isRunning(NodeResponse<AuditReport> audit) {
+    private static boolean isRunning(NodeResponse<Audit> audit) {
         return audit.value().state() == AuditState.RUNNING;
     }
 
-    private void failIfTimedOut(List<NodeResponse<AuditReport>> audits, long start) {
+    private void failIfTimedOut(List<NodeResponse<Audit>> audits, long start) {
         long waitedNanos = shell.time().nanos() - start;
         if (Thread.currentThread().isInterrupted()
                 || waitedNanos >= timeoutOr(NO_TIMEOUT).toNanos()) {
-            NodeResponse<AuditReport> slow =
+            NodeResponse<Audit> slow =
                     audits.stream().filter(AuditCommand::isRunning).findFirst().orElseThrow();
             throw Failure.refused("the audit is still running: see " + slow.url() + "/v1/admin/audits/"
                     + slow.value().id() + ", or specify a longer --timeout");
         }
     }
 
-    private static String progress(List<NodeResponse<AuditReport>> audits) {
+    private static String progress(List<NodeResponse<Audit>> audits) {
         List<String> parts = new ArrayList<>();
-        for (NodeResponse<AuditReport> audit : audits) {
-            AuditReport.AuditProgress progress = audit.value().progress();
+        for (NodeResponse<Audit> audit : audits) {
+            AuditProgress progress = audit.value().progress();
             parts.add(audit.label() + ": " + progress.phase() + ", " + progress.shardsDone() + " of "
                     + Text.count(progress.shards(), "shard") + ", " + Text.count(progress.rows(), "row"));
         }
         return String.join("   ", parts);
     }
 
-    private static int report(List<NodeResponse<AuditReport>> audits, Output output) {
+    private static int report(List<NodeResponse<Audit>> audits, Output output) {
         boolean clean = audits.stream().allMatch(audit -> audit.value().isClean());
         if (output.isJson()) {
             output.json(json(audits, clean));
         } else {
             print(audits, output);
         }
-        for (NodeResponse<AuditReport> audit : audits) {
-            AuditReport report = audit.value();
+        for (NodeResponse<Audit> audit : audits) {
+            Audit report = audit.value();
             if (report.state() != AuditState.DONE) {
                 throw Failure.refused("the audit at " + audit.label() + " "
                         + report.state().name().toLowerCase(Locale.ROOT) + " (" + report.detail()
@@ -176,13 +177,13 @@ public final class AuditCommand extends ClientCommand {
         return clean ? ExitCode.OK : ExitCode.NO;
     }
 
-    private static Map<String, Object> json(List<NodeResponse<AuditReport>> audits, boolean clean) {
+    private static Map<String, Object> json(List<NodeResponse<Audit>> audits, boolean clean) {
         List<Map<String, Object>> all = new ArrayList<>();
-        for (NodeResponse<AuditReport> audit : audits) {
+        for (NodeResponse<Audit> audit : audits) {
             Map<String, Object> one = new LinkedHashMap<>();
             one.put("region", audit.region());
             one.put("node", audit.node());
-            one.putAll(audit.body().members());
+            audit.body().properties().forEach(field -> one.put(field.getKey(), field.getValue()));
             all.add(one);
         }
         Map<String, Object> json = new LinkedHashMap<>();
@@ -192,18 +193,18 @@ public final class AuditCommand extends ClientCommand {
     }
 
     /** Prints a row for each finding, then the reasons why some were not repaired, then a verdict for each node. */
-    private static void print(List<NodeResponse<AuditReport>> audits, Output output) {
+    private static void print(List<NodeResponse<Audit>> audits, Output output) {
         boolean several = audits.size() > 1;
         Table table = several
                 ? new Table("NODE", "POST", "CHECK", "EXPECTED", "FOUND", "REPAIRED")
                 : new Table("POST", "CHECK", "EXPECTED", "FOUND", "REPAIRED");
         Set<String> reasons = new LinkedHashSet<>();
-        for (NodeResponse<AuditReport> audit : audits) {
+        for (NodeResponse<Audit> audit : audits) {
             String node = several ? audit.label() : "";
-            for (AuditFinding finding : audit.value().drift()) {
+            for (Finding finding : audit.value().drift()) {
                 addRow(table, node, finding, finding.repaired() ? "yes" : "no", reasons);
             }
-            for (AuditFinding finding : audit.value().inFlight()) {
+            for (Finding finding : audit.value().inFlight()) {
                 addRow(table, node, finding, "in flight", reasons);
             }
         }
@@ -217,13 +218,13 @@ public final class AuditCommand extends ClientCommand {
     }
 
     /** @param node empty in a table without a column for it */
-    private static void addRow(Table table, String node, AuditFinding finding, String repaired, Set<String> reasons) {
+    private static void addRow(Table table, String node, Finding finding, String repaired, Set<String> reasons) {
         List<Object> cells = new ArrayList<>();
         if (!node.isEmpty()) {
             cells.add(node);
         }
-        cells.add(finding.post().map(Subject::id).orElse("-"));
-        cells.add(finding.of().isEmpty() ? what(finding) : finding.of() + ": " + what(finding));
+        cells.add(finding.post().orElse("-"));
+        cells.add(finding.of().map(of -> of + ": ").orElse("") + what(finding));
         cells.add(finding.expected());
         cells.add(finding.found());
         cells.add(repaired);
@@ -233,31 +234,33 @@ public final class AuditCommand extends ClientCommand {
         }
     }
 
-    private static String what(AuditFinding finding) {
+    private static String what(Finding finding) {
         return switch (finding.kind()) {
-            case OWN_ENTRY, FOREIGN_ENTRY, DERIVED_ENTRY -> counterEntry(finding);
-            case ELEMENT_ROW_MISSING -> "missing from the list of " + finding.user();
-            case ELEMENT_ROW_STRAY -> "stale entry in the list of " + finding.user();
-            case DAMAGED_COMMENT -> "damaged";
-            case COUNT, UNREADABLE -> finding.kind().name().toLowerCase(Locale.ROOT);
+            case "own_entry", "foreign_entry", "derived_entry" -> counterEntry(finding);
+            case "element_row_missing" ->
+                "missing from the list of " + finding.user().orElse("?");
+            case "element_row_stray" ->
+                "stale entry in the list of " + finding.user().orElse("?");
+            case "damaged_comment" -> "damaged";
+            default -> finding.kind();
         };
     }
 
-    private static String kind(AuditFinding finding) {
+    private static String kind(Finding finding) {
         return switch (finding.kind()) {
-            case OWN_ENTRY -> "own counter entry";
-            case ELEMENT_ROW_MISSING, ELEMENT_ROW_STRAY -> "list";
+            case "own_entry" -> "own counter entry";
+            case "element_row_missing", "element_row_stray" -> "list";
             default -> what(finding);
         };
     }
 
-    private static String counterEntry(AuditFinding finding) {
-        return "counter entry of " + finding.replica().map(ReplicaId::toString).orElse("?");
+    private static String counterEntry(Finding finding) {
+        return "counter entry of " + finding.replica().orElse("?");
     }
 
-    private static String verdict(NodeResponse<AuditReport> audit) {
-        AuditReport report = audit.value();
-        AuditReport.Totals totals = report.totals();
+    private static String verdict(NodeResponse<Audit> audit) {
+        Audit report = audit.value();
+        AuditTotals totals = report.totals();
         long registers =
                 report.shards().stream().mapToLong(AuditedShard::registers).sum();
         long base = report.shards().stream().mapToLong(AuditedShard::baseLikes).sum();

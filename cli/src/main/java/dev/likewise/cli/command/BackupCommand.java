@@ -1,27 +1,21 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.base.AdminOptions;
-import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.Confirmation;
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.NodeResponse;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.node.api.Backups.Backup;
-import dev.likewise.node.json.JsonText;
-import dev.likewise.node.runtime.disk.BackupFiles;
-import java.net.SocketTimeoutException;
-import java.nio.file.Path;
+import dev.likewise.client.Admin.Backup;
+import dev.likewise.client.AdminClient;
+import dev.likewise.client.NodeResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -73,7 +67,7 @@ public final class BackupCommand extends ClientCommand {
         }
         AdminClient node = admins.onlyClient("backup queries one node");
         // This first request has a short timeout to detect an unreachable node quickly, whereas the backup has none.
-        String replica = node.self();
+        String replica = node.status().value().replica();
         String backupRoot = backupDir(node);
         String description = "would back up the store of " + replica + " to " + Text.printable(name) + ", in "
                 + Text.printable(backupRoot) + " on its machine.";
@@ -88,6 +82,7 @@ public final class BackupCommand extends ClientCommand {
 
     private static String backupDir(AdminClient node) {
         return node.setting("backup-dir")
+                .value()
                 .orElseThrow(() -> Failure.refused("the node has no backup directory: start it with --backup-dir DIR"));
     }
 
@@ -102,9 +97,9 @@ public final class BackupCommand extends ClientCommand {
 
     NodeResponse<Backup> backUp(AdminClient node) {
         try {
-            return node.backUp(name, timeoutOr(NO_TIMEOUT));
+            return node.withTimeout(timeoutOr(NO_TIMEOUT)).backUp(name);
         } catch (Unreachable e) {
-            if (e.getCause() instanceof SocketTimeoutException) {
+            if (e.getCause() instanceof HttpTimeoutException) {
                 throw Failure.refused("the backup is still running, and is complete when its directory '"
                         + Text.printable(name) + "' contains a file named 'backup'; or specify a longer --timeout");
             }
@@ -117,45 +112,8 @@ public final class BackupCommand extends ClientCommand {
             output.json(made.body());
         } else {
             Backup backup = made.value();
-            output.line("backup of " + backup.replica() + " as of " + JsonText.time(backup.at()) + " in "
-                    + Text.printable(backup.path().toString()) + ": " + Text.bytes(backup.bytes()));
-        }
-    }
-
-    /** {@code likewise backup verify}. */
-    @Command(
-            name = "verify",
-            description =
-                    "Compares every file of a backup with its checksum, and names those that are damaged or missing."
-                            + " It needs no node and changes nothing. Exits with status 1 if the backup is damaged.",
-            footer = {
-                "",
-                "Examples:",
-                "  likewise backup verify /var/backups/monday",
-                "  likewise backup verify /mnt/copied/monday --json"
-            })
-    public static final class Verify extends BaseCommand {
-        @Parameters(paramLabel = "DIR", description = "The directory of a backup or of a quarantined store.")
-        Path dir;
-
-        public Verify(Shell shell) {
-            super(shell);
-        }
-
-        @Override
-        protected int run(Output output) {
-            List<String> damage = BackupFiles.verify(dir);
-            boolean intact = damage.isEmpty();
-            if (output.isJson()) {
-                output.json(new TreeMap<>(Map.of("path", dir.toString(), "intact", intact, "damage", damage)));
-            } else {
-                damage.forEach(file -> output.line(Text.printable(file)));
-                output.verdict(
-                        intact,
-                        Text.printable(dir.toString())
-                                + (intact ? " is intact" : " is damaged: make a new backup, or use another one"));
-            }
-            return intact ? ExitCode.OK : ExitCode.NO;
+            output.line("backup of " + backup.replica() + " as of " + Text.time(backup.at()) + " in "
+                    + Text.printable(backup.path()) + ": " + Text.bytes(backup.bytes()));
         }
     }
 }

@@ -2,18 +2,18 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
-import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
+import dev.likewise.client.Admin.Cells;
+import dev.likewise.client.AdminClient;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.UserRange;
-import dev.likewise.node.api.CellStatus;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -39,9 +39,9 @@ public final class CellsCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         AdminClient node = admins.onlyClient("cells list queries one node");
-        Optional<CellStatus> status = node.cells().map(response -> response.value());
-        if (status.isPresent()) {
-            print(status.get(), output);
+        Cells status = node.cells().value();
+        if (status.hasMap()) {
+            print(status, output);
         } else {
             output.result(
                     Map.of("version", 0), "this cluster has all users, and no cell map; its first gateway creates one");
@@ -49,7 +49,7 @@ public final class CellsCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    private static void print(CellStatus status, Output output) {
+    private static void print(Cells status, Output output) {
         if (output.isJson()) {
             output.json(status);
             return;
@@ -94,8 +94,8 @@ public final class CellsCommand extends ClientCommand {
         @Override
         protected int run(Output output) {
             AdminClient node = admins.onlyClient("one node accepts the change and replicates it");
-            output.target(node.describe());
-            print(node.changeUrls(cell, all).value(), output);
+            output.target(NodeNames.describe(node));
+            print(node.changeUrls(checkId("CELL", cell), all).value(), output);
             return ExitCode.OK;
         }
     }

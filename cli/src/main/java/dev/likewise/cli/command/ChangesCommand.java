@@ -3,19 +3,20 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.TokenOption;
 import dev.likewise.cli.base.UrlOption;
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.NodeClient.FeedPage;
 import dev.likewise.cli.client.Refused;
+import dev.likewise.cli.shell.CommandJson;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.client.ChangeFeed;
+import dev.likewise.client.ChangeFeed.FeedPage;
+import dev.likewise.client.NodeClient;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,7 +49,7 @@ public final class ChangesCommand extends ClientCommand {
             paramLabel = "CURSOR",
             description = "Start after this cursor, which this command or 'likewise export' has printed; 0 for the"
                     + " very first change (the default), end for new changes only.")
-    String after;
+    String after = "0";
 
     @Option(
             names = "--of",
@@ -83,18 +84,18 @@ public final class ChangesCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         rejectUnless(follow, "without --follow", "--every");
-        List<NodeClient> nodes = urls.nodes();
+        List<NodeClient> nodes = urls.nodes(identity);
         if (nodes.size() > 1) {
             throw Failure.usage("--url: " + nodes.size() + " of them (expected: one)");
         }
         NodeClient node = nodes.get(0);
-        CallerIdentity who = identity.who();
-        Optional<String> from = Optional.ofNullable(after);
-        FeedPage page = node.lines(who, "changes", of, from);
+        ChangeFeed feed = node.feed(content(of));
+        String from = after;
+        FeedPage page = feed.changes(from);
         while (true) {
             page.lines().forEach(shell.out()::println);
-            if (!from.equals(Optional.of(page.next()))) {
-                shell.out().println(JsonText.of(Map.of("cursor", page.next())));
+            if (!from.equals(page.cursor())) {
+                shell.out().println(CommandJson.text(Map.of("cursor", page.cursor())));
             }
             boolean readerLeft = shell.out().checkError();
             if (readerLeft || !(follow || page.more()) || Thread.currentThread().isInterrupted()) {
@@ -103,18 +104,18 @@ public final class ChangesCommand extends ClientCommand {
             if (!page.more()) {
                 shell.time().pause(every);
             }
-            from = Optional.of(page.next());
-            page = next(node, who, page.next(), output);
+            from = page.cursor();
+            page = next(node.url(), feed, page.cursor(), output);
         }
     }
 
     /** Returns the next page. While a followed node is unavailable, this is an empty page with the same cursor. */
-    private FeedPage next(NodeClient node, CallerIdentity who, String cursor, Output output) {
+    private FeedPage next(URI url, ChangeFeed feed, String cursor, Output output) {
         try {
-            FeedPage next = node.lines(who, "changes", of, Optional.of(cursor));
+            FeedPage next = feed.changes(cursor);
             if (isUnavailable) {
                 isUnavailable = false;
-                output.note(node.url() + " is reachable again");
+                output.note(url + " is reachable again");
             }
             return next;
         } catch (Failure e) {
@@ -126,7 +127,16 @@ public final class ChangesCommand extends ClientCommand {
                 isUnavailable = true;
                 output.note(e.getMessage() + "; trying again");
             }
-            return new FeedPage(List.of(), cursor, false, 0);
+            return new FeedPage(List.of(), cursor, false, false, List.of(), 0);
+        }
+    }
+
+    /** Parses the value of {@code --of}. */
+    static ChangeFeed.Content content(String of) {
+        try {
+            return ChangeFeed.Content.valueOf(of.toUpperCase(Locale.ROOT));
+        } catch (IllegalArgumentException e) {
+            throw Failure.usage("--of: '" + of + "' (expected: likes, counts or everything)", e);
         }
     }
 }

@@ -3,24 +3,24 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.base.UserOptions;
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.Counts;
-import dev.likewise.cli.client.Counts.PostCountView;
-import dev.likewise.cli.client.Nearest;
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.NodeResponse;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.client.NodeClient;
+import dev.likewise.client.NodeClient.Region;
+import dev.likewise.client.NodeResponse;
+import dev.likewise.client.PostLikes;
+import dev.likewise.client.UserClient.Detail;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,6 +47,9 @@ import picocli.CommandLine.Parameters;
 public final class CountCommand extends ClientCommand {
     /** An {@code as_of} before this time means that the node has never been in contact with some cluster member. */
     private static final Instant LONG_AGO = Instant.parse("2000-01-01T00:00:00Z");
+
+    /** The first reaction, unless the setting {@code reactions} names another one. */
+    private static final String PLAIN_LIKE = "👍";
 
     @Parameters(paramLabel = "POST", arity = "1..*", description = "The posts.")
     List<String> posts;
@@ -77,17 +80,25 @@ public final class CountCommand extends ClientCommand {
     protected int run(Output output) {
         List<String> names = checkPosts(posts);
         follows.forEach(user -> checkId("--follows", user));
-        CallerIdentity who = identity.who();
-        Nearest nearest = urls.nearest();
-        NodeResponse<Map<String, PostCountView>> response = nearest.call(node -> {
-            NodeResponse<Counts> counts = showsLikers()
-                    ? node.countsWithLikers(who, names, follows)
-                    : node.freshCounts(who, names, output.isJson() || !output.isQuiet());
-            stalenessWarning(node, counts.value()).ifPresent(output::warning);
-            return counts.map(Counts::posts);
+        Map<String, PostLikes> counts = urls.nearest(identity).call(node -> {
+            Map<String, PostLikes> found =
+                    node.lookup(names, follows, details(output)).value();
+            stalenessWarning(node, found.get(names.get(0))).ifPresent(output::warning);
+            return found;
         });
-        print(response, who.isKnown(), output);
+        print(counts, output);
         return ExitCode.OK;
+    }
+
+    private Detail[] details(Output output) {
+        List<Detail> details = new ArrayList<>();
+        if (output.isJson() || !output.isQuiet()) {
+            details.addAll(List.of(Detail.REACTIONS, Detail.COMMENTS, Detail.VIEWERS));
+        }
+        if (showsLikers()) {
+            details.add(Detail.SAMPLE);
+        }
+        return details.toArray(Detail[]::new);
     }
 
     private boolean showsLikers() {
@@ -95,8 +106,8 @@ public final class CountCommand extends ClientCommand {
     }
 
     /** Returns a warning if the counts may be far off, which the user cannot tell from the numbers. */
-    private Optional<String> stalenessWarning(NodeClient node, Counts counts) {
-        if (counts.asOf().isPresent() && counts.asOf().get().isBefore(LONG_AGO)) {
+    private Optional<String> stalenessWarning(NodeClient node, PostLikes counts) {
+        if (counts.asOf().isBefore(LONG_AGO)) {
             List<String> neverSeen = neverSeen(node);
             return Optional.of(
                     neverSeen.isEmpty()
@@ -113,7 +124,9 @@ public final class CountCommand extends ClientCommand {
 
     private static List<String> neverSeen(NodeClient node) {
         try {
-            return node.neverSeen();
+            return node.regions().value().stream()
+                    .flatMap(region -> region.neverSeen().stream())
+                    .toList();
         } catch (Failure e) {
             // The general warning is enough.
             return List.of();
@@ -122,14 +135,19 @@ public final class CountCommand extends ClientCommand {
 
     private static Optional<String> warningIfAllAreBehind(List<String> behind, NodeClient node) {
         try {
-            NodeResponse<Map<String, List<String>>> regions = node.regions();
-            boolean all = regions.value().keySet().stream()
+            NodeResponse<List<Region>> regions = node.regions();
+            boolean all = regions.value().stream()
+                    .map(Region::region)
                     .allMatch(region -> region.equals(regions.region()) || behind.contains(region));
             if (!all) {
                 return Optional.empty();
             }
+            List<String> linked = regions.value().stream()
+                    .filter(region -> region.state().equals(Optional.of("up")))
+                    .map(Region::region)
+                    .toList();
             // A region is behind even if only the taps of one of its nodes are missing.
-            String reason = node.linkedRegions().containsAll(behind)
+            String reason = linked.containsAll(behind)
                     ? "this node is missing recent taps from a node in "
                     : "this node is joining or partitioned: it receives nothing from ";
             return Optional.of(reason + String.join(", ", behind) + ", so the counts may be stale");
@@ -139,39 +157,70 @@ public final class CountCommand extends ClientCommand {
         }
     }
 
-    private void print(NodeResponse<Map<String, PostCountView>> response, boolean withLiked, Output output) {
+    private void print(Map<String, PostLikes> counts, Output output) {
         if (output.isJson()) {
-            Map<String, Object> counts = new LinkedHashMap<>();
-            response.value().forEach((post, counted) -> counts.put(post, counted.json()));
-            output.json(Map.of("posts", counts));
+            Map<String, Object> json = new LinkedHashMap<>();
+            counts.forEach((post, counted) -> json.put(post, json(counted)));
+            output.json(Map.of("posts", json));
         } else if (output.isQuiet()) {
-            response.value()
-                    .values()
-                    .forEach(counted -> output.line(counted.hidden() ? "hidden" : "" + counted.count()));
+            counts.values()
+                    .forEach(counted -> output.line(orHidden(counted.count()).toString()));
         } else {
-            output.table(table(response.value(), withLiked));
+            output.table(table(counts));
         }
     }
 
+    /** Omits reactions, comments and viewers if there are none. */
+    private Map<String, Object> json(PostLikes post) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        if (post.count().isEmpty()) {
+            json.put("hidden", true);
+        } else {
+            json.put("count", post.count());
+            json.put("display", post.display());
+            json.put("approx", post.approx());
+        }
+        if (identity.isKnown()) {
+            json.put("liked", post.liked());
+        }
+        if (!post.sample().isEmpty()) {
+            json.put("sample", post.sample());
+        }
+        if (hasReactions(post)) {
+            json.put("reactions", post.reactions());
+        }
+        if (!post.ownReactions().isEmpty()
+                && (hasReactions(post) || !post.ownReactions().equals(List.of(PLAIN_LIKE)))) {
+            json.put("mine", post.ownReactions());
+        }
+        if (post.commentCount().orElse(0) > 0) {
+            json.put("comment_count", post.commentCount());
+        }
+        if (post.viewers().orElse(0) > 0) {
+            json.put("viewers_approx", post.viewers());
+        }
+        return json;
+    }
+
     /** Builds the table, with columns for reactions, comments and viewers only if some post has any. */
-    private Table table(Map<String, PostCountView> counts, boolean withLiked) {
-        Map<String, Function<PostCountView, Object>> entries = new LinkedHashMap<>();
-        entries.put("COUNT", counted -> counted.hidden() ? "hidden" : (Object) counted.count());
-        entries.put("SHOWN", PostCountView::display);
-        if (withLiked) {
-            entries.put("LIKED", counted -> counted.liked().orElse(false) ? "yes" : "no");
+    private Table table(Map<String, PostLikes> counts) {
+        Map<String, Function<PostLikes, Object>> entries = new LinkedHashMap<>();
+        entries.put("COUNT", counted -> orHidden(counted.count()));
+        entries.put("SHOWN", counted -> counted.display().orElse(""));
+        if (identity.isKnown()) {
+            entries.put("LIKED", counted -> counted.liked() ? "yes" : "no");
         }
-        if (counts.values().stream().anyMatch(counted -> counted.comments() > 0)) {
-            entries.put("COMMENTS", PostCountView::comments);
+        if (counts.values().stream().anyMatch(counted -> counted.commentCount().orElse(0) > 0)) {
+            entries.put("COMMENTS", counted -> counted.commentCount().orElse(0));
         }
-        if (counts.values().stream().anyMatch(counted -> counted.viewers() > 0)) {
-            entries.put("~VIEWERS", counted -> counted.hidden() ? "hidden" : (Object) counted.viewers());
+        if (counts.values().stream().anyMatch(counted -> counted.viewers().orElse(0) > 0)) {
+            entries.put("~VIEWERS", counted -> orHidden(counted.viewers()));
         }
-        if (counts.values().stream().anyMatch(PostCountView::hasReactions)) {
+        if (counts.values().stream().anyMatch(CountCommand::hasReactions)) {
             entries.put("REACTIONS", counted -> reactions(counted.reactions()));
         }
         if (showsLikers()) {
-            entries.put("LIKED BY", PostCountView::likedBy);
+            entries.put("LIKED BY", CountCommand::likedBy);
         }
         Table table = new Table(
                 Stream.concat(Stream.of("POST"), entries.keySet().stream()).toList());
@@ -181,6 +230,27 @@ public final class CountCommand extends ClientCommand {
             table.row(row);
         });
         return table;
+    }
+
+    private static Object orHidden(OptionalLong number) {
+        return number.isPresent() ? number.getAsLong() : "hidden";
+    }
+
+    /** Returns whether there is any reaction other than a plain like. */
+    private static boolean hasReactions(PostLikes post) {
+        return !post.reactions().isEmpty()
+                && !post.reactions().equals(Map.of(PLAIN_LIKE, post.count().orElse(0)));
+    }
+
+    /** Returns a phrase such as {@code ann ❤️ (followed), bob and 4,200 others}, or "" without a sample. */
+    private static String likedBy(PostLikes post) {
+        String names = post.sample().stream()
+                .map(liker -> liker.user()
+                        + (liker.reaction().equals(PLAIN_LIKE) ? "" : " " + liker.reaction())
+                        + (liker.followed() ? " (followed)" : ""))
+                .collect(Collectors.joining(", "));
+        long others = post.count().orElse(0) - post.sample().size();
+        return names.isEmpty() || others <= 0 ? names : names + " and " + Text.count(others, "other");
     }
 
     /** {@code 👍 12, ❤️ 1}. */

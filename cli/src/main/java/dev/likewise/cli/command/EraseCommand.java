@@ -3,32 +3,29 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.Confirmation;
-import dev.likewise.cli.client.CellNodes;
+import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.dump.IdDamage;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.node.feature.erasure.Erasure;
-import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
-import dev.likewise.node.feature.erasure.Erasures;
-import dev.likewise.node.feature.erasure.Erasures.ErasureProgress;
-import dev.likewise.node.feature.erasure.Erasures.ErasureRequests;
-import dev.likewise.node.feature.erasure.Erasures.ErasureState;
+import dev.likewise.client.Admin.ErasureState;
+import dev.likewise.client.CellNodes;
+import dev.likewise.client.Erasure;
+import dev.likewise.client.Erasure.IdProgress;
+import dev.likewise.client.Erasure.Progress;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -86,7 +83,7 @@ public final class EraseCommand extends ClientCommand {
     }
 
     /** Returns what to erase, without duplicates. The list is never empty. */
-    private List<Erasure> erasures() {
+    private List<String> ids() {
         if (Stream.of("--user", "--post", "--users").filter(this::isGiven).count() != 1) {
             throw Failure.usage("specify what to erase with one of --user, --post and --users");
         }
@@ -94,19 +91,15 @@ public final class EraseCommand extends ClientCommand {
         if (users != null) {
             return usersInFile();
         }
-        return user != null
-                ? List.of(new Erasure(ErasureKind.USER, checkId("user", user)))
-                : checkPosts(posts).stream()
-                        .map(post -> new Erasure(ErasureKind.POST, post))
-                        .toList();
+        return user != null ? List.of(checkId("user", user)) : checkPosts(posts);
     }
 
-    private List<Erasure> usersInFile() {
+    private List<String> usersInFile() {
         List<String> lines = lines("--users", users);
-        List<Erasure> all = new ArrayList<>();
+        List<String> all = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             if (!lines.get(i).isEmpty()) {
-                all.add(new Erasure(ErasureKind.USER, checkId(users + ", line " + (i + 1), lines.get(i))));
+                all.add(checkId(users + ", line " + (i + 1), lines.get(i)));
                 lineOf.putIfAbsent(lines.get(i), i + 1);
             }
         }
@@ -169,22 +162,24 @@ public final class EraseCommand extends ClientCommand {
         return quoted + " (" + line + ")";
     }
 
-    private static boolean isUnknown(ErasureProgress progress) {
+    private static boolean isUnknown(IdProgress progress) {
         return progress.likes() + progress.comments() + progress.relations() == 0
                 && progress.state() == ErasureState.UNKNOWN;
     }
 
     @Override
     protected int run(Output output) {
-        List<Erasure> erasures = erasures();
+        List<String> ids = ids();
         CellNodes cells = admins.discoverCells(admins.onlyClient("one node accepts the request and replicates it"));
-        cells.parts().forEach(part -> output.target(part.node().describe()));
+        cells.parts().forEach(part -> output.target(NodeNames.describe(part.node())));
         boolean splitting = cells.parts().stream().anyMatch(CellNodes.Part::splitting);
-        ErasureRequests before = submit(cells, erasures, true);
-        String what = describeData(before) + " of " + describeIds(erasures);
-        List<String> unknown = IntStream.range(0, erasures.size())
+        boolean ofUsers = posts.isEmpty();
+        Erasure erasure = ofUsers ? new Erasure(cells, ids, List.of()) : new Erasure(cells, List.of(), ids);
+        Progress before = erasure.progress();
+        String what = describeData(before) + " of " + Text.count(ids.size(), ofUsers ? "user" : "post");
+        List<String> unknown = IntStream.range(0, ids.size())
                 .filter(i -> isUnknown(before.erasures().get(i)))
-                .mapToObj(i -> describeUnknown(erasures.get(i).id()))
+                .mapToObj(i -> describeUnknown(ids.get(i)))
                 .toList();
         if (!unknown.isEmpty()) {
             output.warning("this node has no likes, comments or relations for " + Text.count(unknown.size(), "id")
@@ -201,18 +196,16 @@ public final class EraseCommand extends ClientCommand {
         confirmation.require(
                 shell, "would remove " + what + ", permanently and in all regions.", "erase", "nothing was removed");
         cells.requireSameRanges();
-        String audit = recordProofs(erasures.stream().map(Erasure::proof).toList(), output);
-        List<String> acceptedBy = replicas(cells);
-        submit(cells, erasures, false);
-        ErasureRequests after = new Polling(shell.time(), timeoutOr(WAIT))
+        String audit = recordProofs(before.proofs(), output);
+        erasure.begin();
+        Progress after = new Polling(shell.time(), timeoutOr(WAIT))
                 .until(
-                        now -> hasEnded(now)
-                                || isLost(now)
+                        now -> now.hasEnded()
+                                || now.hasUnknown()
                                 || (total(now) == 0
                                         && (splitting || !now.unreachable().isEmpty())),
-                        () -> submit(cells, erasures, true));
-        // A replacement may have only the proof of an earlier erasure of the same id.
-        if (isLost(after) || !replicas(cells).equals(acceptedBy)) {
+                        erasure::progress);
+        if (erasure.mayBeLost(after)) {
             throw new Failure(
                     ExitCode.NO,
                     "the node was replaced, and may have lost the erasure request: run this command again");
@@ -222,109 +215,33 @@ public final class EraseCommand extends ClientCommand {
         } else {
             print(output, what, after, splitting, audit);
         }
-        return hasEnded(after) ? ExitCode.OK : ExitCode.NO;
+        return after.hasEnded() ? ExitCode.OK : ExitCode.NO;
     }
 
-    private static List<String> replicas(CellNodes cells) {
-        return cells.parts().stream().map(part -> part.node().self()).toList();
+    private static long likes(Progress requests) {
+        return requests.erasures().stream().mapToLong(IdProgress::likes).sum();
     }
 
-    /** Calls every cell, because the likers of a post and the followers of a user are in all of them. */
-    private static ErasureRequests submit(CellNodes cells, List<Erasure> erasures, boolean dryRun) {
-        return cells.parts().stream()
-                .map(part -> submit(part, erasures, dryRun))
-                .reduce(EraseCommand::sum)
-                .orElseThrow();
+    private static long comments(Progress requests) {
+        return requests.erasures().stream().mapToLong(IdProgress::comments).sum();
     }
 
-    private static ErasureRequests sum(ErasureRequests a, ErasureRequests b) {
-        List<ErasureProgress> sums = new ArrayList<>();
-        for (ErasureProgress one : a.erasures()) {
-            ErasureProgress other = b.erasures().get(sums.size());
-            sums.add(new ErasureProgress(
-                    one.proof(),
-                    Collections.min(List.of(one.state(), other.state())),
-                    one.likes() + other.likes(),
-                    one.comments() + other.comments(),
-                    one.relations() + other.relations()));
-        }
-        return combine(sums, List.of(a, b));
+    private static long relations(Progress requests) {
+        return requests.erasures().stream().mapToLong(IdProgress::relations).sum();
     }
 
-    private static ErasureRequests combine(List<ErasureProgress> erasures, List<ErasureRequests> parts) {
-        Function<Function<ErasureRequests, List<String>>, List<String>> union = names ->
-                parts.stream().map(names).flatMap(List::stream).distinct().toList();
-        return new ErasureRequests(
-                erasures,
-                union.apply(ErasureRequests::waitingFor),
-                union.apply(ErasureRequests::unreachable),
-                parts.stream().mapToLong(ErasureRequests::goneWithinMs).max().orElseThrow());
-    }
-
-    /** Sends the erasures in batches and combines the responses. */
-    private static ErasureRequests submit(CellNodes.Part cell, List<Erasure> erasures, boolean dryRun) {
-        List<ErasureRequests> parts = inBatches(
-                erasures,
-                Erasures.REQUESTS_MAX,
-                piece -> cell.node().erase(piece, cell.range(), dryRun).value());
-        return combine(parts.stream().flatMap(part -> part.erasures().stream()).toList(), parts);
-    }
-
-    /** Calls a function for each batch of a list. */
-    static <T, R> List<R> inBatches(List<T> all, int size, Function<List<T>, R> call) {
-        List<R> results = new ArrayList<>();
-        for (int from = 0; from < all.size(); from += size) {
-            results.add(call.apply(all.subList(from, Math.min(all.size(), from + size))));
-        }
-        return results;
-    }
-
-    private static long likes(ErasureRequests requests) {
-        return requests.erasures().stream().mapToLong(ErasureProgress::likes).sum();
-    }
-
-    private static long comments(ErasureRequests requests) {
-        return requests.erasures().stream().mapToLong(ErasureProgress::comments).sum();
-    }
-
-    private static long relations(ErasureRequests requests) {
-        return requests.erasures().stream()
-                .mapToLong(ErasureProgress::relations)
-                .sum();
-    }
-
-    private static long total(ErasureRequests requests) {
+    private static long total(Progress requests) {
         return likes(requests) + comments(requests) + relations(requests);
     }
 
-    private static String describeData(ErasureRequests requests) {
+    private static String describeData(Progress requests) {
         return Text.count(likes(requests), "like")
                 + (comments(requests) == 0 ? "" : " and " + Text.count(comments(requests), "comment"))
                 + (relations(requests) == 0 ? "" : " and " + Text.count(relations(requests), "relation"));
     }
 
-    private static boolean hasEnded(ErasureRequests requests) {
-        return requests.erasures().stream().allMatch(one -> one.state() == ErasureState.REMOVED);
-    }
-
-    /** Whether the node has lost a request that it had accepted, because its disk was replaced. */
-    private static boolean isLost(ErasureRequests requests) {
-        return requests.erasures().stream().anyMatch(one -> one.state() == ErasureState.UNKNOWN);
-    }
-
-    private static String describeIds(List<Erasure> erasures) {
-        List<String> parts = new ArrayList<>();
-        for (ErasureKind kind : ErasureKind.values()) {
-            long n = erasures.stream().filter(one -> one.kind() == kind).count();
-            if (n > 0) {
-                parts.add(Text.count(n, kind.label()));
-            }
-        }
-        return String.join(" and ", parts);
-    }
-
-    private static void print(Output output, String what, ErasureRequests requests, boolean splitting, String audit) {
-        if (hasEnded(requests)) {
+    private static void print(Output output, String what, Progress requests, boolean splitting, String audit) {
+        if (requests.hasEnded()) {
             output.verdict(true, "removed " + what);
         } else if (total(requests) > 0) {
             output.verdict(
@@ -349,18 +266,18 @@ public final class EraseCommand extends ClientCommand {
         long days = Math.max(1, (long)
                 Math.ceil(requests.goneWithinMs() / (double) Duration.ofDays(1).toMillis()));
         output.line("Logs, feeds and files retain the erased ids for up to " + Text.count(days, "day")
-                + (hasEnded(requests) ? "" : " after that") + ". Backups retain them until you delete them.");
+                + (requests.hasEnded() ? "" : " after that") + ". Backups retain them until you delete them.");
         output.line("To verify the erasure after that, run this with one --admin per node: " + Shell.program()
                 + " cluster audit " + audit);
     }
 
-    private static Map<String, Object> json(ErasureRequests before, ErasureRequests after, boolean dryRun) {
+    private static Map<String, Object> json(Progress before, Progress after, boolean dryRun) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("dry_run", dryRun);
         json.put("likes", likes(before));
         json.put("comments", comments(before));
         json.put("relations", relations(before));
-        json.put("ended", hasEnded(after));
+        json.put("ended", after.hasEnded());
         json.put("waiting_for", after.waitingFor());
         json.put("unreachable", after.unreachable());
         json.put("gone_within_ms", after.goneWithinMs());

@@ -3,18 +3,20 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.TokenOption;
 import dev.likewise.cli.base.UrlOption;
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.NodeClient.LikeState;
-import dev.likewise.cli.client.NodeResponse;
+import dev.likewise.cli.client.NodeNames;
+import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.client.NodeClient;
+import dev.likewise.client.NodeClient.LikeState;
+import dev.likewise.client.NodeResponse;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Stamp;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -60,23 +62,34 @@ public final class ExplainCommand extends ClientCommand {
     protected int run(Output output) {
         checkId("post", post);
         checkId("user", element);
-        CallerIdentity who = identity.who();
-        List<NodeClient> nodes = urls.nodes();
-        Survey<LikeState> survey = Survey.of(nodes, node -> node.register(who, post, element));
-        NodeResponse.requireDistinct(survey.responses(), NodeResponse::label);
+        List<NodeClient> nodes = urls.nodes(identity);
+        Survey<LikeState> survey = Survey.of(nodes, node -> node.register(post, element));
+        NodeNames.requireDistinct(survey.responses(), NodeResponse::label);
         Registers registers = new Registers(
-                NodeResponse.labels(survey.responses()),
+                NodeNames.labels(survey.responses()),
                 survey.responses().stream().map(NodeResponse::value).toList());
         if (output.isJson()) {
             output.json(json(survey, registers));
         } else {
             print(survey, registers, output);
             if (survey.isComplete() && !registers.winner().present()) {
-                noteBaseCount(nodes.get(0).baseCount(who, post), output);
+                noteBaseCount(baseCount(nodes.get(0), post), output);
             }
         }
         survey.failIfIncomplete();
         return registers.agree() ? ExitCode.OK : ExitCode.NO;
+    }
+
+    /** Returns the base count of a post, or 0 if the node does not show it to this caller. */
+    public static long baseCount(NodeClient node, String post) {
+        try {
+            return node.vector(post).value().baseCount();
+        } catch (Refused e) {
+            if (e.isTemporary()) {
+                throw e;
+            }
+            return 0;
+        }
     }
 
     private void noteBaseCount(long base, Output output) {
@@ -94,7 +107,7 @@ public final class ExplainCommand extends ClientCommand {
             table.row(
                     registers.nodes().get(i),
                     stamp.isEmpty() ? "never tapped" : register.present() ? "liked" : "not liked",
-                    register.at(),
+                    register.at().map(Text::time).orElse(""),
                     stamp.map(ExplainCommand::stampDetail).orElse(""),
                     stamp.map(one -> one.replica().toString()).orElse(""),
                     credits(register),
@@ -162,9 +175,11 @@ public final class ExplainCommand extends ClientCommand {
     private record Registers(List<String> nodes, List<LikeState> registers) {
         private static final long MICROS_PER_MILLI = 1000;
         private static final double MICROS_PER_SECOND = 1e6;
+        private static final Comparator<LikeState> BY_STAMP = Comparator.comparing(
+                register -> register.stamp().orElse(null), Comparator.nullsFirst(Comparator.naturalOrder()));
 
         LikeState winner() {
-            return registers.stream().max(LikeState.BY_STAMP).orElseThrow();
+            return registers.stream().max(BY_STAMP).orElseThrow();
         }
 
         /** Whether a node has the winning register. */
@@ -173,7 +188,7 @@ public final class ExplainCommand extends ClientCommand {
         }
 
         boolean agree() {
-            return registers.stream().allMatch(register -> register.isSameAs(registers.get(0)));
+            return registers.stream().distinct().count() == 1;
         }
 
         /** Describes the winning tap and why it wins, in one or two sentences. */
@@ -183,11 +198,12 @@ public final class ExplainCommand extends ClientCommand {
                 return "no node has a tap by " + user + " on " + post;
             }
             Stamp stamp = winner.stamp().get();
-            String what = user + (winner.present() ? " likes " : " does not like ") + post + ": the "
-                    + tapped(winner, stamp) + " of " + winner.at();
+            String what =
+                    user + (winner.present() ? " likes " : " does not like ") + post + ": the " + tapped(winner, stamp)
+                            + " of " + winner.at().map(Text::time).orElse("");
             Optional<LikeState> second = registers.stream()
                     .filter(register -> !register.stamp().equals(winner.stamp()))
-                    .max(LikeState.BY_STAMP);
+                    .max(BY_STAMP);
             if (second.isEmpty()) {
                 return what + " is the last tap"
                         + (agree()

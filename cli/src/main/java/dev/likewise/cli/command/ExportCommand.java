@@ -4,13 +4,10 @@ import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.TokenOption;
 import dev.likewise.cli.base.UrlOption;
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.client.Nearest;
-import dev.likewise.cli.client.NodeClient.FeedPage;
-import dev.likewise.cli.client.NodeResponse;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.consumer.DumpConverter;
+import dev.likewise.cli.consumer.FeedLine;
 import dev.likewise.cli.consumer.MergedRegisters;
 import dev.likewise.cli.dump.CsvExport;
 import dev.likewise.cli.shell.ExitCode;
@@ -18,9 +15,12 @@ import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.crdt.Ids;
-import dev.likewise.node.api.NodeStatus;
-import dev.likewise.node.feature.changes.Change;
+import dev.likewise.client.Admin.NodeStatus;
+import dev.likewise.client.CellNodes;
+import dev.likewise.client.ChangeFeed;
+import dev.likewise.client.ChangeFeed.FeedPage;
+import dev.likewise.client.NodeResponse;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.node.feature.transfer.DumpLine;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -153,18 +153,25 @@ public final class ExportCommand extends ClientCommand {
 
     @FunctionalInterface
     private interface Part {
-        FeedPage page(String of, Optional<String> after);
+        FeedPage page(Optional<String> after);
+    }
+
+    private ChangeFeed.Content content() {
+        return of == null ? ChangeFeed.Content.EVERYTHING : ChangesCommand.content(of);
+    }
+
+    private static FeedPage page(ChangeFeed feed, Optional<String> after) {
+        return after.map(feed::continueExport).orElseGet(() -> feed.export(Optional.empty()));
     }
 
     /** A gateway, or a node with all users. Both refuse to continue an export after a cell was split. */
     private Source publicPort() {
-        Nearest nearest = urls.nearest();
+        Nearest nearest = urls.nearest(identity);
         Set<String> used = new LinkedHashSet<>();
-        CallerIdentity who = identity.who();
         return new Source(
                 () -> String.join(" and ", used),
-                List.of((what, after) -> nearest.call(node -> {
-                    FeedPage page = node.lines(who, "export", what, after);
+                List.of(after -> nearest.call(node -> {
+                    FeedPage page = page(node.feed(content()), after);
                     used.add(node.url().toString());
                     return page;
                 })),
@@ -189,7 +196,7 @@ public final class ExportCommand extends ClientCommand {
             }
             names.add(name);
             // No change feed continues from a dump, so it need not wait for the disk, which may be full.
-            parts.add((what, after) -> part.node().export(what, of == null, part.cell(), after));
+            parts.add(after -> page(part.feed(content(), of == null), after));
         }
         return new Source(() -> String.join(", ", names), parts, cells::requireSameRanges);
     }
@@ -200,15 +207,15 @@ public final class ExportCommand extends ClientCommand {
     }
 
     /** Reads all pages, and returns the cursor of the last one. */
-    private String read(Source source, String what, PageWriter writer, Output output) throws IOException {
+    private String read(Source source, PageWriter writer, Output output) throws IOException {
         // Progress would mix with lines on the same terminal.
         boolean progress = output.progressWanted() && (isToFile() || !shell.outIsTerminal());
         String cursor = "";
         for (Part part : source.parts()) {
             FeedPage page = null;
             do {
-                Optional<String> after = Optional.ofNullable(page).map(FeedPage::next);
-                page = withRetries(() -> part.page(what, after), after.isEmpty(), output);
+                Optional<String> after = Optional.ofNullable(page).map(FeedPage::cursor);
+                page = withRetries(() -> part.page(after), after.isEmpty(), output);
                 writer.write(page.lines());
                 lines += page.lines().size();
                 skipped += page.unreadableRows();
@@ -216,14 +223,14 @@ public final class ExportCommand extends ClientCommand {
                     output.progress(page.more() ? Text.count(lines, "line") + " read" : "");
                 }
             } while (page.more() && !shell.out().checkError());
-            cursor = page.next();
+            cursor = page.cursor();
         }
         source.requireComplete().run();
         return cursor;
     }
 
     private int forConsumer(Source source, Instant begun, Output output) {
-        String cursor = write(begun, out -> read(source, of, page -> copy(page, out), output));
+        String cursor = write(begun, out -> read(source, page -> copy(page, out), output));
         ExportedForConsumer done = new ExportedForConsumer(file.toString(), lines, cursor);
         String summary = "exported " + Text.count(done.lines(), "line") + "; continue with '" + Shell.program()
                 + " changes --of " + of + " --follow --after " + done.cursor() + "'";
@@ -259,7 +266,7 @@ public final class ExportCommand extends ClientCommand {
                 buffer.append(ndjson ? line.toFileJson() : csv.row(line)).append('\n');
             });
             buffer.write(ndjson ? "" : csv.header() + "\n");
-            read(source, "everything", page -> convert(page, deferred, dump), output);
+            read(source, page -> convert(page, deferred, dump), output);
             deferred.writeTo(dump);
             skipped += dump.skipped();
             buffer.flush();
@@ -276,9 +283,11 @@ public final class ExportCommand extends ClientCommand {
     }
 
     private static void convert(List<String> page, MergedRegisters deferred, DumpConverter dump) throws IOException {
-        for (Change change : Change.decode(Ids.utf8(String.join("\n", page)))) {
+        for (String json : page) {
+            FeedLine line = FeedLine.parse(json);
+            RegisterChange change = line.change();
             if (DumpLine.involvesComments(change.key().subject())) {
-                deferred.merge(change);
+                deferred.merge(line);
             } else {
                 dump.convert(change, comment -> Optional.empty());
             }

@@ -2,18 +2,21 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
-import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.client.Admin.LinkFault;
+import dev.likewise.client.AdminClient;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,14 +71,19 @@ public final class FaultCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         check();
-        Map<String, Object> fault = fault();
+        LinkFault fault = new LinkFault(
+                oneWay == null ? "both" : oneWay,
+                partition,
+                Optional.ofNullable(delay),
+                Optional.ofNullable(loss),
+                Optional.ofNullable(duration));
         List<AdminClient> nodes = admins.clients();
-        nodes.forEach(node -> output.target(node.describe()));
+        nodes.forEach(node -> output.target(NodeNames.describe(node)));
         for (AdminClient node : nodes) {
             if (heal) {
                 node.healLink(peer);
             } else {
-                node.putLinkFault(peer, fault);
+                node.setLinkFault(peer, fault);
             }
         }
         Map<String, Object> json = new LinkedHashMap<>();
@@ -86,6 +94,7 @@ public final class FaultCommand extends ClientCommand {
     }
 
     private void check() {
+        checkId("PEER", peer);
         boolean fault = partition || delay != null || loss != null;
         if (heal == fault) {
             throw Failure.usage("specify what to do with the link: either --heal, or --partition, --delay or --loss");
@@ -97,22 +106,6 @@ public final class FaultCommand extends ClientCommand {
         if (oneWay != null && !oneWay.equals("in") && !oneWay.equals("out")) {
             throw Failure.usage("--one-way: '" + oneWay + "' (expected: in or out)");
         }
-    }
-
-    private Map<String, Object> fault() {
-        Map<String, Object> fault = new LinkedHashMap<>();
-        fault.put("direction", oneWay == null ? "both" : oneWay);
-        fault.put("state", partition ? "partitioned" : "open");
-        if (delay != null) {
-            fault.put("delay_ms", delay.toMillis());
-        }
-        if (loss != null) {
-            fault.put("loss", loss);
-        }
-        if (duration != null) {
-            fault.put("for_ms", duration.toMillis());
-        }
-        return fault;
     }
 
     /** Completes the sentence "the link to PEER". */

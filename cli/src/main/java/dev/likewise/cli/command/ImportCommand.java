@@ -2,9 +2,8 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.CellNodes;
-import dev.likewise.cli.client.NodeResponse;
+import dev.likewise.cli.client.NodeNames;
+import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.command.Transfer.Comparison;
 import dev.likewise.cli.command.Transfer.Tally;
@@ -20,7 +19,12 @@ import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.node.api.NodeStatus;
+import dev.likewise.client.Admin.NodeStatus;
+import dev.likewise.client.AdminClient;
+import dev.likewise.client.CellNodes;
+import dev.likewise.client.ChangeFeed;
+import dev.likewise.client.ChangeFeed.FeedPage;
+import dev.likewise.client.NodeResponse;
 import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -73,6 +77,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class ImportCommand extends ClientCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final int MISDIRECTED = 421;
 
     /** How far the clock of the source may be ahead. */
     private static final Duration SKEW = Duration.ofSeconds(1);
@@ -158,9 +163,9 @@ public final class ImportCommand extends ClientCommand {
             List<NodeResponse<NodeStatus>> statuses = Unreachable.callAll(given, AdminClient::status);
             List<CellNodes> nodes = given.stream().map(admins::discoverCells).toList();
             requireOneCluster(nodes);
-            NodeResponse.requireDistinct(statuses, NodeResponse::label);
-            List<String> names = NodeResponse.labels(statuses);
-            nodes.get(0).parts().forEach(part -> output.target(part.node().describe()));
+            NodeNames.requireDistinct(statuses, NodeResponse::label);
+            List<String> names = NodeNames.labels(statuses);
+            nodes.get(0).parts().forEach(part -> output.target(NodeNames.describe(part.node())));
             Path source = copied ? directory.resolve("lines") : file;
             if (archived) {
                 made = rebuild(source, nodes.get(0), output);
@@ -183,7 +188,7 @@ public final class ImportCommand extends ClientCommand {
     private static void requireOneCluster(List<CellNodes> regions) {
         List<String> clusters = regions.stream()
                 .map(cells -> cells.parts().get(0).node().status().value())
-                .map(status -> status.cluster() + " (" + status.clusterId() + ")")
+                .map(status -> status.cluster() + " (" + status.clusterId().orElse("") + ")")
                 .distinct()
                 .toList();
         if (clusters.size() > 1) {
@@ -229,11 +234,38 @@ public final class ImportCommand extends ClientCommand {
     }
 
     private void requireOwnOrEmpty(CellNodes.Part target, String cursor) {
-        Optional<String> foreign =
-                merge || check ? Optional.empty() : target.node().whyForeign(cursor);
-        if (foreign.isPresent() && target.node().hasLikes(target.cell())) {
+        ChangeFeed feed = target.feed(ChangeFeed.Content.LIKES, false);
+        Optional<String> foreign = merge || check ? Optional.empty() : whyForeign(feed, cursor);
+        if (foreign.isPresent() && hasLikes(feed)) {
             throw Failure.refused("this cluster has likes, and the archive is of another one (" + foreign.get()
                     + "): correct the archive or --admin, or use --merge to add its likes and erasures permanently");
+        }
+    }
+
+    /** Returns a clause that names both clusters, if another one has issued the cursor. */
+    private static Optional<String> whyForeign(ChangeFeed feed, String cursor) {
+        try {
+            feed.export(Optional.of(cursor));
+            return Optional.empty();
+        } catch (Refused e) {
+            // The node compares the clusters before it rejects a cursor for any other reason.
+            return Refused.isWrongCluster(e) ? Optional.of(e.getMessage().split(";", 2)[0]) : Optional.empty();
+        }
+    }
+
+    private static boolean hasLikes(ChangeFeed feed) {
+        try {
+            FeedPage page = feed.export(Optional.empty());
+            while (page.lines().isEmpty() && page.more()) {
+                page = feed.continueExport(page.cursor());
+            }
+            return !page.lines().isEmpty();
+        } catch (Refused e) {
+            if (e.status() == MISDIRECTED) {
+                // An empty node in the place of a cell rejects exports.
+                return false;
+            }
+            throw e;
         }
     }
 

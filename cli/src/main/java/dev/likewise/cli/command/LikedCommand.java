@@ -3,12 +3,12 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.base.UserOptions;
-import dev.likewise.cli.client.CallerIdentity;
 import dev.likewise.cli.client.Nearest;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -37,10 +37,12 @@ public final class LikedCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         List<String> names = checkPosts(posts);
-        CallerIdentity who = identity.whoRequired();
-        Nearest nearest = urls.nearest();
-        Map<String, Boolean> liked =
-                nearest.call(node -> node.liked(who, names)).value();
+        identity.requireUser();
+        Nearest nearest = urls.nearest(identity);
+        Map<String, Boolean> liked = new LinkedHashMap<>();
+        nearest.call(node -> node.lookup(names, List.of()))
+                .value()
+                .forEach((post, likes) -> liked.put(post, likes.liked()));
         if (output.isJson()) {
             output.json(Map.of("liked", liked));
         } else {

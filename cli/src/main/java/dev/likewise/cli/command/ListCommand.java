@@ -3,15 +3,15 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.base.UserOptions;
-import dev.likewise.cli.client.CallerIdentity;
 import dev.likewise.cli.client.Nearest;
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.NodeClient.ListPage;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
+import dev.likewise.client.Listing;
+import dev.likewise.client.NodeClient;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,8 +85,8 @@ public abstract class ListCommand extends ClientCommand {
         }
 
         @Override
-        ListPage fetch(NodeClient node, CallerIdentity who, Optional<String> from, int size) {
-            return node.likers(who, post, from, size);
+        Listing<Listing.Entry> listing(NodeClient node) {
+            return node.likers(post);
         }
     }
 
@@ -108,45 +108,46 @@ public abstract class ListCommand extends ClientCommand {
         }
 
         @Override
-        ListPage fetch(NodeClient node, CallerIdentity who, Optional<String> from, int size) {
-            return node.likes(who, from, size);
+        Listing<Listing.Entry> listing(NodeClient node) {
+            return node.likes();
         }
     }
 
     /** Checks the parameters before a node is called. */
     void check() {}
 
-    abstract ListPage fetch(NodeClient node, CallerIdentity who, Optional<String> from, int size);
+    abstract Listing<Listing.Entry> listing(NodeClient node);
 
     @Override
     protected final int run(Output output) {
         check();
-        CallerIdentity who = identity.whoRequired();
-        Nearest nearest = urls.nearest();
+        identity.requireUser();
+        Nearest nearest = urls.nearest(identity);
         if (limit < 1 || limit > LIMIT_MAX) {
             throw Failure.usage("--limit: " + limit + " (expected: 1 to " + LIMIT_MAX + ")");
         }
-        Optional<String> next = Optional.ofNullable(cursor);
+        Optional<String> next = Optional.ofNullable(cursor).filter(given -> !given.isEmpty());
         do {
             Optional<String> from = next;
-            ListPage page = nearest.call(node -> fetch(node, who, from, limit));
+            Listing.Page<Listing.Entry> page =
+                    nearest.call(node -> listing(node).page(from, limit));
             print(output, page);
             next = page.next();
         } while (all && next.isPresent());
         return ExitCode.OK;
     }
 
-    private void print(Output output, ListPage page) {
+    private void print(Output output, Listing.Page<Listing.Entry> page) {
         if (page.hidden()) {
             output.warning("the list is empty because the author of the post hides its counts");
         }
         if (output.isJson()) {
             output.json(json(page));
         } else if (output.isQuiet()) {
-            page.entries().forEach(entry -> output.line(entry.name()));
+            page.items().forEach(entry -> output.line(entry.id()));
         } else {
             Table table = new Table(name.toUpperCase(Locale.ROOT), "AT");
-            page.entries().forEach(entry -> table.row(entry.name(), entry.at()));
+            page.items().forEach(entry -> table.row(entry.id(), Text.time(entry.at())));
             output.table(table);
             if (!all) {
                 page.next().ifPresent(more -> output.note("more results: use --cursor " + more + ", or --all"));
@@ -154,9 +155,9 @@ public abstract class ListCommand extends ClientCommand {
         }
     }
 
-    private Map<String, Object> json(ListPage page) {
+    private Map<String, Object> json(Listing.Page<Listing.Entry> page) {
         List<Map<String, Object>> entries = new ArrayList<>();
-        page.entries().forEach(entry -> entries.add(Map.of(name, entry.name(), "at", entry.at())));
+        page.items().forEach(entry -> entries.add(Map.of(name, entry.id(), "at", Text.time(entry.at()))));
         Map<String, Object> json = new LinkedHashMap<>();
         json.put(list, entries);
         json.put("next_cursor", page.next().orElse(null));

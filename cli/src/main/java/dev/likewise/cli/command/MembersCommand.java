@@ -2,13 +2,13 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
-import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
-import dev.likewise.node.api.NodeStatus.MemberStatus;
-import dev.likewise.node.api.NodeView.PeerStatus;
+import dev.likewise.client.Admin.Member;
+import dev.likewise.client.Admin.Peer;
+import dev.likewise.client.AdminClient;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +38,9 @@ public final class MembersCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         AdminClient node = admins.onlyClient("cluster members queries one node");
-        List<MemberStatus> members = node.members();
-        List<PeerStatus> peers = node.peers().value();
-        String self = node.self();
+        List<Member> members = node.members().value();
+        List<Peer> peers = node.peers().value();
+        String self = node.status().value().replica();
         if (output.isJson()) {
             output.json(Map.of(
                     "members",
@@ -60,7 +60,7 @@ public final class MembersCommand extends ClientCommand {
     }
 
     /** Returns whether a node has no link to a member that it waits for. */
-    static boolean isAway(MemberStatus member, String self, List<PeerStatus> peers) {
+    static boolean isAway(Member member, String self, List<Peer> peers) {
         return !member.retired()
                 && !member.replica().equals(self)
                 && peers.stream()
@@ -68,7 +68,7 @@ public final class MembersCommand extends ClientCommand {
     }
 
     /** Returns the state of a node's link to a member. */
-    static String link(MemberStatus member, String self, List<PeerStatus> peers) {
+    static String link(Member member, String self, List<Peer> peers) {
         if (member.replica().equals(self)) {
             return "this node";
         }
@@ -79,7 +79,7 @@ public final class MembersCommand extends ClientCommand {
                 .orElse("none");
     }
 
-    private static Map<String, Object> json(MemberStatus member, String link) {
+    private static Map<String, Object> json(Member member, String link) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("replica", member.replica());
         json.put("region", member.region());

@@ -2,14 +2,14 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.NodeResponse;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.node.api.NodeView.PeerStatus;
+import dev.likewise.client.Admin.Peer;
+import dev.likewise.client.AdminClient;
+import dev.likewise.client.NodeResponse;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -40,9 +40,9 @@ public final class PeersCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         AdminClient node = admins.onlyClient("cluster peers queries one node");
-        NodeResponse<List<PeerStatus>> peers = node.peers();
+        NodeResponse<List<Peer>> peers = node.peers();
         if (output.isJson()) {
-            output.json(Map.of("peers", peers.body().list("peers")));
+            output.json(Map.of("peers", peers.body().get("peers")));
         } else if (peers.value().isEmpty()) {
             output.line("this node has no peers");
         } else {
@@ -51,26 +51,27 @@ public final class PeersCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    private static Table table(List<PeerStatus> peers) {
+    private static Table table(List<Peer> peers) {
         Table table = new Table("PEER", "STATE", "DELTAS BEHIND", "SECONDS", "ROUND TRIP", "CLOCK", "IN", "OUT");
         peers.forEach(peer -> table.row(
                 peer.replica(),
                 state(peer),
                 peer.isIdentified() ? peer.lagDeltas() : "?",
                 peer.isIdentified() ? String.format(Locale.ROOT, "%,.1f", peer.lagSeconds()) : "?",
-                peer.roundTripMicros() < 0 ? "?" : millis("%.1f ms", peer.roundTripMicros()),
-                peer.roundTripMicros() < 0 ? "?" : millis("%+.1f ms", peer.clockOffsetMicros()),
+                peer.roundTripUs() < 0 ? "?" : millis("%.1f ms", peer.roundTripUs()),
+                peer.roundTripUs() < 0 ? "?" : millis("%+.1f ms", peer.clockOffsetUs()),
                 Text.bytes(peer.bytesIn()),
                 Text.bytes(peer.bytesOut())));
         return table;
     }
 
     /** Returns {@code up}, or {@code down: } and the reason. A reason that begins with the state is returned as is. */
-    static String state(PeerStatus peer) {
-        if (peer.reason().startsWith(peer.state())) {
+    static String state(Peer peer) {
+        String state = peer.state().name().toLowerCase(Locale.ROOT);
+        if (peer.reason().startsWith(state)) {
             return peer.reason();
         }
-        return peer.reason().isEmpty() ? peer.state() : peer.state() + ": " + peer.reason();
+        return peer.reason().isEmpty() ? state : state + ": " + peer.reason();
     }
 
     private static String millis(String format, long micros) {

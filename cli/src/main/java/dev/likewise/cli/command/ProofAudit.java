@@ -1,18 +1,17 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.CellNodes;
-import dev.likewise.cli.client.NodeResponse;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.node.feature.erasure.Erasure;
-import dev.likewise.node.feature.erasure.Erasures;
-import dev.likewise.node.feature.erasure.Erasures.ErasureAudit;
-import dev.likewise.node.feature.erasure.Erasures.ErasureFindings;
-import dev.likewise.node.feature.erasure.Erasures.ErasureState;
+import dev.likewise.client.Admin.ErasureAudit;
+import dev.likewise.client.Admin.ErasureState;
+import dev.likewise.client.Admin.ErasureTraces;
+import dev.likewise.client.AdminClient;
+import dev.likewise.client.CellNodes;
+import dev.likewise.client.Erasure;
+import dev.likewise.client.NodeResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,15 +37,15 @@ final class ProofAudit {
     Path file;
 
     /** What one node has found. */
-    private record Found(String node, List<ErasureFindings> erasures, ErasureAudit last) {
-        List<ErasureFindings> notGone() {
-            return erasures.stream()
+    private record Found(String node, ErasureAudit audit) {
+        List<ErasureTraces> notGone() {
+            return audit.erasures().stream()
                     .filter(one -> one.state() != ErasureState.GONE)
                     .toList();
         }
 
         boolean isClean() {
-            return notGone().isEmpty() && last.quarantined() == 0;
+            return notGone().isEmpty() && audit.quarantined() == 0;
         }
     }
 
@@ -64,7 +63,7 @@ final class ProofAudit {
     int run(List<AdminClient> given, CellNodes cells, Duration within, Output output) {
         List<String> proofs = proofs();
         Map<AdminClient, String> cellsByNode = new LinkedHashMap<>();
-        given.forEach(node -> cellsByNode.put(node, node.status().value().cell()));
+        given.forEach(node -> cellsByNode.put(node, node.status().value().cell().orElse("")));
         for (CellNodes.Part part : cells.parts()) {
             if (!cellsByNode.containsValue(part.cell())) {
                 cellsByNode.putIfAbsent(part.node(), part.cell());
@@ -73,22 +72,14 @@ final class ProofAudit {
         List<Found> all = new ArrayList<>();
         Set<String> unasked = new TreeSet<>();
         cells.parts().stream()
-                .flatMap(part -> part.node().members().stream())
+                .flatMap(part -> part.node().members().value().stream())
                 .filter(member -> !member.retired())
                 .forEach(member -> unasked.add(member.replica()));
         for (AdminClient node : cellsByNode.keySet()) {
             String cell = cellsByNode.get(node);
-            unasked.remove(node.self());
-            // One scrub covers all proofs, so only the first batch requests it.
-            List<NodeResponse<ErasureAudit>> parts = EraseCommand.inBatches(
-                    proofs,
-                    Erasures.PROOFS_MAX,
-                    piece -> node.auditErasures(piece, scrub && piece.contains(proofs.get(0)), within));
-            List<ErasureFindings> erasures = parts.stream()
-                    .flatMap(part -> part.value().erasures().stream())
-                    .toList();
-            NodeResponse<ErasureAudit> last = parts.get(parts.size() - 1);
-            all.add(new Found(last.label() + (cell.isEmpty() ? "" : " in cell " + cell), erasures, last.value()));
+            unasked.remove(node.status().value().replica());
+            NodeResponse<ErasureAudit> audit = node.withTimeout(within).auditErasures(proofs, scrub);
+            all.add(new Found(audit.label() + (cell.isEmpty() ? "" : " in cell " + cell), audit.value()));
         }
         boolean gone = all.stream().allMatch(Found::isClean);
         if (output.isJson()) {
@@ -118,9 +109,9 @@ final class ProofAudit {
         for (Found found : all) {
             Map<String, Object> one = new LinkedHashMap<>();
             one.put("node", found.node());
-            one.put("quarantined", found.last().quarantined());
-            one.put("scrub_by", found.last().scrubBy());
-            one.put("erasures", found.erasures());
+            one.put("quarantined", found.audit().quarantined());
+            one.put("scrub_by", found.audit().scrubBy());
+            one.put("erasures", found.audit().erasures());
             nodes.add(one);
         }
         Map<String, Object> json = new LinkedHashMap<>();
@@ -142,13 +133,13 @@ final class ProofAudit {
             output.table(table);
         }
         for (Found found : all) {
-            int ids = found.erasures().size();
+            int ids = found.audit().erasures().size();
             output.verdict(
                     found.isClean(),
                     found.node() + ": " + Text.grouped(ids - found.notGone().size()) + " of "
                             + Text.count(ids, "id")
                             + " fully erased"
-                            + (found.last().quarantined() == 0
+                            + (found.audit().quarantined() == 0
                                     ? ""
                                     : "; a quarantined store may still contain erased ids: see 'likewise salvage'"));
         }
@@ -157,13 +148,14 @@ final class ProofAudit {
         }
     }
 
-    private static String describe(ErasureFindings one, Found found) {
+    private static String describe(ErasureTraces one, Found found) {
         return switch (one.state()) {
             case UNKNOWN -> "unknown proof on this node";
             case OPEN -> "not all nodes have confirmed the removal; 'erase' names them";
             case REMOVED ->
                 one.likes() > 0 ? "the id has new likes" : "likes removed; tombstones and logs have not expired yet";
-            case IN_FILES -> "remains only in data files, until " + found.last().scrubBy() + " or --scrub";
+            case IN_FILES ->
+                "remains only in data files, until " + found.audit().scrubBy() + " or --scrub";
             case GONE -> "fully erased";
         };
     }

@@ -3,10 +3,11 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.Confirmation;
-import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.client.AdminClient;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,7 +41,7 @@ public abstract class RebootstrapCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         AdminClient node = admins.onlyClient("nodes give up their stores one at a time");
-        output.target(node.describe());
+        output.target(NodeNames.describe(node));
         String response = send(node, true);
         String effect = effect(response);
         if (confirmation.isDryRun()) {
@@ -85,7 +86,7 @@ public abstract class RebootstrapCommand extends ClientCommand {
 
         @Override
         String send(AdminClient node, boolean dryRun) {
-            return node.join(cluster, force, dryRun);
+            return node.join(cluster, force, dryRun).value();
         }
 
         @Override
@@ -127,7 +128,7 @@ public abstract class RebootstrapCommand extends ClientCommand {
 
         @Override
         String send(AdminClient node, boolean dryRun) {
-            return node.acceptLoss(force, dryRun);
+            return node.acceptLoss(force, dryRun).value();
         }
 
         @Override

@@ -3,19 +3,18 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.Confirmation;
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.NodeResponse;
+import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
-import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.api.NodeStatus.MemberStatus;
-import dev.likewise.node.api.Retirements.Retired;
+import dev.likewise.client.Admin.Member;
+import dev.likewise.client.Admin.Retirement;
+import dev.likewise.client.AdminClient;
+import dev.likewise.client.NodeResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -52,10 +51,11 @@ public final class RetireCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         AdminClient node = admins.onlyClient("one node accepts the retirement and replicates it");
-        output.target(node.describe());
-        List<MemberStatus> members = node.members();
-        MemberStatus member = find(members);
-        String link = MembersCommand.link(member, node.self(), node.peers().value());
+        output.target(NodeNames.describe(node));
+        List<Member> members = node.members().value();
+        Member member = find(members);
+        String link = MembersCommand.link(
+                member, node.status().value().replica(), node.peers().value());
         if (link.equals("this node")) {
             throw Failure.usage("a node cannot retire itself: specify another node with --admin");
         }
@@ -69,18 +69,17 @@ public final class RetireCommand extends ClientCommand {
         return report(output, node.retire(replica));
     }
 
-    private MemberStatus find(List<MemberStatus> members) {
+    private Member find(List<Member> members) {
         return members.stream()
                 .filter(member -> member.replica().equals(replica))
                 .findFirst()
                 .orElseThrow(() -> Failure.usage("unknown replica '" + replica + "'; the replicas are "
                         + String.join(
-                                ", ",
-                                members.stream().map(MemberStatus::replica).toList())));
+                                ", ", members.stream().map(Member::replica).toList())));
     }
 
     /** Describes what the command would do. */
-    private static String describe(MemberStatus member, List<MemberStatus> members, String link) {
+    private static String describe(Member member, List<Member> members, String link) {
         if (member.retired()) {
             return member.replica() + " is already retired.";
         }
@@ -97,17 +96,17 @@ public final class RetireCommand extends ClientCommand {
                         : "");
     }
 
-    private static boolean leavesOneNode(MemberStatus leaving, List<MemberStatus> members) {
+    private static boolean leavesOneNode(Member leaving, List<Member> members) {
         List<String> staying = members.stream()
                 .filter(other -> !other.retired() && !other.equals(leaving))
                 .filter(other -> other.region().equals(leaving.region()))
-                .map(MemberStatus::node)
+                .map(Member::node)
                 .distinct()
                 .toList();
         return staying.size() == 1 && !staying.contains(leaving.node());
     }
 
-    private static void printDryRun(Output output, MemberStatus member, List<MemberStatus> members, String link) {
+    private static void printDryRun(Output output, Member member, List<Member> members, String link) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("replica", member.replica());
         json.put("retired", member.retired());
@@ -116,13 +115,12 @@ public final class RetireCommand extends ClientCommand {
         output.result(json, describe(member, members, link));
     }
 
-    private static int report(Output output, NodeResponse<Retired> response) {
-        Retired retired = response.value();
+    private static int report(Output output, NodeResponse<Retirement> response) {
+        Retirement retired = response.value();
         if (output.isJson()) {
             output.json(response.body());
         } else {
-            String known = "acknowledged by "
-                    + retired.knownBy().stream().map(ReplicaId::toString).collect(Collectors.joining(", "));
+            String known = "acknowledged by " + String.join(", ", retired.knownBy());
             String unknown = retired.safe()
                     ? "there is no other member to notify"
                     : "no other member has received it yet: run this again when one is connected";

@@ -3,19 +3,20 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.Confirmation;
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.CellNodes;
+import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.client.Admin.Cells;
+import dev.likewise.client.Admin.SavedWrites;
+import dev.likewise.client.Admin.Split;
+import dev.likewise.client.AdminClient;
+import dev.likewise.client.CellNodes;
 import dev.likewise.common.HttpUrl;
 import dev.likewise.crdt.CellMap;
-import dev.likewise.node.api.CellStatus;
-import dev.likewise.node.api.Splits.SavedWrites;
-import dev.likewise.replication.cells.SplitProgress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +44,7 @@ public abstract class SplitCommand extends ClientCommand {
         super(shell);
     }
 
-    private static String describe(SplitProgress progress) {
+    private static String describe(Split progress) {
         if (!progress.isRunning()) {
             return "no split is running";
         }
@@ -64,9 +65,8 @@ public abstract class SplitCommand extends ClientCommand {
      * @param before the node's cell before the cutover
      * @param split whether the desired outcome is a completed split rather than an aborted one
      */
-    final int watch(
-            AdminClient node, Output output, SplitProgress first, String into, CellStatus before, boolean split) {
-        SplitProgress last = poll(node, output, first);
+    final int watch(AdminClient node, Output output, Split first, String into, Cells before, boolean split) {
+        Split last = poll(node, output, first);
         if (last.isRunning()) {
             output.result(
                     Map.of("outcome", "running", "split", last),
@@ -74,7 +74,7 @@ public abstract class SplitCommand extends ClientCommand {
                             + " has not finished yet and continues in the background; see 'likewise cells status'");
             return ExitCode.NO;
         }
-        CellStatus cells = node.cells().orElseThrow().value();
+        Cells cells = node.cells().value();
         // Another cell may have split into the same name meanwhile.
         String name = before.range().isEmpty()
                 ? into
@@ -96,13 +96,15 @@ public abstract class SplitCommand extends ClientCommand {
     }
 
     /** Prints the progress until it has ended on this node or the timeout expires, and returns the last one. */
-    final SplitProgress poll(AdminClient node, Output output, SplitProgress first) {
+    final Split poll(AdminClient node, Output output, Split first) {
         printProgress(output, first);
         return new Polling(shell.time(), timeoutOr(TIMEOUT))
-                .until(progress -> !progress.isRunning(), () -> printProgress(output, node.splitProgress()));
+                .until(
+                        progress -> !progress.isRunning(),
+                        () -> printProgress(output, node.split().value()));
     }
 
-    private SplitProgress printProgress(Output output, SplitProgress progress) {
+    private Split printProgress(Output output, Split progress) {
         String describe = describe(progress);
         if (progress.isRunning() && !describe.equals(lastProgress)) {
             lastProgress = describe;
@@ -152,11 +154,11 @@ public abstract class SplitCommand extends ClientCommand {
         @Override
         protected int run(Output output) {
             AdminClient node = admins.onlyClient(ONE_NODE);
-            output.target(node.describe());
-            CellStatus cells = node.cells()
-                    .orElseThrow(() -> Failure.usage(
-                            "this cluster has no cell map: start a gateway, and send all clients through it"))
-                    .value();
+            output.target(NodeNames.describe(node));
+            Cells cells = node.cells().value();
+            if (!cells.hasMap()) {
+                throw Failure.usage("this cluster has no cell map: start a gateway, and send all clients through it");
+            }
             boolean hasBegun = !cells.map().rangeOf(into).isEmpty();
             if (hasBegun) {
                 requireSameUrls(cells.map().entry(into).orElseThrow());
@@ -173,10 +175,10 @@ public abstract class SplitCommand extends ClientCommand {
                 return ExitCode.OK;
             }
             if (hasBegun) {
-                return watch(node, output, node.splitProgress(), into, cells, true);
+                return watch(node, output, node.split().value(), into, cells, true);
             }
             confirmation.require(shell, describe, into, "nothing was split");
-            return watch(node, output, node.startSplit(into, cellUrls), into, cells, true);
+            return watch(node, output, node.startSplit(into, cellUrls).value(), into, cells, true);
         }
 
         private void requireSameUrls(CellMap.CellAssignment known) {
@@ -187,7 +189,7 @@ public abstract class SplitCommand extends ClientCommand {
         }
 
         /** The halves separate within seconds, after which a wrong URL locks half of the users out. */
-        private void checkUrls(AdminClient old, CellStatus host) {
+        private void checkUrls(AdminClient old, Cells host) {
             CellMap.CellAssignment entry;
             try {
                 entry = CellMap.CellAssignment.announced(into, 0, cellUrls);
@@ -216,22 +218,20 @@ public abstract class SplitCommand extends ClientCommand {
             }
         }
 
-        private Optional<String> issueOf(String url, AdminClient old, CellStatus host) {
+        private Optional<String> issueOf(String url, AdminClient old, Cells host) {
             if (url.startsWith("http:") && old.url().toString().startsWith("https:")) {
                 return Optional.of("it has no TLS, but --admin has");
             }
             try {
-                return admins.clientOf(URI.create(url))
-                        .cells()
-                        .map(response -> issueOfGuest(response.value(), host))
-                        .orElse(Optional.of("it does not belong to a cell"));
+                Cells guest = admins.clientOf(URI.create(url)).cells().value();
+                return guest.hasMap() ? issueOfGuest(guest, host) : Optional.of("it does not belong to a cell");
             } catch (Unreachable e) {
                 return Optional.of(e.reason());
             }
         }
 
         /** Until a split begins, a new node serves the same users as the cell that it has joined. */
-        private Optional<String> issueOfGuest(CellStatus guest, CellStatus host) {
+        private Optional<String> issueOfGuest(Cells guest, Cells host) {
             if (!guest.cell().equals(into)) {
                 return Optional.of("this node is in cell " + guest.cell());
             }
@@ -257,16 +257,11 @@ public abstract class SplitCommand extends ClientCommand {
         @Override
         protected int run(Output output) {
             AdminClient node = admins.onlyClient(ONE_NODE);
-            output.target(node.describe());
+            output.target(NodeNames.describe(node));
             // The response to the abort request omits the cell's name if the split ends at once.
-            String into = node.splitProgress().into();
+            String into = node.split().value().into();
             return watch(
-                    node,
-                    output,
-                    node.abortSplit(),
-                    into,
-                    node.cells().orElseThrow().value(),
-                    false);
+                    node, output, node.abortSplit().value(), into, node.cells().value(), false);
         }
     }
 
@@ -302,8 +297,8 @@ public abstract class SplitCommand extends ClientCommand {
         @Override
         protected int run(Output output) {
             AdminClient node = admins.onlyClient(ONE_NODE);
-            output.target(node.describe());
-            String cell = node.cellSetting();
+            output.target(NodeNames.describe(node));
+            String cell = node.cells().value().cell();
             String describe = "would make this node's cluster cell " + cell + ", and delete its data of other cells'"
                     + " users, saving the writes that those cells may lack. Whatever the cell had and this node lacks is"
                     + " lost, which can make hidden counts public and lift blocks";
@@ -312,7 +307,9 @@ public abstract class SplitCommand extends ClientCommand {
                 return ExitCode.OK;
             }
             confirmation.require(shell, describe, cell, "nothing was recovered");
-            SavedWrites saved = node.recoverCell(allowEmpty, revealHidden, timeoutOr(TIMEOUT));
+            SavedWrites saved = node.withTimeout(timeoutOr(TIMEOUT))
+                    .recoverCell(allowEmpty, revealHidden)
+                    .value();
             if (saved.importable() > 0) {
                 output.warning("saved " + saved.importable()
                         + " writes that other cells may lack. To deliver them, run on the node's machine: likewise import "
@@ -328,11 +325,11 @@ public abstract class SplitCommand extends ClientCommand {
                         + " removals for other cells' users, such as unfollows, cannot be imported. Repeat"
                         + " those in " + saved.report() + " through a gateway");
             }
-            SplitProgress last = poll(node, output, node.splitProgress());
+            Split last = poll(node, output, node.split().value());
             output.result(
                     Map.of("outcome", last.isRunning() ? "running" : "recovered", "split", last, "saved", saved),
                     "cell " + cell + " serves "
-                            + node.cells().orElseThrow().value().range()
+                            + node.cells().value().range()
                             + (last.isRunning()
                                     ? ", and is still deleting other users; see 'likewise cells status'"
                                     : ""));
@@ -352,8 +349,8 @@ public abstract class SplitCommand extends ClientCommand {
 
         @Override
         protected int run(Output output) {
-            SplitProgress progress =
-                    admins.onlyClient("each node has its own view").splitProgress();
+            Split progress =
+                    admins.onlyClient("each node has its own view").split().value();
             output.result(progress, describe(progress));
             return ExitCode.OK;
         }

@@ -2,29 +2,33 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.AdminClient.IsGateway;
 import dev.likewise.cli.client.DataCopy;
-import dev.likewise.cli.client.NodeResponse;
+import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.client.Admin.AuditSummary;
+import dev.likewise.client.Admin.CellLink;
+import dev.likewise.client.Admin.CellLinks;
+import dev.likewise.client.Admin.GatewayStatus;
+import dev.likewise.client.Admin.Health;
+import dev.likewise.client.Admin.Issue;
+import dev.likewise.client.Admin.Level;
+import dev.likewise.client.Admin.Member;
+import dev.likewise.client.Admin.NodeHealth;
+import dev.likewise.client.Admin.NodeStatus;
+import dev.likewise.client.Admin.Peer;
+import dev.likewise.client.Admin.ServerStatus;
+import dev.likewise.client.Admin.Sibling;
+import dev.likewise.client.Admin.Stats;
+import dev.likewise.client.Admin.Step;
+import dev.likewise.client.AdminClient;
+import dev.likewise.client.Durability;
+import dev.likewise.client.NodeResponse;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.api.Audits;
-import dev.likewise.node.api.GatewayStatus;
-import dev.likewise.node.api.NodeStats;
-import dev.likewise.node.api.NodeStatus;
-import dev.likewise.node.api.NodeStatus.MemberStatus;
-import dev.likewise.node.api.NodeView.PeerStatus;
-import dev.likewise.node.json.JsonText;
-import dev.likewise.node.telemetry.Health;
-import dev.likewise.node.telemetry.Health.HealthIssue;
-import dev.likewise.node.telemetry.Health.NodeHealth;
-import dev.likewise.node.telemetry.Health.Step;
-import dev.likewise.replication.region.Region.SiblingStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -60,6 +64,7 @@ import picocli.CommandLine.Mixin;
         })
 public final class StatusCommand extends ClientCommand {
     private static final double MILLIS = 1000;
+    private static final int NOT_FOUND = 404;
 
     /** Selects the node that represents its region: the least durable of those that accept writes. */
     private static final Comparator<NodeSnapshot> LEAST_SAFE = Comparator.comparing(
@@ -76,18 +81,29 @@ public final class StatusCommand extends ClientCommand {
     private record NodeSnapshot(
             NodeResponse<NodeStatus> response,
             NodeResponse<Health> health,
-            NodeResponse<List<PeerStatus>> links,
-            List<MemberStatus> unreachable,
-            Optional<NodeStats> metrics) {
-        static NodeSnapshot of(AdminClient node, boolean withMetrics) {
-            NodeResponse<NodeStatus> status = node.status();
-            NodeResponse<List<PeerStatus>> links = node.peers();
-            List<MemberStatus> unreachable = node.members().stream()
+            NodeResponse<List<Peer>> links,
+            List<Member> unreachable,
+            Optional<Stats> metrics) {
+        static NodeSnapshot of(AdminClient node, NodeResponse<ServerStatus> response, boolean withMetrics) {
+            NodeResponse<NodeStatus> status = response.map(NodeStatus.class::cast);
+            NodeResponse<List<Peer>> links = node.peers();
+            List<Member> unreachable = node.members().value().stream()
                     .filter(member ->
                             MembersCommand.isAway(member, status.value().replica(), links.value()))
                     .toList();
             return new NodeSnapshot(
-                    status, node.health(), links, unreachable, withMetrics ? node.stats() : Optional.empty());
+                    status, node.health(), links, unreachable, withMetrics ? stats(node) : Optional.empty());
+        }
+
+        private static Optional<Stats> stats(AdminClient node) {
+            try {
+                return Optional.of(node.stats().value());
+            } catch (Refused e) {
+                if (e.status() == NOT_FOUND) {
+                    return Optional.empty();
+                }
+                throw e;
+            }
         }
 
         NodeStatus status() {
@@ -96,14 +112,14 @@ public final class StatusCommand extends ClientCommand {
 
         /** Whether the command may exit with status 0. A warning does not prevent that. */
         boolean isOk() {
-            return status().ready() && health.value().level() != Health.Level.CRITICAL;
+            return status().ready() && health.value().level() != Level.CRITICAL;
         }
 
-        List<PeerStatus> peers() {
+        List<Peer> peers() {
             return links.value();
         }
 
-        List<MemberStatus> siblingsAway() {
+        List<Member> siblingsAway() {
             return unreachable.stream()
                     .filter(member -> member.region().equals(status().region()))
                     .toList();
@@ -120,11 +136,11 @@ public final class StatusCommand extends ClientCommand {
         }
 
         long siblingsInSync() {
-            return status().siblings().stream().filter(SiblingStatus::inSync).count();
+            return status().siblings().stream().filter(Sibling::inSync).count();
         }
 
         boolean hasTwoDisks() {
-            return status().durability().equals("region");
+            return status().durability() == Durability.REGION;
         }
 
         Map<String, Object> json() {
@@ -132,7 +148,7 @@ public final class StatusCommand extends ClientCommand {
             json.put("url", response.url());
             json.put("status", response.body());
             json.put("health", health.body());
-            json.put("peers", links.body().list("peers"));
+            json.put("peers", links.body().get("peers"));
             json.put("metrics", metrics.orElse(null));
             return json;
         }
@@ -148,23 +164,26 @@ public final class StatusCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         List<AdminClient> nodes = admins.clients();
-        try {
-            return nodes.size() == 1 ? one(nodes.get(0), output) : all(nodes, output);
-        } catch (IsGateway e) {
-            return gateway(nodes.get(0), e.status(), output);
+        if (nodes.size() > 1) {
+            return all(nodes, output);
         }
+        NodeResponse<ServerStatus> response = nodes.get(0).serverStatus();
+        return response.value() instanceof GatewayStatus
+                ? gateway(response.map(GatewayStatus.class::cast), output)
+                : one(NodeSnapshot.of(nodes.get(0), response, true), output);
     }
 
     /** Prints a gateway's status, with a line for each link. */
-    private static int gateway(AdminClient client, GatewayStatus status, Output output) {
+    private static int gateway(NodeResponse<GatewayStatus> response, Output output) {
+        GatewayStatus status = response.value();
         if (output.isJson()) {
-            output.json(Map.of("url", client.url(), "status", status));
+            output.json(Map.of("url", response.url(), "status", response.body()));
         } else {
             output.line(Text.printable("gateway " + status.region() + "/" + status.gateway() + ", "
                     + (status.mapVersion() == 0 ? "no map yet" : "map version " + status.mapVersion())));
-            output.verdict(status.isHealthy(), Text.printable(state(status)));
+            output.verdict(status.healthy(), Text.printable(state(status)));
             Table table = new Table("CELL", "USERS", "NODE", "ADMIN", "LINK", "CLUSTER");
-            for (GatewayStatus.CellLinks cell : status.cells()) {
+            for (CellLinks cell : status.cells()) {
                 cell.links()
                         .forEach(link -> table.row(
                                 cell.name(),
@@ -180,7 +199,7 @@ public final class StatusCommand extends ClientCommand {
                     .filter(link -> !link.issue().isEmpty())
                     .forEach(link -> output.line(Text.printable(link.url() + ": " + link.issue())));
         }
-        return status.isHealthy() ? ExitCode.OK : ExitCode.NO;
+        return status.healthy() ? ExitCode.OK : ExitCode.NO;
     }
 
     private static String state(GatewayStatus status) {
@@ -210,14 +229,21 @@ public final class StatusCommand extends ClientCommand {
         boolean ok = true;
         for (AdminClient node : nodes) {
             try {
-                NodeSnapshot seen = NodeSnapshot.of(node, output.isJson());
+                NodeResponse<ServerStatus> response = node.serverStatus();
+                if (response.value() instanceof GatewayStatus gateway) {
+                    ok &= gateway.healthy();
+                    addGateway(table, gateway);
+                    json.add(Map.of("url", node.url(), "status", response.body()));
+                    continue;
+                }
+                NodeSnapshot seen = NodeSnapshot.of(node, response, output.isJson());
                 NodeStatus status = seen.status();
                 ok &= seen.isOk();
                 table.row(
                         status.replica(),
                         status.ready() ? "ready" : "not ready: " + String.join("; ", status.reasons()),
-                        JsonText.time(status.asOf()),
-                        seen.peers().stream().filter(PeerStatus::isUp).count() + " of "
+                        Text.time(status.asOf()),
+                        seen.peers().stream().filter(Peer::isUp).count() + " of "
                                 + seen.peers().size() + " up",
                         status.audit().driftPosts() == 0
                                 ? "none"
@@ -225,21 +251,9 @@ public final class StatusCommand extends ClientCommand {
                 json.add(seen.json());
                 regions.merge(status.region(), seen, BinaryOperator.minBy(LEAST_SAFE));
                 reached.add(status.replica());
-                cells.computeIfAbsent(status.cluster() + "/" + status.cell(), cell -> new ArrayList<>())
+                cells.computeIfAbsent(status.cluster() + "/" + status.cell().orElse(""), cell -> new ArrayList<>())
                         .add(seen.response());
                 healths.add(seen.health().value());
-            } catch (IsGateway e) {
-                ok &= e.status().isHealthy();
-                List<GatewayStatus.Link> links = e.status().cells().stream()
-                        .flatMap(cell -> cell.links().stream())
-                        .toList();
-                table.row(
-                        "gateway " + e.status().region() + "/" + e.status().gateway(),
-                        state(e.status()),
-                        "",
-                        links.stream().filter(GatewayStatus.Link::up).count() + " of " + links.size() + " up",
-                        "");
-                json.add(Map.of("url", node.url(), "status", e.status()));
             } catch (Unreachable e) {
                 unreachable.add(e);
                 table.row(node.url(), "unreachable: " + e.reason(), "?", "?", "?");
@@ -253,7 +267,9 @@ public final class StatusCommand extends ClientCommand {
         List<String> objections = cells.values().stream()
                 .flatMap(cell -> DataCopy.objections(
                         cell.stream().map(node -> node.value().replica()).toList(),
-                        cell.stream().map(node -> DataCopy.of(node.body())).toList())
+                        cell.stream()
+                                .map(node -> new DataCopy(node.value().clusterId(), false))
+                                .toList())
                         .stream())
                 .toList();
         if (output.isJson()) {
@@ -269,16 +285,27 @@ public final class StatusCommand extends ClientCommand {
         return ok && unreachable.isEmpty() && objections.isEmpty() ? ExitCode.OK : ExitCode.NO;
     }
 
-    private int one(AdminClient node, Output output) {
-        NodeSnapshot seen = NodeSnapshot.of(node, true);
+    private static void addGateway(Table table, GatewayStatus status) {
+        List<CellLink> links =
+                status.cells().stream().flatMap(cell -> cell.links().stream()).toList();
+        table.row(
+                "gateway " + status.region() + "/" + status.gateway(),
+                state(status),
+                "",
+                links.stream().filter(CellLink::up).count() + " of " + links.size() + " up",
+                "");
+    }
+
+    private static int one(NodeSnapshot seen, Output output) {
         NodeStatus status = seen.status();
         if (output.isJson()) {
             output.json(seen.json());
         } else {
             print(seen.health().value(), Set.of(), output);
-            output.line(Text.printable(status.replica() + (status.cell().isEmpty() ? "" : " in cell " + status.cell())
+            output.line(Text.printable(status.replica()
+                    + status.cell().map(cell -> " in cell " + cell).orElse("")
                     + " of cluster " + status.cluster()
-                    + (status.clusterId().isEmpty() ? "" : " (id " + status.clusterId() + ")") + ", "
+                    + status.clusterId().map(id -> " (id " + id + ")").orElse("") + ", "
                     + status.version()));
             output.verdict(
                     status.ready(), status.ready() ? "ready" : "not ready: " + String.join("; ", status.reasons()));
@@ -293,10 +320,10 @@ public final class StatusCommand extends ClientCommand {
      * @param reached the replicas that responded to this command; steps that would retire them are omitted
      */
     private static void print(Health health, Set<String> reached, Output output) {
-        output.verdict(health.level() == Health.Level.HEALTHY, Text.printable(health.headline()));
+        output.verdict(health.level() == Level.HEALTHY, Text.printable(health.headline()));
         output.line(Text.printable(health.data() + " ("
                 + Text.count(health.nodes().size(), "node") + ", seen from " + health.seenBy() + ")"));
-        for (HealthIssue issue : health.issues()) {
+        for (Issue issue : health.issues()) {
             output.line("");
             output.verdict(false, Text.printable(issue.level() + "  " + issue.summary()));
             List<String> lines = new ArrayList<>(List.of(issue.detail(), issue.data(), issue.advice()));
@@ -334,7 +361,7 @@ public final class StatusCommand extends ClientCommand {
     private static Table screen(NodeSnapshot seen) {
         NodeStatus status = seen.status();
         Table table = new Table("", "");
-        table.row("up", Text.span(status.uptimeMillis()) + ", since " + JsonText.time(status.startedAt()));
+        table.row("up", Text.span(status.uptimeMs()) + ", since " + Text.time(status.startedAt()));
         addRegion(table, seen);
         table.row("counts", counts(status, seen.peers()));
         // A member without a link is still a member: the others retain what it lacks and do not purge.
@@ -363,7 +390,7 @@ public final class StatusCommand extends ClientCommand {
 
     private static void addRegion(Table table, NodeSnapshot seen) {
         table.row("region", region(seen));
-        for (SiblingStatus sibling : seen.status().siblings()) {
+        for (Sibling sibling : seen.status().siblings()) {
             table.row(
                     "sibling",
                     sibling.replica()
@@ -377,7 +404,7 @@ public final class StatusCommand extends ClientCommand {
     private static String region(NodeSnapshot seen) {
         NodeStatus status = seen.status();
         long nodes = seen.nodesInRegion();
-        long serving = status.siblings().stream().filter(SiblingStatus::serving).count() + (status.ready() ? 1 : 0);
+        long serving = status.siblings().stream().filter(Sibling::serving).count() + (status.ready() ? 1 : 0);
         String line = status.region() + ": " + serving + " of " + Text.count(nodes, "node") + " serving"
                 + (nodes == 1 ? "" : ", " + Text.count(seen.siblingsInSync(), "sibling") + " in sync");
         if (!status.ready()) {
@@ -385,20 +412,20 @@ public final class StatusCommand extends ClientCommand {
             return line;
         }
         return line + "; taps are on " + (seen.hasTwoDisks() ? "two disks" : "one disk")
-                + (status.acks().equals("node") ? ", because acks is set to node" : "");
+                + (status.acks() == Durability.NODE ? ", because acks is set to node" : "");
     }
 
     /** A region is behind even if only the taps of one of its nodes are missing. */
-    private static String silent(String region, List<PeerStatus> peers) {
+    private static String silent(String region, List<Peer> peers) {
         return isLinked(region, peers) ? "a node of " + region : region;
     }
 
-    private static boolean isLinked(String region, List<PeerStatus> peers) {
+    private static boolean isLinked(String region, List<Peer> peers) {
         return peers.stream().anyMatch(peer -> peer.isUp() && peer.region().equals(region));
     }
 
-    private static String counts(NodeStatus status, List<PeerStatus> peers) {
-        String lag = status.lagMillis().entrySet().stream()
+    private static String counts(NodeStatus status, List<Peer> peers) {
+        String lag = status.lagMs().entrySet().stream()
                 .map(region -> region.getKey() + " " + Text.grouped(region.getValue()) + " ms")
                 .collect(Collectors.joining(", "));
         List<String> silent =
@@ -408,26 +435,26 @@ public final class StatusCommand extends ClientCommand {
         String unmet = unidentified == 0
                 ? ""
                 : "; " + Text.count(unidentified, "peer") + " never contacted, whose likes are not included";
-        return "as of " + JsonText.time(status.asOf()) + (lag.isEmpty() ? "" : " (" + lag + ")") + behind + unmet;
+        return "as of " + Text.time(status.asOf()) + (lag.isEmpty() ? "" : " (" + lag + ")") + behind + unmet;
     }
 
-    private static String link(PeerStatus peer) {
+    private static String link(Peer peer) {
         String lag = peer.lagDeltas() == 0
                 ? "caught up"
                 : "behind by " + Text.count(peer.lagDeltas(), "delta") + ", " + Text.seconds(peer.lagSeconds());
         return peer.replica() + " " + PeersCommand.state(peer) + ", " + (peer.isIdentified() ? lag : "never contacted");
     }
 
-    private static String audit(Audits.Summary audit) {
+    private static String audit(AuditSummary audit) {
         Optional<Instant> checkedAt = audit.checkedAt();
         String drift = audit.driftPosts() == 0
                 ? "no drift"
                 : "drift in " + Text.count(audit.driftPosts(), "post") + ": see likewise cluster audit";
-        return (checkedAt.isEmpty() ? "none completed yet" : drift + ", checked " + JsonText.time(checkedAt.get()))
+        return (checkedAt.isEmpty() ? "none completed yet" : drift + ", checked " + Text.time(checkedAt.get()))
                 + (audit.running() ? "; an audit is running" : "");
     }
 
-    private static void addMetrics(Table table, NodeStats metrics) {
+    private static void addMetrics(Table table, Stats metrics) {
         List<String> writes = new ArrayList<>();
         metrics.commitSeconds().ifPresent(seconds -> writes.add("commit " + millis(seconds)));
         metrics.syncSeconds().ifPresent(seconds -> writes.add("sync " + millis(seconds)));

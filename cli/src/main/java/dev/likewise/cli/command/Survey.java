@@ -1,10 +1,11 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.NodeResponse;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
+import dev.likewise.client.NodeClient;
+import dev.likewise.client.NodeClient.Region;
+import dev.likewise.client.NodeResponse;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -54,25 +55,25 @@ record Survey<T>(List<NodeResponse<T>> responses, List<Missing> missing) {
         if (responses.isEmpty()) {
             throw worst(List.copyOf(failures.values()));
         }
-        Map<String, List<String>> regions = failures.isEmpty() ? Map.of() : regions(responsive);
+        List<Region> regions = failures.isEmpty() ? List.of() : regions(responsive);
         List<Missing> missing = new ArrayList<>();
         failures.forEach((node, why) -> missing.add(new Missing(node, name(node.url(), regions), why)));
         return new Survey<>(responses, missing);
     }
 
-    private static Map<String, List<String>> regions(NodeClient node) {
+    private static List<Region> regions(NodeClient node) {
         try {
             return node.regions().value();
         } catch (Failure e) {
             // Without names, the output shows URLs.
-            return Map.of();
+            return List.of();
         }
     }
 
-    private static String name(URI url, Map<String, List<String>> regions) {
-        return regions.entrySet().stream()
-                .filter(region -> region.getValue().contains(url.toString()))
-                .map(region -> region.getValue().size() == 1 ? region.getKey() : url + " in " + region.getKey())
+    private static String name(URI url, List<Region> regions) {
+        return regions.stream()
+                .filter(region -> region.http().contains(url.toString()))
+                .map(region -> region.http().size() == 1 ? region.region() : url + " in " + region.region())
                 .findFirst()
                 .orElse(url.toString());
     }

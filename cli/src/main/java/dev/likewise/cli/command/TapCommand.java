@@ -3,15 +3,15 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.base.UserOptions;
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.NodeClient.TapReceived;
-import dev.likewise.cli.client.NodeResponse;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
-import java.util.Map;
+import dev.likewise.client.Durability;
+import dev.likewise.client.NodeClient;
+import dev.likewise.client.NodeResponse;
+import dev.likewise.client.Tap;
+import dev.likewise.client.TapResult;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,11 +29,8 @@ public abstract class TapCommand extends ClientCommand {
     @Mixin
     UserOptions identity;
 
-    private final boolean like;
-
-    private TapCommand(Shell shell, boolean like) {
+    private TapCommand(Shell shell) {
         super(shell);
-        this.like = like;
     }
 
     /** {@code likewise like}. */
@@ -56,24 +53,21 @@ public abstract class TapCommand extends ClientCommand {
         String reaction;
 
         public Like(Shell shell) {
-            super(shell, true);
+            super(shell);
         }
 
         @Override
-        void tap(Output output, NodeClient node, CallerIdentity who) {
+        NodeResponse<TapResult> send(NodeClient node) {
+            return node.tap(reaction == null ? Tap.like(post) : Tap.like(post).withReaction(reaction));
+        }
+
+        @Override
+        String describe(TapResult tap, String user) {
             if (reaction == null) {
-                print(output, who, node.tap(who, post, true, false));
-                return;
+                return (tap.changed() ? "is now liked by " : "was already liked by ") + user + ": " + count(tap);
             }
-            NodeResponse<TapReceived> response = node.react(who, post, reaction);
-            if (response.value().superseded()) {
-                print(output, who, response);
-            } else {
-                Map<String, Long> counts = response.value().counted().reactions();
-                String sentence = post + " has " + reaction + " from "
-                        + who.user().orElse("you") + (counts.isEmpty() ? "" : ": " + CountCommand.reactions(counts));
-                output.result(response.bodyWithNode(), Text.printable(sentence + where(response)));
-            }
+            return "has " + reaction + " from " + user
+                    + (tap.reactions().isEmpty() ? "" : ": " + CountCommand.reactions(tap.reactions()));
         }
     }
 
@@ -87,55 +81,47 @@ public abstract class TapCommand extends ClientCommand {
         boolean strict;
 
         public Unlike(Shell shell) {
-            super(shell, false);
+            super(shell);
         }
 
         @Override
-        void tap(Output output, NodeClient node, CallerIdentity who) {
-            print(output, who, node.tap(who, post, false, strict));
+        NodeResponse<TapResult> send(NodeClient node) {
+            return strict ? node.unlikeStrictly(post) : node.tap(Tap.unlike(post));
+        }
+
+        @Override
+        String describe(TapResult tap, String user) {
+            return (tap.changed() ? "is no longer liked by " : "was not liked by ") + user + ": " + count(tap);
         }
     }
 
-    /** Sends the tap to this node and prints the result. */
-    abstract void tap(Output output, NodeClient node, CallerIdentity who);
+    abstract NodeResponse<TapResult> send(NodeClient node);
+
+    /** Completes a sentence that begins with the post. */
+    abstract String describe(TapResult tap, String user);
 
     @Override
     protected final int run(Output output) {
         checkId("post", post);
-        CallerIdentity who = identity.whoRequired();
-        return urls.nearest().call(node -> {
-            tap(output, node, who);
-            return ExitCode.OK;
-        });
+        identity.requireUser();
+        NodeResponse<TapResult> response = urls.nearest(identity).call(this::send);
+        TapResult tap = response.value();
+        String user = identity.user().orElse("you");
+        String sentence = tap.superseded()
+                ? "a newer tap takes precedence, " + post + (tap.liked() ? " is liked by " : " is not liked by ") + user
+                        + ": " + count(tap)
+                : post + " " + describe(tap, user);
+        String disks = tap.durability() == Durability.REGION ? "two disks" : "one disk";
+        output.result(
+                response.body().put("region", response.region()).put("node", response.node()),
+                Text.printable(sentence + " (" + response.label() + ", on " + disks + ")"));
+        return ExitCode.OK;
     }
 
-    final void print(Output output, CallerIdentity who, NodeResponse<TapReceived> response) {
-        output.result(response.bodyWithNode(), sentence(post, like, who, response));
-    }
-
-    /** @param liked the post or the comment */
-    static String sentence(String liked, boolean like, CallerIdentity who, NodeResponse<TapReceived> response) {
-        TapReceived tap = response.value();
-        String rest = who.user().orElse("you") + ": " + count(tap) + where(response);
-        if (tap.superseded()) {
-            return "a newer tap takes precedence, " + liked + (tap.liked() ? " is liked by " : " is not liked by ")
-                    + rest;
+    private static String count(TapResult tap) {
+        if (tap.count().isEmpty()) {
+            return tap.hidden() ? "count hidden" : "count unknown";
         }
-        if (like) {
-            return liked + (tap.changed() ? " is now liked by " : " was already liked by ") + rest;
-        }
-        return liked + (tap.changed() ? " is no longer liked by " : " was not liked by ") + rest;
-    }
-
-    private static String count(TapReceived tap) {
-        if (tap.counted().display().isEmpty()) {
-            return tap.counted().hidden() ? "count hidden" : "count unknown";
-        }
-        return Text.count(tap.counted().count(), "like");
-    }
-
-    private static String where(NodeResponse<TapReceived> response) {
-        boolean twoDisks = response.value().durability().equals("region");
-        return " (" + response.label() + (twoDisks ? ", on two disks)" : ", on one disk)");
+        return Text.count(tap.count().getAsLong(), "like");
     }
 }

@@ -1,18 +1,24 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.dump.Dump;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.ProgressBar;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.client.AdminClient;
+import dev.likewise.client.CellNodes;
+import dev.likewise.client.CellNodes.Part;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Sends the lines of a dump to nodes, to write or to compare them. The caller's thread reads the next batch while a
@@ -28,6 +35,7 @@ import java.util.function.Supplier;
  */
 final class Transfer {
     private static final int BATCH_LINES = 8_192;
+    private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(60);
     /** The node's default limit. Only lines with texts can reach it. */
     private static final int BATCH_BYTES_MAX = 8 << 20;
 
@@ -174,7 +182,7 @@ final class Transfer {
         List<DumpLine> lines = batch.stream().map(Dump.DumpEntry::line).toList();
         List<ImportOutcome> outcomes = new ArrayList<>(new Polling(time, timeout)
                 .retry(
-                        () -> node.importLines(lines, dryRun, dumpedMicros),
+                        () -> importLines(node.parts(), lines, dryRun, dumpedMicros),
                         why -> output.note(why.getMessage() + "; trying again")));
         for (int i = 0; i < batch.size(); i++) {
             // The node cannot know a comment that a dry run has sent in an earlier batch.
@@ -185,6 +193,56 @@ final class Transfer {
             }
         }
         return outcomes;
+    }
+
+    /** Like {@link AdminClient#importLines}, but routes each line to its cell. Erasures go to all cells. */
+    private static List<ImportOutcome> importLines(
+            List<Part> parts, List<DumpLine> lines, boolean dryRun, OptionalLong dumpedMicros) {
+        if (parts.size() == 1) {
+            return importLines(parts.get(0), lines, dryRun, dumpedMicros);
+        }
+        List<RegisterKey> keys = lines.stream().map(DumpLine::key).toList();
+        ImportOutcome[] outcomes = new ImportOutcome[lines.size()];
+        for (Part part : parts) {
+            int[] own = IntStream.range(0, keys.size())
+                    .filter(i -> accepts(part.range(), keys.get(i)))
+                    .toArray();
+            if (own.length > 0) {
+                List<ImportOutcome> reported = importLines(
+                        part, Arrays.stream(own).mapToObj(lines::get).toList(), dryRun, dumpedMicros);
+                for (int i = 0; i < own.length; i++) {
+                    // Each cell timestamps its own copy of an erasure proof, and an export contains every copy. A check
+                    // therefore passes if any cell has the proof, whereas other erasure lines must be present in all.
+                    ImportOutcome wins = dryRun && lines.get(own[i]).isErasureProof()
+                            ? ImportOutcome.UNCHANGED
+                            : ImportOutcome.MISSING;
+                    ImportOutcome before = outcomes[own[i]];
+                    if (before == null
+                            || reported.get(i) == wins
+                            || (before == ImportOutcome.UNCHANGED && wins == ImportOutcome.MISSING)) {
+                        outcomes[own[i]] = reported.get(i);
+                    }
+                }
+            }
+        }
+        return List.of(outcomes);
+    }
+
+    private static List<ImportOutcome> importLines(
+            Part cell, List<DumpLine> lines, boolean dryRun, OptionalLong dumpedMicros) {
+        return cell
+                .node()
+                .withTimeout(BATCH_TIMEOUT)
+                .importLines(DumpLine.encode(lines), dryRun, dumpedMicros)
+                .value()
+                .stream()
+                .map(label -> ImportOutcome.valueOf(label.toUpperCase(Locale.ROOT)))
+                .toList();
+    }
+
+    /** Any cell could store a viewer sketch. The first one always does, so that a repeated import finds it. */
+    private static boolean accepts(UserRange range, RegisterKey key) {
+        return key.subject().relation() == Relation.ERASURE || range.contains(Math.max(0, UserRange.positionOf(key)));
     }
 
     /** One pass over the dump, with a progress bar. */

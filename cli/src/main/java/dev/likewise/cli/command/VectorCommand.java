@@ -3,19 +3,18 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.base.UserOptions;
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.NodeResponse;
-import dev.likewise.cli.client.PostVector;
-import dev.likewise.cli.client.PostVector.Agreement;
-import dev.likewise.cli.client.PostVector.ReplicaEntry;
 import dev.likewise.cli.command.Polling.WatchOptions;
+import dev.likewise.cli.command.VectorComparison.Agreement;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.client.NodeClient;
+import dev.likewise.client.NodeClient.PostVector;
+import dev.likewise.client.NodeClient.RegionEntries;
+import dev.likewise.client.NodeResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,16 +92,15 @@ public final class VectorCommand extends ClientCommand {
 
     private int compare(Output output) {
         List<String> ids = checkPosts(posts);
-        List<NodeClient> nodes = urls.nodes();
+        List<NodeClient> nodes = urls.nodes(identity);
         if (nodes.size() < 2) {
             throw Failure.usage("--compare needs at least two nodes: specify --url once for each");
         }
-        CallerIdentity who = identity.who();
         Polling polling = new Polling(shell.time(), atMost);
         Set<URI> seen = new HashSet<>();
         // A node that has responded once may come back, whereas one that never has is probably a wrong URL.
-        VectorComparison comparison = polling.until(
-                one -> one.agree() || !one.missesOnly(seen), () -> VectorComparison.of(nodes, who, ids, seen));
+        VectorComparison comparison =
+                polling.until(one -> one.agree() || !one.missesOnly(seen), () -> VectorComparison.of(nodes, ids, seen));
         if (output.isJson()) {
             output.json(comparison.json(polling.waited()));
         } else {
@@ -117,37 +115,34 @@ public final class VectorCommand extends ClientCommand {
             throw Failure.usage("several posts are given: specify one, or add --compare");
         }
         post = checkId("post", posts.get(0));
-        CallerIdentity who = identity.who();
-        List<NodeClient> nodes = urls.nodes();
-        Survey<PostVector> survey = query(nodes, who);
+        List<NodeClient> nodes = urls.nodes(identity);
+        Survey<PostVector> survey = query(nodes);
         survey.missing().forEach(one -> unreachable.add(one.node().url()));
         print(survey, output);
         AtomicReference<Survey<PostVector>> last = new AtomicReference<>(survey);
-        watch.repeat(shell.time(), () -> last.set(printIfChanged(nodes, who, last.get(), output)));
+        watch.repeat(shell.time(), () -> last.set(printIfChanged(nodes, last.get(), output)));
         last.get().failIfIncomplete();
         return ExitCode.OK;
     }
 
-    private Survey<PostVector> printIfChanged(
-            List<NodeClient> nodes, CallerIdentity who, Survey<PostVector> before, Output output) {
-        Survey<PostVector> later = refresh(nodes, who, before, output);
+    private Survey<PostVector> printIfChanged(List<NodeClient> nodes, Survey<PostVector> before, Output output) {
+        Survey<PostVector> later = refresh(nodes, before, output);
         if (!counterEntries(later).equals(counterEntries(before))) {
             print(later, output);
         }
         return later;
     }
 
-    private Survey<PostVector> query(List<NodeClient> nodes, CallerIdentity who) {
-        return Survey.of(nodes, node -> node.vector(who, post));
+    private Survey<PostVector> query(List<NodeClient> nodes) {
+        return Survey.of(nodes, node -> node.vector(post));
     }
 
     /**
      * Queries again and reports nodes that have become unreachable. Returns the previous responses if none responds.
      */
-    private Survey<PostVector> refresh(
-            List<NodeClient> nodes, CallerIdentity who, Survey<PostVector> before, Output output) {
+    private Survey<PostVector> refresh(List<NodeClient> nodes, Survey<PostVector> before, Output output) {
         try {
-            Survey<PostVector> survey = query(nodes, who);
+            Survey<PostVector> survey = query(nodes);
             survey.responses().forEach(response -> unreachable.remove(response.url()));
             survey.missing().forEach(one -> noteOnce(one.node().url(), one.why(), output));
             return survey;
@@ -218,7 +213,7 @@ public final class VectorCommand extends ClientCommand {
             }
             List<Object> row = new ArrayList<>(List.of(response.label()));
             for (String region : regions) {
-                ReplicaEntry total = vector.regions().getOrDefault(region, ReplicaEntry.NOTHING);
+                RegionEntries total = vector.regions().getOrDefault(region, new RegionEntries(0, 0, Map.of()));
                 row.addAll(List.of(total.likes(), total.unlikes()));
             }
             row.addAll(List.of(vector.raw(), vector.count()));

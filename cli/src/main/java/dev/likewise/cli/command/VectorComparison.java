@@ -1,22 +1,23 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.client.CallerIdentity;
 import dev.likewise.cli.client.DataCopy;
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.NodeResponse;
-import dev.likewise.cli.client.PostVector;
-import dev.likewise.cli.client.PostVector.Agreement;
-import dev.likewise.cli.client.PostVector.ReplicaEntry;
+import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.client.NodeClient;
+import dev.likewise.client.NodeClient.PostVector;
+import dev.likewise.client.NodeClient.ReplicaEntry;
+import dev.likewise.client.NodeResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The result of {@code likewise vector --compare}.
@@ -26,10 +27,10 @@ import java.util.Set;
  */
 record VectorComparison(Survey<List<PostVector>> survey, List<String> nodes, Map<String, Agreement> posts) {
     /** @param seen collects the nodes that have responded */
-    static VectorComparison of(List<NodeClient> nodes, CallerIdentity who, List<String> posts, Set<URI> seen) {
-        Survey<List<PostVector>> survey = Survey.of(nodes, node -> vectors(node, who, posts));
+    static VectorComparison of(List<NodeClient> nodes, List<String> posts, Set<URI> seen) {
+        Survey<List<PostVector>> survey = Survey.of(nodes, node -> vectors(node, posts));
         survey.responses().forEach(response -> seen.add(response.url()));
-        NodeResponse.requireDistinct(survey.responses(), NodeResponse::label);
+        NodeNames.requireDistinct(survey.responses(), NodeResponse::label);
         Map<String, Agreement> agreements = new LinkedHashMap<>();
         for (int i = 0; i < posts.size(); i++) {
             int post = i;
@@ -39,14 +40,14 @@ record VectorComparison(Survey<List<PostVector>> survey, List<String> nodes, Map
                             .map(response -> response.value().get(post))
                             .toList()));
         }
-        return new VectorComparison(survey, NodeResponse.labels(survey.responses()), agreements);
+        return new VectorComparison(survey, NodeNames.labels(survey.responses()), agreements);
     }
 
-    private static NodeResponse<List<PostVector>> vectors(NodeClient node, CallerIdentity who, List<String> posts) {
+    private static NodeResponse<List<PostVector>> vectors(NodeClient node, List<String> posts) {
         List<PostVector> vectors = new ArrayList<>();
         NodeResponse<PostVector> last = null;
         for (String post : posts) {
-            last = node.vector(who, post);
+            last = node.vector(post);
             vectors.add(last.value());
         }
         if (last == null) {
@@ -63,7 +64,8 @@ record VectorComparison(Survey<List<PostVector>> survey, List<String> nodes, Map
         return DataCopy.objections(
                 nodes,
                 survey.responses().stream()
-                        .map(response -> response.value().get(0).copy())
+                        .map(response -> response.value().get(0))
+                        .map(vector -> new DataCopy(vector.clusterId(), vector.joining()))
                         .toList());
     }
 
@@ -95,11 +97,7 @@ record VectorComparison(Survey<List<PostVector>> survey, List<String> nodes, Map
         Map<String, Object> entries = new LinkedHashMap<>();
         agreement
                 .differing()
-                .forEach(difference -> entries.put(
-                        difference.replica(),
-                        byNode(difference.counterEntries().stream()
-                                .map(VectorComparison::json)
-                                .toList())));
+                .forEach(difference -> entries.put(difference.replica(), byNode(difference.counterEntries())));
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("agree", agreement.holds());
         json.put("counts", byNode(agreement.counts()));
@@ -150,15 +148,46 @@ record VectorComparison(Survey<List<PostVector>> survey, List<String> nodes, Map
         table.row(row);
         for (Agreement.Difference difference : agreement.differing()) {
             List<Object> cells = new ArrayList<>(List.of(post, difference.replica()));
-            cells.addAll(difference.counterEntries());
+            difference.counterEntries().forEach(entry -> cells.add("+" + entry.likes() + " −" + entry.unlikes()));
             table.row(cells);
         }
     }
 
-    private static Map<String, Object> json(ReplicaEntry entry) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("likes", entry.likes());
-        json.put("unlikes", entry.unlikes());
-        return json;
+    /**
+     * A comparison of the vectors of one post on several nodes.
+     *
+     * @param counts the count that each node serves
+     * @param differing the counter entries on which the nodes disagree
+     */
+    record Agreement(List<Long> counts, List<Difference> differing) {
+        /**
+         * A counter entry on which the nodes disagree.
+         *
+         * @param counterEntries one for each node, in the order of the nodes
+         */
+        record Difference(String replica, List<ReplicaEntry> counterEntries) {}
+
+        /** @param vectors one for each node */
+        static Agreement of(List<PostVector> vectors) {
+            Set<String> replicas = new TreeSet<>();
+            vectors.forEach(vector -> replicas.addAll(vector.counterEntries().keySet()));
+            List<Difference> differing = new ArrayList<>();
+            for (String replica : replicas) {
+                // A node may omit the entry of a replica that has counted nothing.
+                Difference difference = new Difference(
+                        replica,
+                        vectors.stream()
+                                .map(vector -> vector.counterEntries().getOrDefault(replica, new ReplicaEntry(0, 0)))
+                                .toList());
+                if (new HashSet<>(difference.counterEntries()).size() > 1) {
+                    differing.add(difference);
+                }
+            }
+            return new Agreement(vectors.stream().map(PostVector::count).toList(), differing);
+        }
+
+        boolean holds() {
+            return differing.isEmpty() && new HashSet<>(counts).size() <= 1;
+        }
     }
 }

@@ -2,9 +2,8 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
-import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.DataCopy;
-import dev.likewise.cli.client.NodeResponse;
+import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
@@ -12,8 +11,10 @@ import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.node.api.NodeView.Digests;
-import dev.likewise.node.api.NodeView.ShardDigest;
+import dev.likewise.client.Admin.Digests;
+import dev.likewise.client.Admin.ShardDigest;
+import dev.likewise.client.AdminClient;
+import dev.likewise.client.NodeResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -69,7 +70,7 @@ public final class WaitCommand extends ClientCommand {
     /** The digests of all shards, in the order of the nodes. */
     private static List<Digests> digests(List<AdminClient> nodes) {
         List<NodeResponse<Digests>> responses = Unreachable.callAll(nodes, AdminClient::digests);
-        NodeResponse.requireDistinct(responses, response -> response.value().replica());
+        NodeNames.requireDistinct(responses, response -> response.value().replica());
         return responses.stream().map(NodeResponse::value).toList();
     }
 

@@ -50,9 +50,7 @@ public abstract class ConsumerCommand extends ClientCommand {
     protected final int run(Output output) {
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         meters.config().commonTags("consumer", spec.name());
-        Follower follower = new Follower(urls.nodes(), identity::who, shell.time(), meters);
-        // Fail fast if the token file cannot be read.
-        identity.who();
+        Follower follower = new Follower(urls.nodesWithCurrentToken(identity), shell.time(), meters);
         Optional<HttpServer> server = Optional.ofNullable(metrics).map(address -> serve(address, meters));
         CountDownLatch ended = new CountDownLatch(1);
         shell.stop().onStop(() -> {

@@ -1,7 +1,7 @@
 package dev.likewise.cli.consumer;
 
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.feature.changes.Change;
 import dev.likewise.node.feature.transfer.DumpLine;
 import java.io.IOException;
 import java.util.Optional;
@@ -23,7 +23,7 @@ public final class DumpConverter {
     }
 
     /** @param locations see {@link DumpLine#of} */
-    public void convert(Change change, Function<String, Optional<Subject>> locations) throws IOException {
+    public void convert(RegisterChange change, Function<String, Optional<Subject>> locations) throws IOException {
         if (!change.isWellFormed()) {
             skipped++;
             return;

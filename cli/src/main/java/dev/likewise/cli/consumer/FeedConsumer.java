@@ -1,6 +1,5 @@
 package dev.likewise.cli.consumer;
 
-import dev.likewise.node.feature.changes.Change;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,13 +21,13 @@ public interface FeedConsumer {
     Optional<String> notBefore();
 
     /** @param changes may be empty, if only the cursor has moved */
-    void changes(List<Change> changes, String cursor);
+    void changes(List<FeedLine> changes, String cursor);
 
     /** Called before an export, which replaces all of the consumer's state. An interrupted export starts again. */
     void exportBegins();
 
     /** Receives one page of the export, including tombstones. Each key appears once, shard by shard. */
-    void exported(List<Change> registers);
+    void exported(List<FeedLine> registers);
 
     /**
      * @param cursor where the change feed resumes; some of its changes may already be in the export

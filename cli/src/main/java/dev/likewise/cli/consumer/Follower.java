@@ -1,11 +1,13 @@
 package dev.likewise.cli.consumer;
 
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.NodeClient.ChangesResponse;
 import dev.likewise.cli.client.Refused;
+import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.client.ChangeFeed;
+import dev.likewise.client.ChangeFeed.Content;
+import dev.likewise.client.ChangeFeed.FeedPage;
+import dev.likewise.client.NodeClient;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -16,7 +18,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +36,6 @@ public final class Follower {
     private static final int GONE = 410;
 
     private final List<NodeClient> nodes;
-    private final Supplier<CallerIdentity> identity;
     private final Time time;
     private final Counter changes;
     private final Counter exports;
@@ -49,7 +49,7 @@ public final class Follower {
     /** The refusals by other clusters since the last page, each of which is logged once. */
     private final Set<String> wrongClusters = ConcurrentHashMap.newKeySet();
 
-    private String missingCells = "";
+    private List<String> missingCells = List.of();
     private boolean hasRead;
     private boolean isFailing;
     private boolean isCaughtUp;
@@ -61,11 +61,9 @@ public final class Follower {
 
     /**
      * @param nodes at least one, in order of preference
-     * @param who is called for each request, so that a token can be replaced while the follower runs
      */
-    public Follower(List<NodeClient> nodes, Supplier<CallerIdentity> who, Time time, MeterRegistry meters) {
+    public Follower(List<NodeClient> nodes, Time time, MeterRegistry meters) {
         this.nodes = List.copyOf(nodes);
-        this.identity = who;
         this.time = time;
         caughtUpNanos = time.nanos();
         changes = Counter.builder("likewise.consumer.changes")
@@ -133,23 +131,22 @@ public final class Follower {
 
     /** Reads one page. Returns false if the consumer needs an export. */
     private boolean follow(FeedConsumer consumer, String cursor) {
-        Optional<ChangesResponse> read =
-                request(consumer, node -> node.changes(identity.get(), cursor, consumer.wantsEverything()));
+        Optional<ParsedPage> read = request(consumer, feed -> feed.changes(cursor));
         if (read.isEmpty()) {
             return isStopped();
         }
-        ChangesResponse page = read.get();
-        isNodeUpToDate = !page.isBehind();
+        FeedPage page = read.get().page();
+        isNodeUpToDate = !page.behind();
         if (!page.cursor().equals(cursor)) {
-            consumer.changes(page.changes(), page.cursor());
-            changes.increment(page.changes().size());
+            consumer.changes(read.get().lines(), page.cursor());
+            changes.increment(page.lines().size());
         }
         if (!page.missingCells().equals(missingCells)) {
             missingCells = page.missingCells();
             if (missingCells.isEmpty()) {
                 LOG.info("Receiving changes from all cells again");
             } else {
-                LOG.warn("Cells whose changes are delayed: {}", missingCells);
+                LOG.warn("Cells whose changes are delayed: {}", String.join(", ", missingCells));
             }
         }
         if (!page.more() && !missingCells.isEmpty()) {
@@ -171,11 +168,7 @@ public final class Follower {
         exporting = true;
         try {
             Optional<String> notBefore = consumer.notBefore();
-            Optional<ChangesResponse> read = notBefore.isEmpty()
-                    ? exportPage(consumer, Optional.empty())
-                    : request(
-                            consumer,
-                            node -> node.exportNotBefore(identity.get(), notBefore.get(), consumer.wantsEverything()));
+            Optional<ParsedPage> read = request(consumer, feed -> feed.export(notBefore));
             // Not earlier, because a consumer must keep its cursor while no node can export.
             if (read.isPresent()) {
                 LOG.info("Reading an export from {}", nodes.get(current).url());
@@ -183,18 +176,18 @@ public final class Follower {
                 consumer.exportBegins();
             }
             while (read.isPresent()) {
-                ChangesResponse page = read.get();
+                FeedPage page = read.get().page();
                 if (page.unreadableRows() > 0 && tryAnotherNode(page)) {
                     return;
                 }
-                consumer.exported(page.changes());
+                consumer.exported(read.get().lines());
                 if (!page.more()) {
                     consumer.exportEnds(page.cursor());
                     incompleteExports = 0;
                     LOG.info("The export is complete; following the changes");
                     return;
                 }
-                read = exportPage(consumer, Optional.of(page.cursor()));
+                read = request(consumer, feed -> feed.continueExport(page.cursor()));
             }
             idle(consumer);
         } finally {
@@ -203,7 +196,7 @@ public final class Follower {
     }
 
     /** A consumer treats a row missing from an export as removed, so an incomplete export is only a last resort. */
-    private boolean tryAnotherNode(ChangesResponse incomplete) {
+    private boolean tryAnotherNode(FeedPage incomplete) {
         boolean othersLeft = incompleteExports < nodes.size() - 1;
         LOG.error(
                 "The export of {} lacks {} unreadable rows, so {}; run 'likewise cluster audit' there",
@@ -217,14 +210,10 @@ public final class Follower {
         return othersLeft;
     }
 
-    private Optional<ChangesResponse> exportPage(FeedConsumer consumer, Optional<String> cursor) {
-        return request(consumer, node -> node.export(identity.get(), cursor, consumer.wantsEverything()));
-    }
-
     /**
      * Tries the nodes in turn until one responds. Returns empty if the follower is stopped or the cursor is unusable.
      */
-    private Optional<ChangesResponse> request(FeedConsumer consumer, Function<NodeClient, ChangesResponse> call) {
+    private Optional<ParsedPage> request(FeedConsumer consumer, Function<ChangeFeed, FeedPage> call) {
         OptionalLong goneSince = OptionalLong.empty();
         while (!isStopped()) {
             Failure gone = null;
@@ -232,7 +221,7 @@ public final class Follower {
             boolean isTemporary = false;
             for (int tried = 0; tried < nodes.size(); tried++, current = (current + 1) % nodes.size()) {
                 try {
-                    ChangesResponse page = call.apply(nodes.get(current));
+                    ParsedPage page = read(nodes.get(current), consumer, call);
                     responded();
                     return Optional.of(page);
                 } catch (Failure e) {
@@ -260,6 +249,18 @@ public final class Follower {
             idle(consumer);
         }
         return Optional.empty();
+    }
+
+    private record ParsedPage(FeedPage page, List<FeedLine> lines) {}
+
+    private static ParsedPage read(NodeClient node, FeedConsumer consumer, Function<ChangeFeed, FeedPage> call) {
+        FeedPage page = call.apply(node.feed(consumer.wantsEverything() ? Content.EVERYTHING : Content.LIKES));
+        try {
+            return new ParsedPage(
+                    page, page.lines().stream().map(FeedLine::parse).toList());
+        } catch (IllegalArgumentException e) {
+            throw Unreachable.notLikewise(node.url(), "--url", e);
+        }
     }
 
     private void responded() {

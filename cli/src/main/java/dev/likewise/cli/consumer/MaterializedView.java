@@ -7,11 +7,11 @@ import dev.likewise.common.Trees;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.feature.changes.Change;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -96,7 +96,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
      * @param delta 1 or −1; any number for a base count; 0 if only the version or the reaction has changed
      * @param count the post's count after this delta
      */
-    public record LikeDelta(Change change, int delta, long count, DeltaCause cause) {}
+    public record LikeDelta(RegisterChange change, int delta, long count, DeltaCause cause) {}
 
     /** Why a row has changed. */
     public enum DeltaCause {
@@ -195,10 +195,11 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
     }
 
     @Override
-    public void changes(List<Change> changes, String cursor) {
+    public void changes(List<FeedLine> changes, String cursor) {
         runBatch(batch -> {
             List<LikeDelta> deltas = new ArrayList<>();
-            for (Change change : changes) {
+            for (FeedLine line : changes) {
+                RegisterChange change = line.change();
                 Optional<Row> existing = batch.row(change.key());
                 if (existing.isEmpty() || change.winsOver(existing.get().change())) {
                     deltas.add(batch.replace(existing, change, DeltaCause.TAP));
@@ -240,10 +241,11 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
 
     /** An export wins even over a newer row, because the cluster may have lost that tap. */
     @Override
-    public void exported(List<Change> registers) {
+    public void exported(List<FeedLine> registers) {
         runBatch(batch -> {
             List<LikeDelta> deltas = new ArrayList<>();
-            for (Change change : registers) {
+            for (FeedLine line : registers) {
+                RegisterChange change = line.change();
                 Optional<Row> existing = batch.row(change.key());
                 LikeDelta likeDelta = batch.replace(existing, change, DeltaCause.EXPORT);
                 if (existing.isEmpty()
@@ -395,7 +397,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
             return Optional.ofNullable(read(key)).map(value -> Row.of(key, value));
         }
 
-        private LikeDelta replace(Optional<Row> existing, Change change, DeltaCause cause) {
+        private LikeDelta replace(Optional<Row> existing, RegisterChange change, DeltaCause cause) {
             byte[] key = rowKey(change.key());
             existing.ifPresent(row -> unlist(row.change(), key));
             write(key, new Row(change, exportNumber).value());
@@ -410,21 +412,22 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
         }
 
         private LikeDelta drop(Row row) {
-            Change was = row.change();
+            RegisterChange was = row.change();
             byte[] key = rowKey(was.key());
             unlist(was, key);
             erase(key);
-            Change gone = new Change("", was.shard(), was.key(), 0, 0, Body.NONE, was.since(), was.version(), "");
+            RegisterChange gone =
+                    new RegisterChange("", was.shard(), was.key(), 0, 0, Body.NONE, was.since(), was.version(), "");
             return new LikeDelta(gone, -was.weight(), addToCount(was, -was.weight()), DeltaCause.DROPPED);
         }
 
-        private void unlist(Change was, byte[] key) {
+        private void unlist(RegisterChange was, byte[] key) {
             if (!was.present()) {
                 erase(unlikeKey(was.version().time().micros(), key));
             }
         }
 
-        private long addToCount(Change change, int delta) {
+        private long addToCount(RegisterChange change, int delta) {
             if (!change.key().subject().isLikesOfPost()) {
                 return 0;
             }
@@ -484,7 +487,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
     }
 
     /** One like or unlike. */
-    private record Row(Change change, long exportNumber) {
+    private record Row(RegisterChange change, long exportNumber) {
         private static final int FIXED_BYTES = 3 * Long.BYTES + 2 * Integer.BYTES + 1;
 
         byte[] value() {
@@ -511,7 +514,8 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
                     new HybridTimestamp(in.getLong()),
                     ReplicaId.parse(StandardCharsets.UTF_8.decode(in).toString()));
             RegisterKey register = registerOf(key);
-            return new Row(new Change("", shard, register, weight, kind, Body.NONE, since, version, ""), exportNumber);
+            return new Row(
+                    new RegisterChange("", shard, register, weight, kind, Body.NONE, since, version, ""), exportNumber);
         }
     }
 

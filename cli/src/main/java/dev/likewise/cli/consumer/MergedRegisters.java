@@ -1,15 +1,14 @@
 package dev.likewise.cli.consumer;
 
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.feature.changes.Change;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -35,13 +34,14 @@ public final class MergedRegisters implements AutoCloseable {
     }
 
     /** Keeps each change that wins over the previous ones with its key. */
-    public void merge(Change change) {
+    public void merge(FeedLine line) {
+        RegisterChange change = line.change();
         RegisterKey register = change.key();
         Subject subject = register.subject();
         byte[] key = key(REGISTERS, subject.relation().id(), subject.qualifiedId() + '\0' + register.element());
         Optional<byte[]> held = store.get(key);
-        if (held.isEmpty() || change.winsOver(Change.decode(held.get()).get(0))) {
-            store.put(key, Change.encode(List.of(change)));
+        if (held.isEmpty() || change.winsOver(parse(held.get()))) {
+            store.put(key, Ids.utf8(line.json()));
             if (subject.relation().holdsComments() && change.present()) {
                 store.put(
                         key(LOCATIONS, 0, register.element()),
@@ -54,7 +54,11 @@ public final class MergedRegisters implements AutoCloseable {
 
     /** Writes a line for each register that is present. */
     public void writeTo(DumpConverter dump) throws IOException {
-        store.scan(REGISTERS, value -> dump.convert(Change.decode(value).get(0), this::locationOf));
+        store.scan(REGISTERS, value -> dump.convert(parse(value), this::locationOf));
+    }
+
+    private static RegisterChange parse(byte[] line) {
+        return FeedLine.parse(new String(line, StandardCharsets.UTF_8)).change();
     }
 
     private Optional<Subject> locationOf(String comment) {

@@ -1,10 +1,7 @@
 package dev.likewise.cli.local;
 
 import dev.likewise.cli.base.BaseCommand;
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.NodeClient.TapReceived;
+import dev.likewise.cli.client.Connector;
 import dev.likewise.cli.local.LocalCluster.Hosts;
 import dev.likewise.cli.local.LocalCluster.LocalNode;
 import dev.likewise.cli.local.LocalCluster.Ports;
@@ -14,7 +11,11 @@ import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.cli.shell.Time;
-import java.net.URI;
+import dev.likewise.client.Admin;
+import dev.likewise.client.AdminClient;
+import dev.likewise.client.NodeClient;
+import dev.likewise.client.Tap;
+import dev.likewise.client.TapResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -86,7 +87,9 @@ public final class DemoCommand extends BaseCommand {
         DemoPlay(List<LocalNode> nodes, Output output, Time time, long start) {
             this.nodes = nodes;
             this.clients = nodes.stream()
-                    .map(node -> new NodeClient(URI.create(node.http()), CALL_TIMEOUT, output::detail))
+                    .map(node -> Connector.local(CALL_TIMEOUT, output::detail)
+                            .node(node.http())
+                            .build())
                     .toList();
             this.output = output;
             this.time = time;
@@ -143,16 +146,18 @@ public final class DemoCommand extends BaseCommand {
                     user,
                     like,
                     clients.get(region)
-                            .tap(CallerIdentity.user(user), POST, like, false)
+                            .as(user)
+                            .tap(like ? Tap.like(POST) : Tap.unlike(POST))
                             .value());
         }
 
         private void setPartitioned(boolean partitioned) {
-            try (AdminClient admin = new AdminClient(
-                    URI.create(nodes.get(1).admin()), CallerIdentity.ANONYMOUS, CALL_TIMEOUT, output::detail)) {
+            try (AdminClient admin = Connector.local(CALL_TIMEOUT, output::detail)
+                    .admin(nodes.get(1).admin())
+                    .build()) {
                 for (LocalNode other : List.of(nodes.get(0), nodes.get(2))) {
                     if (partitioned) {
-                        admin.putLinkFault(other.region(), Map.of("direction", "both", "state", "partitioned"));
+                        admin.setLinkFault(other.region(), Admin.LinkFault.PARTITION);
                     } else {
                         admin.healLink(other.region());
                     }
@@ -176,11 +181,7 @@ public final class DemoCommand extends BaseCommand {
             for (int i = 0; i < nodes.size(); i++) {
                 counts.put(
                         nodes.get(i).region(),
-                        clients.get(i)
-                                .counts(CallerIdentity.ANONYMOUS, List.of(POST))
-                                .value()
-                                .get(POST)
-                                .count());
+                        clients.get(i).lookup(POST).count().orElseThrow());
             }
             return counts;
         }
@@ -204,9 +205,7 @@ public final class DemoCommand extends BaseCommand {
         }
 
         private static boolean likes(NodeClient client, String user) {
-            return client.liked(CallerIdentity.user(user), List.of(POST))
-                    .value()
-                    .get(POST);
+            return client.as(user).lookup(POST).liked();
         }
 
         private DemoVerdict verdict(Duration healTime) {
@@ -240,14 +239,14 @@ public final class DemoCommand extends BaseCommand {
         private long taps;
         private long plain;
 
-        void acknowledged(String user, boolean like, TapReceived response) {
+        void acknowledged(String user, boolean like, TapResult response) {
             taps++;
             if (response.changed()) {
                 plain += like ? 1 : -1;
             }
             lastByUser.merge(
                     user,
-                    new Last(response.version(), like),
+                    new Last(response.version().orElseThrow(), like),
                     (before, now) -> before.version().compareTo(now.version()) < 0 ? now : before);
         }
 

@@ -1,10 +1,6 @@
 package dev.likewise.cli.local;
 
 import dev.likewise.cli.base.BaseCommand;
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.Refused;
-import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.local.LocalCluster.Hosts;
 import dev.likewise.cli.local.LocalCluster.LocalGateway;
 import dev.likewise.cli.local.LocalCluster.LocalNode;
@@ -15,8 +11,10 @@ import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.client.LikewiseException;
+import dev.likewise.client.NodeClient;
+import dev.likewise.client.Tap;
 import dev.likewise.node.api.Faults.LinkFault;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -452,7 +450,9 @@ public final class DevCommand extends BaseCommand {
 
         BackgroundTraffic(List<String> urls, Time time) {
             this.nodes = urls.stream()
-                    .map(url -> new NodeClient(URI.create(url), Duration.ofSeconds(2), call -> {}))
+                    .map(url -> NodeClient.builder(url)
+                            .timeout(Duration.ofSeconds(2))
+                            .build())
                     .toList();
             this.time = time;
             thread.setDaemon(true);
@@ -463,7 +463,7 @@ public final class DevCommand extends BaseCommand {
             while (!Thread.currentThread().isInterrupted()) {
                 try {
                     tap();
-                } catch (Unreachable | Refused e) {
+                } catch (LikewiseException e) {
                     // The nodes are stopping or busy, and a simulated tap may be lost.
                 }
                 time.pause(Duration.ofMillis(random.nextInt(1, PAUSE_MILLIS_MAX)));
@@ -474,8 +474,8 @@ public final class DevCommand extends BaseCommand {
             NodeClient node = nodes.get(random.nextInt(nodes.size()));
             // The smaller of two draws: earlier posts are liked more.
             String post = POSTS.get(Math.min(random.nextInt(POSTS.size()), random.nextInt(POSTS.size())));
-            CallerIdentity who = CallerIdentity.user("dev-user-" + random.nextInt(USERS));
-            node.tap(who, post, random.nextInt(10) < LIKES_OF_TEN, false);
+            node.as("dev-user-" + random.nextInt(USERS))
+                    .tap(random.nextInt(10) < LIKES_OF_TEN ? Tap.like(post) : Tap.unlike(post));
         }
 
         @Override

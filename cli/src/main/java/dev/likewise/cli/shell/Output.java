@@ -1,6 +1,5 @@
 package dev.likewise.cli.shell;
 
-import dev.likewise.node.json.JsonText;
 import java.io.PrintWriter;
 
 /** Where a command's results and notes go, according to {@code --json}, {@code -q} and {@code -v}. */
@@ -45,7 +44,7 @@ public final class Output {
 
     /** Prints one JSON object on one line. */
     public void json(Object object) {
-        line(Text.printableJson(JsonText.of(object)));
+        line(Text.printableJson(CommandJson.text(object)));
     }
 
     /** Prints a result of one line: the object with {@code --json}, else the text. */
@@ -60,11 +59,6 @@ public final class Output {
     public void line(String text) {
         printOut(text);
         shell.out().flush();
-    }
-
-    /** Prints a line in bold. The text may be untrusted. */
-    public void heading(String text) {
-        line(Paint.BOLD.on(Text.printable(text), colour()));
     }
 
     /** Prints a verdict in green or red. */

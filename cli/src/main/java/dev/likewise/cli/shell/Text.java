@@ -4,6 +4,9 @@ import com.ibm.icu.lang.UCharacter;
 import com.ibm.icu.lang.UCharacterCategory;
 import com.ibm.icu.lang.UProperty;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +17,8 @@ public final class Text {
     private static final int KIB = 1024;
 
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
+    private static final DateTimeFormatter TIME =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
     private Text() {}
 
@@ -33,6 +38,11 @@ public final class Text {
 
     public static String seconds(Duration duration) {
         return seconds(duration.toMillis() / 1e3);
+    }
+
+    /** {@code 2026-01-31T09:30:00.120Z}. */
+    public static String time(Instant instant) {
+        return TIME.format(instant);
     }
 
     /** A span of time in its two largest units: {@code 3 d 4 h}, {@code 2 min 5 s}, {@code 7 s}. */

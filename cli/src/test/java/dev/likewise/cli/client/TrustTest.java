@@ -8,11 +8,13 @@ import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.TlsServer;
 import dev.likewise.cli.TlsServer.Certificate;
 import dev.likewise.testkit.Slow;
-import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -34,10 +36,12 @@ class TrustTest {
     @TempDir
     Path dir;
 
-    private static int status(TlsServer server, Trust trust) throws IOException {
-        try (HttpPool pool = new HttpPool(server.url(), trust)) {
-            return pool.send(new HttpCall("GET", "/"), Waits.TIMEOUT).status();
-        }
+    private static int status(TlsServer server, Trust trust) throws IOException, InterruptedException {
+        return HttpClient.newBuilder()
+                .sslContext(trust.context())
+                .build()
+                .send(HttpRequest.newBuilder(server.url()).build(), HttpResponse.BodyHandlers.discarding())
+                .statusCode();
     }
 
     @Test

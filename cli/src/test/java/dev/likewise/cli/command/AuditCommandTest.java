@@ -98,7 +98,7 @@ class AuditCommandTest {
                         finding("element_row_missing", ",\"user\":\"u1\"", 1, 0, true, "") + ","
                                 + finding("element_row_stray", ",\"user\":\"u2\"", 0, 1, true, ""),
                         ""));
-        us.respondOnceWith(Reply.json("{\"cluster\":\"test\"}"));
+        us.respondOnceWith(Reply.json(StatusCommandTest.status()));
         CommandRun run = CommandRun.of("cluster", "audit", "p1", "p2", "p1", "--accept-loss", "--admin", us.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.NO);

@@ -7,12 +7,11 @@ import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.FakeNode.Request;
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.CallerIdentity;
+import dev.likewise.cli.client.Connector;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
-import java.net.URI;
+import dev.likewise.client.AdminClient;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -37,7 +36,7 @@ class BackupCommandTest {
 
     private Reply respond(Request request) {
         return switch (request.path()) {
-            case "/v1/admin/status" -> Reply.json("{\"replica\":\"us/us-1/0c\"}");
+            case "/v1/admin/status" -> Reply.json(StatusCommandTest.status());
             case "/v1/admin/config" -> Reply.json("{\"settings\":{\"backup-dir\":\"" + backupDir + "\"}}");
             case "/v1/admin/backup" -> backup();
             default -> Reply.problem(404, "nothing");
@@ -133,7 +132,7 @@ class BackupCommandTest {
 
         // Sends only the last request, because the short timeout also applies to those that must succeed before it.
         try (AdminClient node =
-                new AdminClient(URI.create(us.url()), CallerIdentity.ANONYMOUS, Duration.ofHours(1), line -> {})) {
+                Connector.local(Duration.ofHours(1), line -> {}).admin(us.url()).build()) {
             assertThatThrownBy(() -> command.backUp(node))
                     .isInstanceOfSatisfying(
                             Failure.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.REFUSED))

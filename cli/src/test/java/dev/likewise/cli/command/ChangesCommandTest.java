@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
+import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.crdt.Ids;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -37,8 +39,11 @@ class ChangesCommandTest {
         return CommandRun.of(all);
     }
 
-    private List<String> queries() {
-        return us.requests().stream().map(FakeNode.Request::query).toList();
+    private List<String> parameters() {
+        return us.requests().stream()
+                .map(request -> request.query() + "&after="
+                        + JsonObject.read(Ids.utf8(request.body())).text("after"))
+                .toList();
     }
 
     @Test
@@ -50,7 +55,7 @@ class ChangesCommandTest {
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
         assertThat(run.lines())
                 .containsExactly("{\"e\":1}", "{\"e\":\"ü\"}", cursor("c2"), cursor("c5"), "{\"e\":6}", cursor("c6"));
-        assertThat(queries()).containsExactly("of=likes", "of=likes&after=c2", "of=likes&after=c5");
+        assertThat(parameters()).containsExactly("of=likes&after=0", "of=likes&after=c2", "of=likes&after=c5");
         assertThat(run.err()).isEmpty();
     }
 
@@ -70,7 +75,7 @@ class ChangesCommandTest {
         us.respondOnceWith(Reply.problem(410, "this ends the test"));
         CommandRun run = changes("--follow", "--of", "counts");
         assertThat(run.lines()).containsExactly("{\"e\":1}", cursor("c1"), "{\"e\":2}", cursor("c2"));
-        assertThat(queries().subList(1, 6)).containsOnly("of=counts&after=c1");
+        assertThat(parameters().subList(1, 6)).containsOnly("of=counts&after=c1");
         assertThat(run.err().lines()).hasSize(4);
         assertThat(run.err()).contains("another cluster; trying again", "is reachable again");
     }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
+import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.node.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -7,6 +7,7 @@ import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.FakeNode.Request;
+import dev.likewise.cli.shell.CommandJson;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.ClusterId;
@@ -21,7 +22,6 @@ import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.CellStatus;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.json.JsonText;
 import dev.likewise.node.runtime.store.Tampering;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
@@ -115,7 +115,8 @@ class ExportCommandTest {
         Path file = dir.resolve("likes.csv");
         try (FakeNode node = new FakeNode("us").responding(request -> {
             assertThatNoException().isThrownBy(() -> Files.writeString(file, "another export"));
-            return new FakeNode.Reply(200, "application/x-ndjson", "", Map.of("Likewise-Cursor", "end"));
+            return new FakeNode.Reply(
+                    200, "application/x-ndjson", "", Map.of("Likewise-Cursor", "end", "Likewise-More", "false"));
         })) {
             assertThat(run("export " + file + " --url " + node.url()).err()).contains("exists", "--force");
             assertThat(file).hasContent("another export");
@@ -234,7 +235,7 @@ class ExportCommandTest {
         CellMap map = CellMap.even(
                 Map.of("a", List.of(node.url())), cell -> ClusterId.foundedBy(ReplicaId.of("us", "us-1", "a")));
         UserRange range = split ? new UserRange(0, UserRange.ALL.middle()) : UserRange.ALL;
-        return Reply.json(JsonText.of(new CellStatus("a", range, false, map.version(), map.entries(), "")));
+        return Reply.json(CommandJson.text(new CellStatus("a", range, false, map.version(), map.entries(), "")));
     }
 
     @ParameterizedTest

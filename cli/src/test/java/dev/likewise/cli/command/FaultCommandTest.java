@@ -23,7 +23,7 @@ class FaultCommandTest {
     }
 
     private void respondWith(Reply reply) {
-        us.responding(request -> request.method().equals("GET") ? Reply.json("{\"cluster\":\"test\"}") : reply);
+        us.responding(request -> request.method().equals("GET") ? Reply.json(StatusCommandTest.status()) : reply);
     }
 
     /** The request after the one that identifies the node. */

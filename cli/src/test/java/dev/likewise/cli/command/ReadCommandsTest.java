@@ -77,9 +77,12 @@ class ReadCommandsTest {
         us.responding(request -> request.path().equals("/v1/regions")
                 ? Reply.json("{\"self\":\"us\",\"regions\":[{\"region\":\"ap\",\"http\":[]},"
                         + "{\"region\":\"eu\",\"http\":[]},{\"region\":\"us\",\"http\":[]}]}")
-                : fresh("2026-01-31T09:30:00.120Z", request.body().contains("cut") ? "[\"ap\",\"eu\"]" : "[\"eu\"]"));
+                : fresh(
+                        "2026-01-31T09:30:00.120Z",
+                        "cut".equals(request.header("X-user-id")) ? "[\"ap\",\"eu\"]" : "[\"eu\"]"));
 
-        assertThat(CommandRun.of("count", "cut", "--url", us.url()).err())
+        assertThat(CommandRun.of("count", "p1", "--user", "cut", "--url", us.url())
+                        .err())
                 .isEqualTo(
                         "likewise: this node is joining or partitioned: it receives nothing from ap, eu, so the counts may be"
                                 + " stale\n");
@@ -130,8 +133,10 @@ class ReadCommandsTest {
 
     @Test
     void aHiddenCountIsShownAsHidden() {
-        us.respondOnceWith(Reply.json("{\"posts\":{\"p1\":{\"hidden\":true}}}"));
-        us.respondOnceWith(Reply.json("{\"posts\":{\"p1\":{\"hidden\":true}}}"));
+        us.respondOnceWith(
+                Reply.json("{\"posts\":{\"p1\":{\"hidden\":true}},\"as_of\":\"2026-01-31T09:30:00Z\",\"behind\":[]}"));
+        us.respondOnceWith(
+                Reply.json("{\"posts\":{\"p1\":{\"hidden\":true}},\"as_of\":\"2026-01-31T09:30:00Z\",\"behind\":[]}"));
 
         assertThat(CommandRun.of("count", "p1", "-q", "--url", us.url()).out()).isEqualTo("hidden\n");
         assertThat(CommandRun.of("count", "p1", "--json", "--url", us.url()).out())
@@ -200,8 +205,8 @@ class ReadCommandsTest {
 
     @Test
     void allOfAListIsReadPageByPage() {
-        us.respondOnceWith(page("likes", "{\"post\":\"p2\",\"at\":\"t2\"}", "\"A+X\""));
-        us.respondOnceWith(page("likes", "{\"post\":\"p1\",\"at\":\"t1\"}", "null"));
+        us.respondOnceWith(page("likes", "{\"post\":\"p2\",\"at\":\"2026-01-02T00:00:00.000Z\"}", "\"A+X\""));
+        us.respondOnceWith(page("likes", "{\"post\":\"p1\",\"at\":\"2026-01-01T00:00:00.000Z\"}", "null"));
 
         CommandRun run = CommandRun.of("likes", "--user", "me", "--all", "-q", "--url", us.url());
 
@@ -213,7 +218,7 @@ class ReadCommandsTest {
 
     @Test
     void aListAsJsonIsThePage() {
-        us.respondOnceWith(page("likes", "{\"post\":\"p2\",\"at\":\"t2\"}", "null"));
+        us.respondOnceWith(page("likes", "{\"post\":\"p2\",\"at\":\"2026-01-02T00:00:00.000Z\"}", "null"));
 
         CommandRun run = CommandRun.of("likes", "--user", "me", "--cursor", "AX", "--json", "--url", us.url());
 

@@ -22,7 +22,8 @@ class RetireCommandTest {
               {"replica":"us/us-1/0c","region":"us","node":"us-1","gossip":["h2:9080"],"http":[],"retired":false}]}
             """;
     private static final String PEERS = """
-            {"peers":[{"replica":"eu/eu-1/0b","state":"down","reason":"nothing received for 5000 ms",
+            {"peers":[{"replica":"eu/eu-1/0b","region":"eu","address":"h1:9080",
+              "state":"down","reason":"nothing received for 5000 ms",
               "lag_deltas":7,"lag_seconds":1.5,"round_trip_us":-1,"clock_offset_us":0,"bytes_in":0,"bytes_out":0}]}
             """;
 
@@ -39,7 +40,7 @@ class RetireCommandTest {
         return switch (request.path()) {
             case "/v1/admin/members" -> Reply.json(MEMBERS);
             case "/v1/admin/peers" -> Reply.json(PEERS);
-            case "/v1/admin/status" -> Reply.json("{\"cluster\":\"test\",\"replica\":\"us/us-1/0c\"}");
+            case "/v1/admin/status" -> Reply.json(StatusCommandTest.status());
             case "/v1/admin/retire" -> retired;
             default -> Reply.problem(404, "nothing");
         };

@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
-import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.Connector;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.client.NodeClient;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Waits;
 import java.io.IOException;
@@ -154,7 +155,9 @@ class TapCommandTest {
 
         assertThat(several.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
         assertThat(several.err()).doesNotContain("likewise dev").contains("), could not reach http://");
-        try (NodeClient assumed = new NodeClient(url, true, Trust.DEFAULT, Waits.TIMEOUT, call -> {})) {
+        try (NodeClient assumed = new Connector("--url", true, Trust.DEFAULT, Waits.TIMEOUT, call -> {})
+                .node(url.toString())
+                .build()) {
             assertThatThrownBy(assumed::ping)
                     .hasMessage("could not reach " + url
                             + " (connection refused): start a node with 'likewise dev', or specify another with --url");

@@ -7,11 +7,12 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.Connector;
 import dev.likewise.cli.consumer.MaterializedView.DeltaCause;
 import dev.likewise.cli.consumer.MaterializedView.LikeDelta;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.client.ChangeFeed;
+import dev.likewise.client.NodeClient;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
@@ -20,7 +21,6 @@ import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -110,9 +110,11 @@ class CellsFollowerTest {
         for (String name : names) {
             like(cells.get(name).get("us"), name, 0, 2);
         }
-        try (NodeClient client = new NodeClient(
-                URI.create("http://127.0.0.1:" + gateway.httpAddress().getPort()), Waits.TIMEOUT, line -> {})) {
-            assertThat(client.changes(CallerIdentity.ANONYMOUS, "end", false)
+        try (NodeClient client = Connector.local(Waits.TIMEOUT, line -> {})
+                .node("http://127.0.0.1:" + gateway.httpAddress().getPort())
+                .build()) {
+            assertThat(client.feed(ChangeFeed.Content.LIKES)
+                            .changes("end")
                             .cursor()
                             .length())
                     .isGreaterThan(16 << 10);
@@ -171,9 +173,10 @@ class CellsFollowerTest {
     }
 
     private void follow() {
-        NodeClient client = new NodeClient(
-                URI.create("http://127.0.0.1:" + gateway.httpAddress().getPort()), Waits.TIMEOUT, line -> {});
-        follower = new Follower(List.of(client), () -> CallerIdentity.ANONYMOUS, Time.SYSTEM, meters);
+        NodeClient client = Connector.local(Waits.TIMEOUT, line -> {})
+                .node("http://127.0.0.1:" + gateway.httpAddress().getPort())
+                .build();
+        follower = new Follower(List.of(client), Time.SYSTEM, meters);
         running = CompletableFuture.runAsync(
                 () -> {
                     try (client;

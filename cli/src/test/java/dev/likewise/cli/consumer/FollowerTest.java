@@ -7,12 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.Connector;
 import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.consumer.MaterializedView.DeltaCause;
 import dev.likewise.cli.consumer.MaterializedView.LikeDelta;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.client.ChangeFeed;
+import dev.likewise.client.NodeClient;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.Node;
@@ -256,9 +257,9 @@ class FollowerTest {
         try (NodeClient client = client(node);
                 MaterializedView view = MaterializedView.open(dir.resolve("view"), (moved, batch) -> {})) {
             String cursor = view.cursor().orElseThrow();
-            await().untilAsserted(
-                            () -> assertThatThrownBy(() -> client.changes(CallerIdentity.ANONYMOUS, cursor, false))
-                                    .hasMessageContaining("410"));
+            await().untilAsserted(() -> assertThatThrownBy(
+                            () -> client.feed(ChangeFeed.Content.LIKES).changes(cursor))
+                    .hasMessageContaining("410"));
         }
     }
 
@@ -325,25 +326,31 @@ class FollowerTest {
         Node us = cluster.start(cluster.config("us").with("bootstrap", "true").with("config", settings.toString()));
         try (NodeClient client = client(us);
                 MaterializedView view = MaterializedView.open(dir.resolve("view"), (moved, batch) -> {})) {
-            Follower anonymous = new Follower(List.of(client), () -> CallerIdentity.ANONYMOUS, Time.SYSTEM, meters);
+            Follower anonymous = new Follower(List.of(client), Time.SYSTEM, meters);
 
             assertThatThrownBy(() -> anonymous.run(view))
                     .isInstanceOf(Refused.class)
                     .hasMessageContaining("--token-file");
-            CallerIdentity reader = withScope(secret, "events:read");
-            assertThat(client.export(reader, Optional.empty(), false).more()).isFalse();
-            assertThatThrownBy(() -> client.export(reader, Optional.empty(), true))
+            NodeClient reader = withScope(client.url(), secret, "events:read");
+            assertThat(reader.feed(ChangeFeed.Content.LIKES)
+                            .export(Optional.empty())
+                            .more())
+                    .isFalse();
+            assertThatThrownBy(() -> reader.feed(ChangeFeed.Content.EVERYTHING).export(Optional.empty()))
                     .hasMessageContaining("events:everything");
-            assertThatThrownBy(() -> client.changes(reader, "0", true)).hasMessageContaining("events:everything");
-            assertThat(client.changes(withScope(secret, "events:everything"), "0", true)
+            assertThatThrownBy(() -> reader.feed(ChangeFeed.Content.EVERYTHING).changes("0"))
+                    .hasMessageContaining("events:everything");
+            assertThat(withScope(client.url(), secret, "events:everything")
+                            .feed(ChangeFeed.Content.EVERYTHING)
+                            .changes("0")
                             .changes())
                     .isEmpty();
         }
     }
 
-    private static CallerIdentity withScope(Path secret, String scope) {
+    private static NodeClient withScope(URI url, Path secret, String scope) {
         CommandRun made = CommandRun.of("token", "--user", "app", "--scope", scope, "--secret-file", secret.toString());
-        return new CallerIdentity(Optional.empty(), Optional.of(made.out().trim()), Optional.empty());
+        return NodeClient.builder(url.toString()).token(made::out).build();
     }
 
     private void follow(Node... nodes) {
@@ -352,7 +359,7 @@ class FollowerTest {
 
     private void follow(List<NodeClient> clients) {
         meters = new SimpleMeterRegistry();
-        Follower started = new Follower(clients, () -> CallerIdentity.ANONYMOUS, time, meters);
+        Follower started = new Follower(clients, time, meters);
         follower = started;
         running = CompletableFuture.runAsync(
                 () -> {
@@ -367,8 +374,9 @@ class FollowerTest {
     }
 
     private static NodeClient client(Node node) {
-        return new NodeClient(
-                URI.create("http://127.0.0.1:" + node.httpAddress().getPort()), Waits.TIMEOUT, line -> {});
+        return Connector.local(Waits.TIMEOUT, line -> {})
+                .node("http://127.0.0.1:" + node.httpAddress().getPort())
+                .build();
     }
 
     private void stopFollowing() {

@@ -8,10 +8,10 @@ import dev.likewise.cli.consumer.MaterializedView.LikeDelta;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
-import dev.likewise.node.feature.changes.Change;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,9 +41,12 @@ class MaterializedViewTest {
         return MaterializedView.open(dir, (moved, batch) -> moves.addAll(moved), Clock.fixed(now, ZoneOffset.UTC));
     }
 
-    private static Change change(String post, String user, int weight, int millis) {
+    private static FeedLine change(String post, String user, int weight, int millis) {
         HybridTimestamp time = HybridTimestamp.ofMicros(1_000 * (NOW.toEpochMilli() + millis));
-        return new Change("", 0, RegisterKey.like(post, user), weight, 0, Body.NONE, time, new Stamp(time, US), "");
+        return new FeedLine(
+                "",
+                new RegisterChange(
+                        "", 0, RegisterKey.like(post, user), weight, 0, Body.NONE, time, new Stamp(time, US), ""));
     }
 
     /** Changes in any order, exports that disagree with them, interrupted exports, and restarts. */
@@ -58,14 +61,14 @@ class MaterializedViewTest {
     @Test
     void theDeltasAlwaysAddUpToTheWinners() {
         SplittableRandom random = new SplittableRandom(1);
-        Map<RegisterKey, Change> model = new HashMap<>();
+        Map<RegisterKey, FeedLine> model = new HashMap<>();
         Map<RegisterKey, Integer> sums = new HashMap<>();
         for (int run = 0; run < 20; run++) {
             try (MaterializedView view = open(NOW)) {
                 boolean exports = view.cursor().isEmpty() || random.nextInt(4) == 0;
                 if (exports) {
                     model.clear();
-                    some(random).forEach(change -> model.put(change.key(), change));
+                    some(random).forEach(line -> model.put(line.change().key(), line));
                     view.exportBegins();
                     view.exported(List.copyOf(model.values()));
                     if (random.nextInt(3) == 0) {
@@ -74,8 +77,9 @@ class MaterializedViewTest {
                     }
                     view.exportEnds("exported");
                 }
-                List<Change> changes = some(random);
-                changes.forEach(change -> model.merge(change.key(), change, (a, b) -> b.winsOver(a) ? b : a));
+                List<FeedLine> changes = some(random);
+                changes.forEach(line -> model.merge(
+                        line.change().key(), line, (a, b) -> b.change().winsOver(a.change()) ? b : a));
                 view.changes(changes, "run " + run);
 
                 for (LikeDelta move : moves) {
@@ -86,7 +90,7 @@ class MaterializedViewTest {
                 }
                 moves.clear();
                 Map<RegisterKey, Integer> winners = new HashMap<>();
-                model.forEach((key, change) -> winners.put(key, change.weight()));
+                model.forEach((key, line) -> winners.put(key, line.change().weight()));
                 List.of(winners, sums).forEach(all -> all.values().removeIf(weight -> weight == 0));
                 assertThat(sums).isEqualTo(winners);
                 assertThat(view.cursor()).contains("run " + run);
@@ -94,7 +98,7 @@ class MaterializedViewTest {
         }
     }
 
-    private static List<Change> some(SplittableRandom random) {
+    private static List<FeedLine> some(SplittableRandom random) {
         return IntStream.range(0, 30)
                 .mapToObj(i -> change(
                         "p" + random.nextInt(3),

@@ -3,6 +3,8 @@ package dev.likewise.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.cli.JsonObject;
+import dev.likewise.cli.shell.CommandJson;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.ReplicaId;
@@ -11,8 +13,6 @@ import dev.likewise.crdt.invariants.Seeded;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.feature.transfer.DumpLine;
-import dev.likewise.node.json.JsonObject;
-import dev.likewise.node.json.JsonText;
 import dev.likewise.node.redis.RedisSocket;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
@@ -181,7 +181,7 @@ class ArbitraryIdsTest {
     /** Erases every second id and then the others, so that an erasure must also leave similar ids alone. */
     private static void erase(Forum forum, List<String> ids, Set<Row> expected) {
         for (List<String> some : List.of(everySecond(ids, 0), everySecond(ids, 1))) {
-            String order = JsonText.of(Map.of("users", some, "posts", some));
+            String order = CommandJson.text(Map.of("users", some, "posts", some));
             assertThat(send(forum.admin(), "POST /v1/admin/erasures", order).statusCode())
                     .isEqualTo(200);
             // An erased comment leaves a marker without a user, unless its post is erased, too.
@@ -288,11 +288,15 @@ class ArbitraryIdsTest {
             call(id, "PUT /v1/me/hidden-words", "{\"words\":[\"spam\"]}", new Row("hidden_words", "", id));
             call(id, "PUT /v1/me/blocked/" + plain, "", new Row("block", "", id, plain));
             call(plain, "PUT /v1/me/restricted/" + encoded(id), "", new Row("restrict", "", plain, id));
-            call("app", "POST /v1/views", JsonText.of(Map.of("post", id, "viewer", id)), new Row("viewers", id, ""));
+            call(
+                    "app",
+                    "POST /v1/views",
+                    CommandJson.text(Map.of("post", id, "viewer", id)),
+                    new Row("viewers", id, ""));
             call(
                     "app",
                     "PUT " + post + "/settings",
-                    JsonText.of(Map.of("author", id, "hide_count", true)),
+                    CommandJson.text(Map.of("author", id, "hide_count", true)),
                     new Row("author", id, id),
                     new Row("hide_count", id, ""));
             batch();
@@ -315,7 +319,7 @@ class ArbitraryIdsTest {
             call(
                     "replier",
                     "POST " + comments,
-                    JsonText.of(Map.of("text", "re", "parent", top)),
+                    CommandJson.text(Map.of("text", "re", "parent", top)),
                     new Row("comment", id, "replier"));
             call(id, "PATCH " + comment, "{\"text\":\"edited\"}");
             call(id, "PUT " + comment + "/like", "", new Row("comment_like", id, id));
@@ -323,7 +327,7 @@ class ArbitraryIdsTest {
             call(
                     "app",
                     "PUT " + comment + "/status",
-                    JsonText.of(Map.of("status", "visible", "version", Comment.versionOf("edited"))));
+                    CommandJson.text(Map.of("status", "visible", "version", Comment.versionOf("edited"))));
             call(
                     id,
                     "POST " + comment + "/reports",
@@ -350,8 +354,8 @@ class ArbitraryIdsTest {
         }
 
         private void batch() {
-            String lines = JsonText.of(Map.of("post", id, "user", "batch", "action", "like")) + "\n"
-                    + JsonText.of(Map.of("post", plain, "user", id, "action", "like"));
+            String lines = CommandJson.text(Map.of("post", id, "user", "batch", "action", "like")) + "\n"
+                    + CommandJson.text(Map.of("post", plain, "user", id, "action", "like"));
             long accepted = JsonObject.read(Ids.utf8(
                             send(forum.url(), "POST /v1/likes:batch", lines).body()))
                     .number("accepted");
@@ -391,7 +395,7 @@ class ArbitraryIdsTest {
                     .buildAsync(URI.create(forum.url().replace("http", "ws") + "/v1/live?user=socket"), listener)
                     .join();
             try {
-                socket.sendText(JsonText.of(Map.of("type", "like", "post", id, "id", plain)), true)
+                socket.sendText(CommandJson.text(Map.of("type", "like", "post", id, "id", plain)), true)
                         .join();
                 recordExpected(
                         reply.orTimeout(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
@@ -414,7 +418,7 @@ class ArbitraryIdsTest {
             call(
                     "heir",
                     "POST /v1/me/adopt",
-                    JsonText.of(Map.of("visitor_token", token, "posts", List.of(id))),
+                    CommandJson.text(Map.of("visitor_token", token, "posts", List.of(id))),
                     new Row("", id, "heir"));
         }
     }

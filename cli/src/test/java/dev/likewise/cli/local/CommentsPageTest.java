@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.RunningCommand;
 import dev.likewise.node.browser.Browser;
 import dev.likewise.node.browser.PageServer;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -3,9 +3,9 @@ package dev.likewise.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.RunningCommand;
 import dev.likewise.node.browser.Browser;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.time.Duration;

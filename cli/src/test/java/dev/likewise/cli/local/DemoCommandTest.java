@@ -3,8 +3,8 @@ package dev.likewise.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.Slow;
 import org.junit.jupiter.api.Test;
 

@@ -2,12 +2,13 @@ package dev.likewise.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.cli.client.Counts.PostCountView;
-import dev.likewise.cli.client.NodeClient.TapReceived;
 import dev.likewise.cli.local.DemoCommand.DemoHistory;
+import dev.likewise.client.Durability;
+import dev.likewise.client.TapResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class DemoHistoryTest {
@@ -35,13 +36,17 @@ class DemoHistoryTest {
         assertThat(history.likers()).hasSize(1);
     }
 
-    private static TapReceived response(String version, boolean changed) {
-        return new TapReceived(
+    private static TapResult response(String version, boolean changed) {
+        return new TapResult(
                 true,
                 changed,
                 false,
-                new PostCountView(1, "1", false, false, Optional.empty(), Map.of(), List.of(), 0, 0, List.of()),
-                version,
-                "node");
+                OptionalLong.of(1),
+                Optional.of("1"),
+                false,
+                Map.of(),
+                List.of(),
+                Optional.of(version),
+                Durability.NODE);
     }
 }

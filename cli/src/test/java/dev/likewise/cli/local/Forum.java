@@ -3,7 +3,9 @@ package dev.likewise.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.dump.Dates;
+import dev.likewise.cli.shell.CommandJson;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.crdt.Comment;
@@ -11,8 +13,6 @@ import dev.likewise.crdt.Ids;
 import dev.likewise.node.Node;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.feature.transfer.DumpLine;
-import dev.likewise.node.json.JsonObject;
-import dev.likewise.node.json.JsonText;
 import dev.likewise.testkit.LenientSettings;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -144,7 +144,7 @@ public final class Forum implements AutoCloseable {
     /** Adds a comment, or a reply if there is a parent, and returns its id. */
     public String comment(String user, String post, String text, String parent) {
         Map<String, String> json = parent.isEmpty() ? Map.of("text", text) : Map.of("text", text, "parent", parent);
-        return read(call(user, "POST /v1/posts/" + post + "/comments", JsonText.of(json)))
+        return read(call(user, "POST /v1/posts/" + post + "/comments", CommandJson.text(json)))
                 .text("id");
     }
 
@@ -169,18 +169,18 @@ public final class Forum implements AutoCloseable {
         String moderated = comment("cy", "talk", "Cy is rude", "");
         comment("dan", "talk", "Dan sends spam", "");
         comment("rex", "talk", "Rex waits", "");
-        call("ann", "PATCH " + comments + first, JsonText.of(Map.of("text", "Ann says \"no\",\r\n\tand \\ 😀")));
+        call("ann", "PATCH " + comments + first, CommandJson.text(Map.of("text", "Ann says \"no\",\r\n\tand \\ 😀")));
         call("bob", "DELETE " + comments + gone);
         call("cy", "PUT " + comments + first + "/like");
         call("ann", "PUT " + comments + reply + "/like");
         call("olga", "PUT " + comments + first + "/pin");
         call("dan", "POST " + comments + reply + "/reports", "{\"reason\":\"Dan objects\"}");
-        call("bob", "PATCH " + comments + reply, JsonText.of(Map.of("text", "Bob answers politely")));
+        call("bob", "PATCH " + comments + reply, CommandJson.text(Map.of("text", "Bob answers politely")));
         call("cy", "POST " + comments + reply + "/reports");
         call(
                 "mod",
                 "PUT " + comments + moderated + "/status",
-                JsonText.of(Map.of("status", "restricted", "version", Comment.versionOf("Cy is rude"))));
+                CommandJson.text(Map.of("status", "restricted", "version", Comment.versionOf("Cy is rude"))));
         call("olga", "PUT /v1/posts/talk/comment-settings", "{\"approve_first\":true}");
     }
 

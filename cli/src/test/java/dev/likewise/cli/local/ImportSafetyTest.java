@@ -3,13 +3,13 @@ package dev.likewise.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.BackdatedWrites;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;

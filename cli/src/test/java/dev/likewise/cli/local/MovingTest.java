@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.Main;
 import dev.likewise.cli.dump.Dates;
 import dev.likewise.cli.shell.ExitCode;
@@ -17,7 +18,6 @@ import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.feature.erasure.Erasure;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.LenientSettings;

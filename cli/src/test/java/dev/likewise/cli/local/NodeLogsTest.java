@@ -2,7 +2,7 @@ package dev.likewise.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.json.JsonObject;
+import dev.likewise.cli.JsonObject;
 import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;

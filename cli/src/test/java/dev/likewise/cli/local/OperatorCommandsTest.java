@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.local.LocalCluster.Hosts;
 import dev.likewise.cli.local.LocalCluster.LocalNode;
 import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;

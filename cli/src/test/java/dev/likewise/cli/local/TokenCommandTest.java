@@ -3,9 +3,9 @@ package dev.likewise.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.shell.ExitCode;
-import dev.likewise.node.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

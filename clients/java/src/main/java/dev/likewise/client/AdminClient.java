@@ -1,12 +1,13 @@
 package dev.likewise.client;
 
-import static dev.likewise.client.Transport.await;
-
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.client.Admin.Audit;
 import dev.likewise.client.Admin.Backup;
 import dev.likewise.client.Admin.Cells;
+import dev.likewise.client.Admin.Digests;
 import dev.likewise.client.Admin.ErasureAudit;
+import dev.likewise.client.Admin.ErasureTraces;
+import dev.likewise.client.Admin.GatewayStatus;
 import dev.likewise.client.Admin.Health;
 import dev.likewise.client.Admin.LinkFault;
 import dev.likewise.client.Admin.Member;
@@ -14,46 +15,41 @@ import dev.likewise.client.Admin.NodeStatus;
 import dev.likewise.client.Admin.Peer;
 import dev.likewise.client.Admin.Retirement;
 import dev.likewise.client.Admin.Review;
+import dev.likewise.client.Admin.SavedWrites;
+import dev.likewise.client.Admin.ServerStatus;
 import dev.likewise.client.Admin.Split;
+import dev.likewise.client.Admin.Stats;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.OptionalLong;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
- * A client for the admin port of one node, not of a gateway:
+ * A client for the admin port of one node, which the {@code likewise} command uses too:
  *
  * <pre>{@code
  * try (AdminClient admin = AdminClient.builder("https://us-1.internal:7080").token(tokens::current).build()) {
- *     System.out.println(admin.health().headline());
+ *     System.out.println(admin.health().value().headline());
  * }
  * }</pre>
  *
  * <p>Unlike {@link Likewise}, it neither fails over nor retries, because responses describe this particular node, and
- * because backups, audits and splits are not idempotent.
+ * because backups, audits and splits are not idempotent. All methods block.
  */
 public final class AdminClient implements AutoCloseable {
     private static final String PREFIX = "/v1/admin/";
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    private static final int PROOFS_MAX = 10_000;
 
-    final URI url;
-    final Http http;
-    final Duration timeout;
-    private final Optional<Supplier<String>> token;
+    final NodePort port;
 
-    private AdminClient(AdminBuilder builder) {
-        url = builder.url;
-        timeout = builder.timeout;
-        token = builder.token;
-        http = new Http(builder.httpClient, CONNECT_TIMEOUT);
+    AdminClient(NodePort port) {
+        this.port = port;
     }
 
     /**
@@ -61,150 +57,210 @@ public final class AdminClient implements AutoCloseable {
      *
      * @throws IllegalArgumentException if it is not an HTTP or HTTPS URL
      */
-    public static AdminBuilder builder(String url) {
-        return new AdminBuilder(Endpoint.parse(url)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "url: " + url + " (expected: a URL such as http://127.0.0.1:7080)")));
+    public static NodeBuilder<AdminClient> builder(String url) {
+        return new NodeBuilder<>(url, AdminClient::new);
+    }
+
+    /** Returns the base URL. */
+    public URI url() {
+        return port.url();
+    }
+
+    /** Returns a client for long calls, such as a backup, that shares this one's connections. */
+    public AdminClient withTimeout(Duration timeout) {
+        return new AdminClient(port.withTimeout(timeout));
+    }
+
+    /** Returns the state of a node or a gateway. All other calls need a node. */
+    public NodeResponse<ServerStatus> serverStatus() {
+        return port.call(
+                get("status"),
+                json -> json.has("gateway") ? Json.read(json, GatewayStatus.class) : Json.read(json, NodeStatus.class));
     }
 
     /** Returns the node's identity and readiness. */
-    public NodeStatus status() {
-        return await(statusAsync());
+    public NodeResponse<NodeStatus> status() {
+        NodeResponse<ServerStatus> response = serverStatus();
+        if (response.value() instanceof GatewayStatus) {
+            throw unavailable(url() + " is a gateway, but this operation needs a node; 'likewise status --admin "
+                    + url() + "' lists them");
+        }
+        return response.map(NodeStatus.class::cast);
     }
 
-    /** The asynchronous form of {@link #status}. */
-    public CompletableFuture<NodeStatus> statusAsync() {
-        return send(url, get("status"), NodeStatus.class);
+    /** Returns a few of the node's metrics. */
+    public NodeResponse<Stats> stats() {
+        return port.call(get("stats"), Stats.class);
+    }
+
+    /** Returns a setting of the node, or empty if it is unset or unknown. */
+    public NodeResponse<Optional<String>> setting(String name) {
+        return port.call(
+                get("config"),
+                json -> Optional.ofNullable(json.required("settings").path(name).textValue())
+                        .filter(text -> !text.isEmpty()));
+    }
+
+    /** Returns the digests of all shards, for which the node reads its whole store. */
+    public NodeResponse<Digests> digests() {
+        return port.call(get("state"), Digests.class);
     }
 
     /** Returns the health of the node's cluster, or of its cell if there are several. */
-    public Health health() {
-        return await(healthAsync());
-    }
-
-    /** The asynchronous form of {@link #health}. */
-    public CompletableFuture<Health> healthAsync() {
-        return send(url, get("health"), Health.class);
+    public NodeResponse<Health> health() {
+        return port.call(get("health"), Health.class);
     }
 
     /** Returns the current and former cluster members. */
-    public List<Member> members() {
-        return await(membersAsync());
-    }
-
-    /** The asynchronous form of {@link #members}. */
-    public CompletableFuture<List<Member>> membersAsync() {
-        return send(url, get("members"), json -> Json.list(json.required("members"), Member.class));
+    public NodeResponse<List<Member>> members() {
+        return port.call(get("members"), json -> Json.list(json.required("members"), Member.class));
     }
 
     /** Returns the node's links to other nodes. */
-    public List<Peer> peers() {
-        return await(peersAsync());
-    }
-
-    /** The asynchronous form of {@link #peers}. */
-    public CompletableFuture<List<Peer>> peersAsync() {
-        return send(url, get("peers"), json -> Json.list(json.required("peers"), Peer.class));
+    public NodeResponse<List<Peer>> peers() {
+        return port.call(get("peers"), json -> Json.list(json.required("peers"), Peer.class));
     }
 
     /** Returns the node's cell and its copy of the cell map. */
-    public Cells cells() {
-        return await(cellsAsync());
-    }
-
-    /** The asynchronous form of {@link #cells}. */
-    public CompletableFuture<Cells> cellsAsync() {
-        return send(url, get("cells"), Cells.class);
+    public NodeResponse<Cells> cells() {
+        return port.call(get("cells"), Cells.class);
     }
 
     /**
-     * Permanently erases up to 1,000 users and 1,000 posts in all cells, and waits until every node has the removals on
+     * Permanently erases users and posts in all cells, and waits until every node has the removals on
      * its disk, which usually takes 5 to 15 seconds. Other cells are called at their URLs in the cell map, with the same
-     * token. Revoke the users' tokens first, and repeat a call that has failed.
+     * token. Revoke the users' tokens first, and repeat a call that has failed. {@link Erasure} has the single steps.
      *
      * @return the erasure proofs in the given order, users first
      * @throws UnavailableException if a cell is unreachable, in which case nothing was erased
-     * @throws OutcomeUnknownException if the erasure has begun, but was not confirmed within {@link AdminBuilder#timeout},
+     * @throws OutcomeUnknownException if the erasure has begun, but is unconfirmed after {@link NodeBuilder#timeout},
      *     for example because a region is down or a cell has split
      */
     public List<String> erase(List<String> users, List<String> posts) {
-        return await(eraseAsync(users, posts));
+        NodeResponse<Cells> own = cells();
+        if (!own.value().outdated().isEmpty()) {
+            // Erasing a restored copy would leave the live data in place.
+            throw unavailable(url() + ": " + own.value().outdated());
+        }
+        List<AdminClient> opened = new ArrayList<>();
+        Function<URI, AdminClient> connect = url -> {
+            if (!url.equals(url())
+                    && Endpoint.parse(url.toString())
+                            .filter(parsed -> Router.isAcceptable(parsed, List.of(url())))
+                            .isEmpty()) {
+                throw new UnavailableException("not a safe address for the token", null, null);
+            }
+            AdminClient node = new AdminClient(port.open(url));
+            opened.add(node);
+            return node;
+        };
+        try {
+            return new Erasure(CellNodes.discover(connect.apply(url()), own, connect), users, posts)
+                    .complete(port.timeout());
+        } catch (LikewiseException e) {
+            throw port.exceptions().apply(e);
+        } finally {
+            opened.forEach(AdminClient::close);
+        }
     }
 
-    /** The asynchronous form of {@link #erase}. */
-    public CompletableFuture<List<String>> eraseAsync(List<String> users, List<String> posts) {
-        return new Erasure(this, users, posts).start();
+    /**
+     * Searches this node's whole store for what remains of the ids behind erasure proofs.
+     *
+     * @param proofs at least one
+     * @param scrub whether to rewrite the store's files now, if an id remains only there
+     */
+    public NodeResponse<ErasureAudit> auditErasures(List<String> proofs, boolean scrub) {
+        List<ErasureTraces> all = new ArrayList<>();
+        NodeResponse<ErasureAudit> last = null;
+        for (List<String> chunk : Request.chunks(proofs, PROOFS_MAX)) {
+            // One scrub covers all proofs.
+            Map<String, Object> body = Map.of("proofs", chunk, "scrub", scrub && last == null);
+            last = port.call(Request.read("POST", PREFIX + "erasures:audit").json(body), ErasureAudit.class);
+            all.addAll(last.value().erasures());
+        }
+        if (last == null) {
+            throw new IllegalArgumentException("proofs: none (expected: at least one)");
+        }
+        return last.map(audit -> new ErasureAudit(all, audit.quarantined(), audit.scrubBy()));
     }
 
-    /** Searches this node's whole store for what remains of the ids behind up to 10,000 erasure proofs. */
-    public ErasureAudit auditErasures(List<String> proofs) {
-        return await(auditErasuresAsync(proofs));
+    /**
+     * Imports up to 10,000 lines for this node's cell, and returns the outcome of each, such as {@code added}.
+     *
+     * @param ndjson as {@code docs/openapi.yaml} describes it for {@code /v1/admin/import}
+     * @param dumpedMicros the time of the dump since the Unix epoch; empty to add lines whatever their age
+     */
+    public NodeResponse<List<String>> importLines(byte[] ndjson, boolean dryRun, OptionalLong dumpedMicros) {
+        Request request = Request.write("POST", PREFIX + "import")
+                .query("dry_run", Boolean.toString(dryRun))
+                .body("application/x-ndjson", ndjson);
+        dumpedMicros.ifPresent(micros -> request.query("dumped_us", Long.toString(micros)));
+        return port.call(request, json -> Json.map(json.required("outcomes"), JsonNode::asText));
     }
 
-    /** The asynchronous form of {@link #auditErasures}. */
-    public CompletableFuture<ErasureAudit> auditErasuresAsync(List<String> proofs) {
-        Request request = Request.read("POST", PREFIX + "erasures:audit").json(Map.of("proofs", proofs));
-        return send(url, request, ErasureAudit.class);
+    /**
+     * Moves the node to the other side of a conflict, and returns the replica from which it copies the data.
+     *
+     * @param force whether to proceed although that can bring back removed likes
+     */
+    public NodeResponse<String> join(String clusterId, boolean force, boolean dryRun) {
+        return port.call(
+                post("join", Map.of("cluster_id", clusterId, "force", force, "dry_run", dryRun)),
+                json -> json.required("donor").asText());
+    }
+
+    /**
+     * Lets a damaged node found a new cluster, and returns the id of the one that it leaves.
+     *
+     * @param force whether to proceed although another node may have a better copy
+     */
+    public NodeResponse<String> acceptLoss(boolean force, boolean dryRun) {
+        return port.call(
+                post("accept-loss", Map.of("force", force, "dry_run", dryRun)),
+                json -> json.required("previous_cluster_id").asText());
     }
 
     /** Permanently removes another member, given as its {@link Member#replica}, from the cluster. */
-    public Retirement retire(String replica) {
-        return await(retireAsync(replica));
-    }
-
-    /** The asynchronous form of {@link #retire}. */
-    public CompletableFuture<Retirement> retireAsync(String replica) {
-        return send(url, post("retire", Map.of("replica", replica)), Retirement.class);
+    public NodeResponse<Retirement> retire(String replica) {
+        return port.call(post("retire", Map.of("replica", replica)), Retirement.class);
     }
 
     /** Copies the store to a new directory in the node's {@code backup-dir}. The node continues after a timeout. */
-    public Backup backUp(String name) {
-        return await(backUpAsync(name));
+    public NodeResponse<Backup> backUp(String name) {
+        return port.call(post("backup", Map.of("name", name)), Backup.class);
     }
 
-    /** The asynchronous form of {@link #backUp}. */
-    public CompletableFuture<Backup> backUpAsync(String name) {
-        return send(url, post("backup", Map.of("name", name)), Backup.class);
-    }
-
-    /** Starts to check the counters of up to 1,000 posts, or of all if the list is empty. Poll {@link #audit}. */
-    public Audit startAudit(List<String> posts) {
-        return await(startAuditAsync(posts));
-    }
-
-    /** The asynchronous form of {@link #startAudit}. */
-    public CompletableFuture<Audit> startAuditAsync(List<String> posts) {
-        return send(url, post("audit", Map.of("posts", posts)), Audit.class);
+    /**
+     * Starts to check the counters of up to 1,000 posts, or of all if the list is empty. Poll {@link #audit}.
+     *
+     * @param acceptLoss whether to remove lost likes from the counts and lists that still show them
+     */
+    public NodeResponse<Audit> startAudit(List<String> posts, boolean acceptLoss) {
+        Map<String, Object> body = new LinkedHashMap<>();
+        if (!posts.isEmpty()) {
+            body.put("posts", posts);
+        }
+        body.put("accept_loss", acceptLoss);
+        return port.call(post("audit", body), Audit.class);
     }
 
     /** Returns the state of one of the node's last 64 audits. */
-    public Audit audit(String id) {
-        return await(auditAsync(id));
-    }
-
-    /** The asynchronous form of {@link #audit}. */
-    public CompletableFuture<Audit> auditAsync(String id) {
-        return send(url, get("audits/{}", id), Audit.class);
+    public NodeResponse<Audit> audit(String id) {
+        return port.call(get("audits/{}", id), Audit.class);
     }
 
     /** Lists the comments of this node's cell that await moderation, in pages of up to 50. */
     public Listing<Review> moderationQueue() {
         return new Listing<>(
-                (request, parser) -> send(url, request, parser),
-                () -> get("comments/queue"),
-                json -> Json.map(json.required("comments"), Review::of));
+                port, () -> get("comments/queue"), json -> Json.map(json.required("comments"), Review::of));
     }
 
     /** Sets the status of a comment, unless its text has changed since {@link Review#version}. */
-    public Comment moderate(String id, String version, Comment.Status status) {
-        return await(moderateAsync(id, version, status));
-    }
-
-    /** The asynchronous form of {@link #moderate}. */
-    public CompletableFuture<Comment> moderateAsync(String id, String version, Comment.Status status) {
+    public NodeResponse<Comment> moderate(String id, String version, Comment.Status status) {
         Map<String, String> verdict =
                 Map.of("version", version, "status", status.name().toLowerCase(Locale.ROOT));
-        return send(url, Request.write("PUT", PREFIX + "comments/{}/status", id).json(verdict), Comment.class);
+        return port.call(Request.write("PUT", PREFIX + "comments/{}/status", id).json(verdict), Comment.class);
     }
 
     /**
@@ -212,59 +268,51 @@ public final class AdminClient implements AutoCloseable {
      *
      * @param urls the admin ports of the new nodes, as gateways reach them
      */
-    public Split startSplit(String into, List<String> urls) {
-        return await(startSplitAsync(into, urls));
-    }
-
-    /** The asynchronous form of {@link #startSplit}. */
-    public CompletableFuture<Split> startSplitAsync(String into, List<String> urls) {
-        return send(url, post("cells:split", Map.of("into", into, "urls", urls)), Split.class);
+    public NodeResponse<Split> startSplit(String into, List<String> urls) {
+        return port.call(post("cells:split", Map.of("into", into, "urls", urls)), Split.class);
     }
 
     /** Returns the progress of this cell's split. */
-    public Split split() {
-        return await(splitAsync());
-    }
-
-    /** The asynchronous form of {@link #split}. */
-    public CompletableFuture<Split> splitAsync() {
-        return send(url, get("split"), Split.class);
+    public NodeResponse<Split> split() {
+        return port.call(get("split"), Split.class);
     }
 
     /** Asks all members to abort the split, which succeeds unless one of them has cut over. */
-    public Split abortSplit() {
-        return await(abortSplitAsync());
+    public NodeResponse<Split> abortSplit() {
+        return port.call(post("cells:abort", Map.of()), Split.class);
     }
 
-    /** The asynchronous form of {@link #abortSplit}. */
-    public CompletableFuture<Split> abortSplitAsync() {
-        return send(url, post("cells:abort", Map.of()), Split.class);
+    /** Replaces the admin URLs of the node's own cell in the map. */
+    public NodeResponse<Cells> changeUrls(String cell, List<String> urls) {
+        return port.call(Request.write("PUT", PREFIX + "cells/{}/urls", cell).json(Map.of("urls", urls)), Cells.class);
+    }
+
+    /**
+     * Makes the node's cluster replace its lost cell. Poll {@link #split}.
+     *
+     * @param allowEmpty whether to proceed without any data of the cell
+     * @param revealHidden whether the first cell may do so too, which makes all hidden counts public
+     */
+    public NodeResponse<SavedWrites> recoverCell(boolean allowEmpty, boolean revealHidden) {
+        return port.call(
+                post("cells:recover", Map.of("allow_empty", allowEmpty, "reveal_hidden", revealHidden)),
+                SavedWrites.class);
     }
 
     /** Injects a fault into the links to a region, a node or a replica. Requires the setting {@code chaos}. */
     public void setLinkFault(String peer, LinkFault fault) {
-        await(setLinkFaultAsync(peer, fault));
-    }
-
-    /** The asynchronous form of {@link #setLinkFault}. */
-    public CompletableFuture<Void> setLinkFaultAsync(String peer, LinkFault fault) {
-        return send(url, Request.write("PUT", PREFIX + "links/{}", peer).json(fault.toJson()), json -> null);
+        port.call(Request.write("PUT", PREFIX + "links/{}", peer).json(fault));
     }
 
     /** Removes the fault that {@link #setLinkFault} has injected. */
     public void healLink(String peer) {
-        await(healLinkAsync(peer));
-    }
-
-    /** The asynchronous form of {@link #healLink}. */
-    public CompletableFuture<Void> healLinkAsync(String peer) {
-        return send(url, Request.write("DELETE", PREFIX + "links/{}", peer), json -> null);
+        port.call(Request.write("DELETE", PREFIX + "links/{}", peer));
     }
 
     /** Releases the connections. Wait for pending calls first, and make none afterwards. */
     @Override
     public void close() {
-        http.close();
+        port.http().close();
     }
 
     static Request get(String path, String... ids) {
@@ -275,75 +323,8 @@ public final class AdminClient implements AutoCloseable {
         return Request.write("POST", PREFIX + path).json(body);
     }
 
-    <T> CompletableFuture<T> send(URI node, Request request, Class<T> type) {
-        return send(node, request, json -> Json.read(json, type));
-    }
-
-    private <T> CompletableFuture<T> send(URI node, Request request, Function<ObjectNode, T> parser) {
-        String call = request.route() + " at " + node;
-        HttpRequest.Builder built = request.build(new Endpoint(node), Optional.empty());
-        try {
-            Transport.authorization(token).ifPresent(value -> built.header("Authorization", value));
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(new UnavailableException(call + " could not be sent: " + e, null, e));
-        }
-        return http.send(built, timeout)
-                .thenApply(response -> parser.apply(body(call, response)))
-                .exceptionally(thrown -> {
-                    Throwable cause = Http.cause(thrown);
-                    if (request.isWrite() && Http.mayHaveSent(cause) && !(cause instanceof RefusedException)) {
-                        throw new OutcomeUnknownException(call + " may have been applied: " + cause, cause);
-                    }
-                    throw cause instanceof LikewiseException known
-                            ? known
-                            : new UnavailableException(call + " failed with " + cause, null, cause);
-                });
-    }
-
-    private static ObjectNode body(String call, HttpResponse<byte[]> response) {
-        ObjectNode json = Json.parse(response.body());
-        if (response.statusCode() / 100 == 2
-                && response.headers().firstValue("Likewise-Node").isPresent()) {
-            return json;
-        }
-        Problem problem = Problem.of(response.statusCode(), json, "type");
-        throw problem.isTemporary()
-                ? new UnavailableException(call + " failed with " + problem, problem, null)
-                : new RefusedException(call, problem);
-    }
-
-    /** The settings of an admin client. Not thread-safe. */
-    public static final class AdminBuilder {
-        private final URI url;
-        private Optional<Supplier<String>> token = Optional.empty();
-        private Optional<HttpClient> httpClient = Optional.empty();
-        private Duration timeout = Duration.ofMinutes(1);
-
-        private AdminBuilder(URI url) {
-            this.url = url;
-        }
-
-        /** Sets the source of the token in the node's {@code admin-token-file}. It is called for each request. */
-        public AdminBuilder token(Supplier<String> source) {
-            token = Optional.of(source);
-            return this;
-        }
-
-        /** Sets how long to wait for a response, and for an erasure to complete. The default is one minute. */
-        public AdminBuilder timeout(Duration duration) {
-            timeout = Likewise.Builder.checkTimeout("timeout", duration);
-            return this;
-        }
-
-        /** Sets the HTTP client, for example to configure TLS. {@link AdminClient#close} does not close it. */
-        public AdminBuilder httpClient(HttpClient client) {
-            httpClient = Optional.of(client);
-            return this;
-        }
-
-        /** Creates the client without contacting the node. */
-        public AdminClient build() {
-            return new AdminClient(this);
-        }
+    /** Returns the exception for nodes that have responded, but whose state does not permit an operation. */
+    RuntimeException unavailable(String message) {
+        return port.exceptions().apply(new UnavailableException(message, null, null));
     }
 }

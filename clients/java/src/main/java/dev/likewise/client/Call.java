@@ -139,9 +139,7 @@ final class Call<T> {
                             } else if (response.statusCode() / 100 == 2) {
                                 accepted(endpoint, response, sent);
                             } else {
-                                Problem rejection =
-                                        Problem.of(response.statusCode(), Json.parse(response.body()), "type");
-                                rejected(endpoint, response, rejection, session);
+                                rejected(endpoint, response, Problem.of(response), session);
                             }
                         },
                         transport.http.executor);
@@ -202,10 +200,7 @@ final class Call<T> {
 
     private void rejected(
             Endpoint endpoint, HttpResponse<byte[]> response, Problem rejection, Optional<String> session) {
-        Optional<Duration> wait = response.headers()
-                .firstValue("Retry-After")
-                .filter(seconds -> seconds.matches("[0-9]{1,6}"))
-                .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
+        Optional<Duration> wait = Http.retryAfter(response);
         boolean isPartial = response.statusCode() / 100 == 2;
         failed(endpoint.url() + " responded with " + rejection, rejection, null, isPartial || rejection.isAmbiguous());
         if (rejection.status() >= 500) {

@@ -1,6 +1,19 @@
 package dev.likewise.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation.IdType;
+import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.Subject;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -57,5 +70,94 @@ public sealed interface Change {
      * @param version is compared as a string
      * @param since when the record became present, which a repeated like does not change
      */
-    record Metadata(Optional<String> eventId, String version, Instant since, String region, int shard) {}
+    record Metadata(Optional<String> eventId, String version, Instant since, String region, int shard) {
+        private RegisterChange register(RegisterKey key, int weight, int kind, Body body) {
+            Ids.check("subject", key.subject().id());
+            Ids.check("element", key.element());
+            HybridTimestamp time = HybridTimestamp.ofMicros(ChronoUnit.MICROS.between(Instant.EPOCH, since));
+            return new RegisterChange(
+                    eventId.orElse(""), shard, key, weight, kind, body, time, Stamp.parse(version), "");
+        }
+    }
+
+    /**
+     * Parses a line of the change feed or of an export. Unknown fields are ignored, because a newer node may add some.
+     *
+     * @throws IllegalArgumentException if it is not such a line
+     */
+    static Change parse(String json) {
+        JsonNode line = Json.parse(json.getBytes(StandardCharsets.UTF_8));
+        if (line.has("count")) {
+            return new Count(text(line, "post"), line.get("count").asLong());
+        }
+        Metadata metadata = new Metadata(
+                Optional.ofNullable(line.path("event_id").textValue()),
+                text(line, "version"),
+                Instant.EPOCH.plus(line.required("date_us").asLong(), ChronoUnit.MICROS),
+                text(line, "region"),
+                line.required("shard").asInt());
+        if (line.has("base_count")) {
+            return new BaseCount(text(line, "post"), line.get("base_count").asInt(), metadata);
+        }
+        if (line.has("liked")) {
+            return new Like(
+                    text(line, "post"),
+                    text(line, "user"),
+                    line.get("liked").asBoolean(),
+                    line.path("reaction_kind").asInt(),
+                    Optional.ofNullable(line.path("post_author").textValue()),
+                    metadata);
+        }
+        if (line.has("relation")) {
+            return new Relation(
+                    text(line, "relation"),
+                    text(line, "target_type"),
+                    text(line, "target"),
+                    text(line, "user"),
+                    line.required("active").asBoolean(),
+                    metadata);
+        }
+        return new Other(
+                line.required("relation_id").asInt(),
+                line.path("record_type").asText(),
+                text(line, "subject"),
+                text(line, "element"),
+                line.required("present").asBoolean(),
+                line.path("kind").asInt(),
+                line.path("rank").asLong(),
+                line.path("body").asText(),
+                metadata);
+    }
+
+    private static String text(JsonNode line, String field) {
+        return line.required(field).asText();
+    }
+
+    /**
+     * Returns this change as a register, for a consumer that merges all kinds of records alike.
+     *
+     * @throws IllegalArgumentException for a {@link Count}, or if a field is out of range
+     */
+    default RegisterChange toRegister() {
+        if (this instanceof Like like) {
+            return like.metadata
+                    .register(RegisterKey.like(like.post, like.user), like.liked ? 1 : 0, like.reactionKind, Body.NONE)
+                    .withAuthor(like.postAuthor.orElse(""));
+        }
+        if (this instanceof BaseCount base) {
+            return base.metadata.register(RegisterKey.base(base.post), base.count, 0, Body.NONE);
+        }
+        if (this instanceof Relation entry) {
+            IdType target = IdType.valueOf(entry.targetType.toUpperCase(Locale.ROOT));
+            Subject subject = new Subject(dev.likewise.crdt.Relation.named(entry.relation, target), entry.target);
+            return entry.metadata.register(new RegisterKey(subject, entry.user), entry.active ? 1 : 0, 0, Body.NONE);
+        }
+        if (this instanceof Other other) {
+            Subject subject = new Subject(dev.likewise.crdt.Relation.of(other.relationId), other.subject);
+            Body body = Body.of(other.rank, Base64.getDecoder().decode(other.body));
+            return other.metadata.register(
+                    new RegisterKey(subject, other.element), other.present ? 1 : 0, other.kind, body);
+        }
+        throw new IllegalArgumentException("a count is not a register");
+    }
 }

@@ -1,13 +1,11 @@
 package dev.likewise.client;
 
-import static dev.likewise.client.Transport.await;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -40,25 +38,41 @@ public final class ChangeFeed {
     /**
      * Up to about 5,000 changes.
      *
+     * @param lines one JSON object for each change, as the node wrote it
      * @param cursor where the next page begins; store it atomically with the effects of the changes
      * @param more whether the next page is available now. If not, an export is complete.
+     * @param behind whether the node still lacks changes that precede the given cursor
      * @param missingCells the cells whose changes are delayed because they are unreachable
      * @param unreadableRows how many damaged rows an export lacks, because no working node had a complete page
      */
     public record FeedPage(
-            List<Change> changes, String cursor, boolean more, List<String> missingCells, long unreadableRows) {
+            List<String> lines,
+            String cursor,
+            boolean more,
+            boolean behind,
+            List<String> missingCells,
+            long unreadableRows) {
         /** Copies the lists. */
         public FeedPage {
-            changes = List.copyOf(changes);
+            lines = List.copyOf(lines);
             missingCells = List.copyOf(missingCells);
+        }
+
+        /** {@linkplain Change#parse Parses} the lines. */
+        public List<Change> changes() {
+            return lines.stream().map(Change::parse).toList();
         }
     }
 
-    private final Transport transport;
+    private final Sender sender;
     private final Map<String, String> parameters;
 
-    ChangeFeed(Transport transport, Map<String, String> parameters) {
-        this.transport = transport;
+    ChangeFeed(Sender sender, Content content) {
+        this(sender, Map.of("of", content.name().toLowerCase(Locale.ROOT)));
+    }
+
+    private ChangeFeed(Sender sender, Map<String, String> parameters) {
+        this.sender = sender;
         this.parameters = parameters;
     }
 
@@ -79,12 +93,12 @@ public final class ChangeFeed {
 
     /** Returns the user range of each cell, for {@link #users}. A cluster without cells has one. */
     public List<String> ranges() {
-        return await(rangesAsync());
+        return sender.join(rangesAsync());
     }
 
     /** The asynchronous form of {@link #ranges}. */
     public CompletableFuture<List<String>> rangesAsync() {
-        return transport.send(
+        return sender.send(
                 Request.read("GET", "/v1/changes/ranges").query("of", parameters.get("of")),
                 json -> Json.map(json.required("ranges"), JsonNode::asText));
     }
@@ -111,7 +125,7 @@ public final class ChangeFeed {
      *     and is not older than its state
      */
     public FeedPage export(Optional<String> notBefore) {
-        return await(exportAsync(notBefore));
+        return sender.join(exportAsync(notBefore));
     }
 
     /** The asynchronous form of {@link #export}. */
@@ -123,7 +137,7 @@ public final class ChangeFeed {
 
     /** Returns the next page of an export whose last page had {@link FeedPage#more}. */
     public FeedPage continueExport(String cursor) {
-        return await(continueExportAsync(cursor));
+        return sender.join(continueExportAsync(cursor));
     }
 
     /** The asynchronous form of {@link #continueExport}. */
@@ -134,10 +148,11 @@ public final class ChangeFeed {
     /**
      * Returns the next changes without waiting for any, so pause after a page without {@link FeedPage#more}.
      *
-     * @param cursor that of the previous page or of an export's last page, or {@code end} for future changes only
+     * @param cursor that of the previous page or of an export's last page; {@code 0} for the very first change, or
+     *     {@code end} for future changes only
      */
     public FeedPage changes(String cursor) {
-        return await(changesAsync(cursor));
+        return sender.join(changesAsync(cursor));
     }
 
     /** The asynchronous form of {@link #changes}. */
@@ -145,75 +160,29 @@ public final class ChangeFeed {
         return read("/v1/changes", Map.of("after", cursor));
     }
 
-    private ChangeFeed with(String name, String value) {
+    ChangeFeed with(String name, String value) {
         Map<String, String> extended = new TreeMap<>(parameters);
         extended.put(name, value);
-        return new ChangeFeed(transport, extended);
+        return new ChangeFeed(sender, extended);
     }
 
     private CompletableFuture<FeedPage> read(String path, Map<String, String> cursor) {
         Request request = Request.read("POST", path).json(cursor).expectingLines(PAGE_LINES);
         parameters.forEach(request::query);
-        return transport.sendForResponse(request, ChangeFeed::page);
+        return sender.sendForResponse(request, ChangeFeed::page);
     }
 
     private static FeedPage page(HttpResponse<byte[]> response) {
         HttpHeaders headers = response.headers();
         return new FeedPage(
-                Json.lines(response.body(), ChangeFeed::change),
-                headers.firstValue("Likewise-Cursor").orElseThrow(),
+                new String(response.body(), StandardCharsets.UTF_8).lines().toList(),
+                headers.firstValue("Likewise-Cursor")
+                        .orElseThrow(() -> new IllegalArgumentException("the page has no Likewise-Cursor header")),
                 headers.firstValue("Likewise-More").orElseThrow().equals("true"),
+                headers.firstValue("Likewise-Behind-Cursor").isPresent(),
                 headers.firstValue("Likewise-Missing-Cells")
                         .map(cells -> List.of(cells.split(", ")))
                         .orElse(List.of()),
                 headers.firstValueAsLong(UNREADABLE_ROWS).orElse(0));
-    }
-
-    private static Change change(JsonNode line) {
-        if (line.has("count")) {
-            return new Change.Count(text(line, "post"), line.get("count").asLong());
-        }
-        Change.Metadata metadata = new Change.Metadata(
-                Optional.ofNullable(line.path("event_id").textValue()),
-                text(line, "version"),
-                Instant.EPOCH.plus(line.required("date_us").asLong(), ChronoUnit.MICROS),
-                text(line, "region"),
-                line.required("shard").asInt());
-        if (line.has("base_count")) {
-            return new Change.BaseCount(
-                    text(line, "post"), line.get("base_count").asInt(), metadata);
-        }
-        if (line.has("liked")) {
-            return new Change.Like(
-                    text(line, "post"),
-                    text(line, "user"),
-                    line.get("liked").asBoolean(),
-                    line.path("reaction_kind").asInt(),
-                    Optional.ofNullable(line.path("post_author").textValue()),
-                    metadata);
-        }
-        if (line.has("relation")) {
-            return new Change.Relation(
-                    text(line, "relation"),
-                    text(line, "target_type"),
-                    text(line, "target"),
-                    text(line, "user"),
-                    line.required("active").asBoolean(),
-                    metadata);
-        }
-        return new Change.Other(
-                line.required("relation_id").asInt(),
-                line.path("record_type").asText(),
-                text(line, "subject"),
-                text(line, "element"),
-                line.required("present").asBoolean(),
-                line.path("kind").asInt(),
-                line.path("rank").asLong(),
-                line.path("body").asText(),
-                metadata);
-    }
-
-    private static String text(JsonNode line, String field) {
-        return line.required(field).asText();
     }
 }

@@ -1,165 +1,186 @@
 package dev.likewise.client;
 
-import dev.likewise.client.Admin.Cell;
-import dev.likewise.client.Admin.Cells;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.client.Admin.ErasureState;
-import dev.likewise.client.Admin.ErasureTraces;
-import dev.likewise.client.Admin.Range;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 
 /**
- * One call of {@link AdminClient#erase}, which blocks one of the client's threads. It calls a node of every cell, because
- * the likers of a post and the followers of a user are in all of them. Each request names the range that its node had at
- * the start, so that a split cannot hide users from it.
+ * The steps of {@link AdminClient#erase}, for a caller that shows a preview or the progress. It calls a node
+ * of every cell, because the likers of a post and the followers of a user are in all of them. Each request names the
+ * range that its node had at discovery, so that a split cannot hide users from it. Not thread-safe.
  */
-final class Erasure {
+public final class Erasure {
+    /** The syntax of an erasure proof. */
+    public static final Pattern PROOF = Pattern.compile("(user|post)-[0-9a-f]{32}");
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final int IDS_PER_REQUEST = 1_000;
 
-    private record Target(URI url, String replica, Cells map) {}
+    /** The state of one id, and how much of its data the nodes still have. */
+    public record IdProgress(
+            String proof,
+            ErasureState state,
+            long likes,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long comments,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long relations) {
+        private IdProgress plus(IdProgress other) {
+            return new IdProgress(
+                    proof,
+                    Collections.min(List.of(state, other.state)),
+                    likes + other.likes,
+                    comments + other.comments,
+                    relations + other.relations);
+        }
+    }
 
-    record Progress(List<ErasureTraces> erasures, List<String> waitingFor) {}
+    /**
+     * The progress in all cells.
+     *
+     * @param erasures one for each id, in the given order, users first
+     * @param waitingFor the members that have not confirmed the removals
+     * @param unreachable the members to which there is no link
+     * @param goneWithinMs how long logs, feeds and files retain the ids after the removal
+     */
+    public record Progress(
+            List<IdProgress> erasures, List<String> waitingFor, List<String> unreachable, long goneWithinMs) {
+        /** Returns whether every node has the removals on its disk. */
+        public boolean hasEnded() {
+            return erasures.stream().allMatch(one -> one.state == ErasureState.REMOVED);
+        }
 
-    private final AdminClient admin;
+        /** Returns whether a node has neither a request nor a proof for one of the ids. */
+        public boolean hasUnknown() {
+            return erasures.stream().anyMatch(one -> one.state == ErasureState.UNKNOWN);
+        }
+
+        /** Returns the proof of each id, which is known even before the erasure. */
+        public List<String> proofs() {
+            return erasures.stream().map(IdProgress::proof).toList();
+        }
+    }
+
+    private final CellNodes cells;
     private final List<String> users;
     private final List<String> posts;
-    private final CompletableFuture<List<String>> result = new CompletableFuture<>();
+    private List<String> acceptedBy = List.of();
     private boolean hasBegun;
 
-    Erasure(AdminClient admin, List<String> users, List<String> posts) {
-        this.admin = admin;
+    /**
+     * Prepares an erasure without calling a node.
+     *
+     * @throws IllegalArgumentException if there is no id
+     */
+    public Erasure(CellNodes cells, List<String> users, List<String> posts) {
+        if (users.isEmpty() && posts.isEmpty()) {
+            throw new IllegalArgumentException("users and posts: none (expected: at least one id)");
+        }
+        this.cells = cells;
         this.users = users.stream().map(id -> Request.checkId("user", id)).toList();
         this.posts = posts.stream().map(id -> Request.checkId("post", id)).toList();
     }
 
-    CompletableFuture<List<String>> start() {
-        CompletableFuture.supplyAsync(this::run, admin.http.executor).whenComplete((proofs, thrown) -> {
-            Throwable cause = Http.cause(thrown);
-            if (cause == null) {
-                result.complete(proofs);
-            } else if (!hasBegun && cause instanceof LikewiseException) {
-                result.completeExceptionally(cause);
-            } else {
-                result.completeExceptionally(new OutcomeUnknownException(
-                        "the erasure is not confirmed, so repeat it: " + cause.getMessage(), cause));
-            }
-        });
-        return result;
+    /** Returns the progress or, before {@link #begin}, what would be removed. It changes nothing. */
+    public Progress progress() {
+        return submit(true);
     }
 
-    private List<String> run() {
-        List<Target> targets = discover();
-        long startNanos = System.nanoTime();
-        List<ErasureTraces> accepted = List.of();
-        for (Target target : targets) {
-            accepted = submit(target, false).erasures();
-            hasBegun = true;
-        }
-        targets.forEach(target -> awaitRemoval(target, startNanos));
-        return accepted.stream().map(ErasureTraces::proof).toList();
+    /** Stores the requests durably, after which the nodes remove the data in the background. */
+    public void begin() {
+        acceptedBy = replicas();
+        submit(false);
     }
 
-    /** Follows the map of every node that it finds, because at first only a cell's own nodes know of its split. */
-    private List<Target> discover() {
-        List<Target> found = new ArrayList<>(List.of(describe(admin.url)));
-        Set<Long> asked = new HashSet<>();
-        for (int i = 0; i < found.size(); i++) {
-            for (Cell cell : found.get(i).map.cells()) {
-                if (!cell.stage().equals("announced")
-                        && found.stream().noneMatch(known -> known.map.range().from() == cell.from())
-                        && asked.add(cell.from())) {
-                    found.add(nodeOf(cell));
-                }
-            }
-        }
-        found.removeIf(target -> target.map.range().from() == target.map.range().to());
-        found.sort(Comparator.comparingLong(target -> target.map.range().from()));
-        long covered = 0;
-        for (Target target : found) {
-            covered = target.map.range().from() == covered ? target.map.range().to() : -1;
-        }
-        if (covered != Range.END) {
-            throw unavailable("the cells disagree about their ranges; try again after the split");
-        }
-        return found;
+    /** Returns whether a node may have lost its request with its disk. Check this after the last poll. */
+    public boolean mayBeLost(Progress last) {
+        // A replacement may have only the proof of an earlier erasure of the same id.
+        return last.hasUnknown() || !replicas().equals(acceptedBy);
     }
 
-    private Target nodeOf(Cell cell) {
-        List<String> failures = new ArrayList<>();
-        for (String url : cell.urls()) {
-            try {
-                Target target = describe(Endpoint.parse(url)
-                        .filter(parsed -> Router.isAcceptable(parsed, List.of(admin.url)))
-                        .orElseThrow(() -> unavailable(url + " is not a safe address for the token")));
-                if (target.map.version() > 0 && target.map.cell().equals(cell.name())) {
-                    return target;
-                }
-                failures.add(url + " is not in that cell");
-            } catch (UnavailableException e) {
-                failures.add(e.getMessage());
-            }
-        }
-        throw unavailable("an erasure needs all cells, so start a node of cell " + cell.name() + ": " + failures);
-    }
-
-    private Target describe(URI url) {
-        Cells map = call(url, AdminClient.get("cells"), Cells.class);
-        if (!map.outdated().isEmpty()) {
-            throw unavailable(url + ": " + map.outdated());
-        }
-        return new Target(url, replicaAt(url), map);
-    }
-
-    private String replicaAt(URI url) {
-        return call(url, AdminClient.get("status"), Admin.NodeStatus.class).replica();
-    }
-
-    private Progress submit(Target target, boolean dryRun) {
-        Range range = target.map.range();
-        Map<String, Object> body = Map.of(
-                "users", users, "posts", posts, "range_from", range.from(), "range_to", range.to(), "dry_run", dryRun);
+    /** Runs all steps, and returns the proofs. */
+    List<String> complete(Duration timeout) {
         try {
-            return call(target.url, AdminClient.post("erasures", body), Progress.class);
-        } catch (RefusedException e) {
+            begin();
+            return awaitRemoval(timeout).proofs();
+        } catch (LikewiseException e) {
             // A node checks its range again after it has stored the request.
-            hasBegun |= e.problem().type().equals("misdirected");
+            if (hasBegun
+                    || (e instanceof RefusedException rejected
+                            && rejected.problem().type().equals("misdirected"))) {
+                throw new OutcomeUnknownException("the erasure is not confirmed, so repeat it: " + e.getMessage(), e);
+            }
             throw e;
         }
     }
 
-    private void awaitRemoval(Target target, long startNanos) {
-        Progress progress = submit(target, true);
-        while (progress.erasures.stream().anyMatch(one -> one.state() == ErasureState.OPEN)) {
-            if (System.nanoTime() - startNanos > admin.timeout.toNanos()) {
-                throw unavailable(target.replica + " is still waiting for " + progress.waitingFor);
+    private Progress awaitRemoval(Duration timeout) {
+        long startNanos = System.nanoTime();
+        Progress progress = progress();
+        while (!progress.hasEnded() && !progress.hasUnknown()) {
+            if (System.nanoTime() - startNanos > timeout.toNanos()) {
+                throw new UnavailableException("it is still waiting for " + progress.waitingFor, null, null);
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            progress = submit(target, true);
+            progress = progress();
         }
-        // A replacement may have only the proof of an earlier erasure of the same id.
-        if (progress.erasures.stream().anyMatch(one -> one.state() == ErasureState.UNKNOWN)
-                || !replicaAt(target.url).equals(target.replica)) {
-            throw unavailable(target.replica + " was replaced, and may have lost the request");
+        if (mayBeLost(progress)) {
+            throw new UnavailableException("a node was replaced, and may have lost the request", null, null);
         }
+        return progress;
     }
 
-    private <T> T call(URI url, Request request, Class<T> type) {
-        if (result.isDone()) {
-            throw new CancellationException();
-        }
-        return Transport.await(admin.send(url, request, type));
+    private List<String> replicas() {
+        return cells.parts().stream()
+                .map(part -> part.node().status().value().replica())
+                .toList();
     }
 
-    private static UnavailableException unavailable(String message) {
-        return new UnavailableException(message, null, null);
+    private Progress submit(boolean dryRun) {
+        List<Progress> responses = new ArrayList<>();
+        for (CellNodes.Part cell : cells.parts()) {
+            Request.chunks(users, IDS_PER_REQUEST).forEach(ids -> responses.add(submit(cell, "users", ids, dryRun)));
+            Request.chunks(posts, IDS_PER_REQUEST).forEach(ids -> responses.add(submit(cell, "posts", ids, dryRun)));
+        }
+        List<IdProgress> all =
+                responses.stream().flatMap(one -> one.erasures.stream()).toList();
+        List<IdProgress> sums =
+                new ArrayList<>(all.subList(0, all.size() / cells.parts().size()));
+        for (int i = sums.size(); i < all.size(); i++) {
+            sums.set(i % sums.size(), sums.get(i % sums.size()).plus(all.get(i)));
+        }
+        return new Progress(
+                sums,
+                responses.stream()
+                        .flatMap(one -> one.waitingFor.stream())
+                        .distinct()
+                        .toList(),
+                responses.stream()
+                        .flatMap(one -> one.unreachable.stream())
+                        .distinct()
+                        .toList(),
+                responses.stream().mapToLong(Progress::goneWithinMs).max().orElseThrow());
+    }
+
+    private Progress submit(CellNodes.Part cell, String kind, List<String> ids, boolean dryRun) {
+        Map<String, Object> body = Map.of(
+                kind,
+                ids,
+                "range_from",
+                cell.range().from(),
+                "range_to",
+                cell.range().to(),
+                "dry_run",
+                dryRun);
+        Progress progress = cell.node()
+                .port
+                .call(AdminClient.post("erasures", body), Progress.class)
+                .value();
+        hasBegun |= !dryRun;
+        return progress;
     }
 }

@@ -17,7 +17,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLParameters;
 
 /** The JDK's HTTP client, with the timers and threads that it lacks. Thread-safe. */
 final class Http {
@@ -33,14 +35,20 @@ final class Http {
     private final boolean ownsClient;
     private volatile boolean isClosed;
 
-    Http(Optional<HttpClient> given, Duration connectTimeout) {
+    /** @param tls whether any request may use HTTPS */
+    Http(Optional<HttpClient> given, Duration connectTimeout, boolean tls) {
         // A missing Jackson module must fail here, and not after a write has been sent.
         Json.parse(new byte[0]);
         ownsClient = given.isEmpty();
-        client = given.orElseGet(() -> HttpClient.newBuilder()
-                .connectTimeout(connectTimeout)
-                .executor(executor)
-                .build());
+        client = given.orElseGet(() -> {
+            HttpClient.Builder builder =
+                    HttpClient.newBuilder().connectTimeout(connectTimeout).executor(executor);
+            if (!tls) {
+                // The default context loads all cipher suites and certificates, which delays a short-lived process.
+                builder.sslContext(new SSLContext(null, null, "none") {}).sslParameters(new SSLParameters());
+            }
+            return builder.build();
+        });
     }
 
     /** Sends one request. Unlike the JDK's own timeout, this one also covers the body of the response. */
@@ -102,6 +110,13 @@ final class Http {
         return !(cause instanceof ConnectException
                 || cause instanceof HttpConnectTimeoutException
                 || cause instanceof SSLHandshakeException);
+    }
+
+    static Optional<Duration> retryAfter(HttpResponse<?> response) {
+        return response.headers()
+                .firstValue("Retry-After")
+                .filter(seconds -> seconds.matches("[0-9]{1,6}"))
+                .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
     }
 
     static Throwable cause(Throwable failure) {

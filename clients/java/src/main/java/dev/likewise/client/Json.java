@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -14,7 +13,6 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -44,19 +42,6 @@ final class Json {
             return MAPPER.readTree(body) instanceof ObjectNode object ? object : MAPPER.createObjectNode();
         } catch (IOException e) {
             return MAPPER.createObjectNode();
-        }
-    }
-
-    /** Parses newline-delimited JSON. */
-    static <T> List<T> lines(byte[] body, Function<JsonNode, T> mapper) {
-        try (MappingIterator<JsonNode> lines = MAPPER.readerFor(JsonNode.class).readValues(body)) {
-            List<T> values = new ArrayList<>();
-            while (lines.hasNextValue()) {
-                values.add(mapper.apply(lines.nextValue()));
-            }
-            return values;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -116,7 +115,7 @@ public final class Likewise implements AutoCloseable {
 
     /** Returns a reader of the cluster's changes. It is cheap, and sends no request yet. */
     public ChangeFeed feed(ChangeFeed.Content content) {
-        return new ChangeFeed(transport, Map.of("of", content.name().toLowerCase(Locale.ROOT)));
+        return new ChangeFeed(transport, content);
     }
 
     /** Watches one post; see {@link #watch(Collection, Consumer)}. */

@@ -1,15 +1,11 @@
 package dev.likewise.client;
 
-import static dev.likewise.client.Transport.await;
-
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -22,18 +18,11 @@ import java.util.stream.Stream;
 public final class Listing<T> {
     private static final int STREAM_PAGE_SIZE = 50;
 
-    private final BiFunction<Request, Function<ObjectNode, Page<T>>, CompletableFuture<Page<T>>> sender;
+    private final Sender sender;
     private final Supplier<Request> request;
     private final Function<JsonNode, List<T>> items;
 
-    Listing(Transport transport, Supplier<Request> request, Function<JsonNode, List<T>> items) {
-        this(transport::send, request, items);
-    }
-
-    Listing(
-            BiFunction<Request, Function<ObjectNode, Page<T>>, CompletableFuture<Page<T>>> sender,
-            Supplier<Request> request,
-            Function<JsonNode, List<T>> items) {
+    Listing(Sender sender, Supplier<Request> request, Function<JsonNode, List<T>> items) {
         this.sender = sender;
         this.request = request;
         this.items = items;
@@ -43,10 +32,19 @@ public final class Listing<T> {
      * @param list the name of the array in a response
      * @param id the name of the id in each of its objects
      */
-    static Listing<Entry> ofEntries(Transport transport, Supplier<Request> request, String list, String id) {
+    static Listing<Entry> ofEntries(Sender sender, Supplier<Request> request, String list, String id) {
         Function<JsonNode, Entry> entry =
                 item -> new Entry(item.required(id).asText(), Json.read(item.required("at"), Instant.class));
-        return new Listing<>(transport, request, json -> Json.map(json.required(list), entry));
+        return new Listing<>(sender, request, json -> Json.map(json.required(list), entry));
+    }
+
+    static Listing<Entry> likers(Sender sender, String user, String post) {
+        return ofEntries(
+                sender, () -> Request.read("GET", "/v1/posts/{}/likers", post).as(user), "likers", "user");
+    }
+
+    static Listing<Entry> likes(Sender sender, String user) {
+        return ofEntries(sender, () -> Request.read("GET", "/v1/me/likes").as(user), "likes", "post");
     }
 
     /**
@@ -56,18 +54,19 @@ public final class Listing<T> {
      * @param size the maximum number of items: 1 to 1,000, unless the list states another limit
      */
     public Page<T> page(Optional<String> cursor, int size) {
-        return await(pageAsync(cursor, size));
+        return sender.join(pageAsync(cursor, size));
     }
 
     /** The asynchronous form of {@link #page}. */
     public CompletableFuture<Page<T>> pageAsync(Optional<String> cursor, int size) {
         Request page = request.get().query("limit", Integer.toString(size));
         cursor.ifPresent(position -> page.query("cursor", position));
-        return sender.apply(
+        return sender.send(
                 page,
                 json -> new Page<>(
                         items.apply(json),
-                        Optional.ofNullable(json.required("next_cursor").textValue())));
+                        Optional.ofNullable(json.required("next_cursor").textValue()),
+                        json.path("hidden").asBoolean()));
     }
 
     /** Returns all items. It blocks to read the first page now, and each further page when the stream reaches it. */
@@ -84,8 +83,9 @@ public final class Listing<T> {
      *
      * @param <T> the type of the items
      * @param next the cursor of the next page, or empty if this is the last
+     * @param hidden whether the list is empty because the post's author withholds it
      */
-    public record Page<T>(List<T> items, Optional<String> next) {
+    public record Page<T>(List<T> items, Optional<String> next, boolean hidden) {
         /** Copies the list. */
         public Page {
             items = List.copyOf(items);

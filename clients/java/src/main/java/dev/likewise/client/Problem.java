@@ -2,6 +2,9 @@ package dev.likewise.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.Serializable;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /**
  * An error response (RFC 9457). {@code docs/reference/http-conventions.md} lists the types.
@@ -9,19 +12,42 @@ import java.io.Serializable;
  * @param status the HTTP status
  * @param type such as {@code insufficient-scope}; empty if the response came from a proxy
  * @param detail the cause and the remedy, for people
+ * @param retryAfter how long the server has asked the client to wait; zero if it has not
  */
-public record Problem(int status, String type, String detail) implements Serializable {
+public record Problem(int status, String type, String detail, Duration retryAfter) implements Serializable {
+    /** The {@link #detail} of a response that has none. */
+    public static final String NO_DETAIL = "the response is not from Likewise; check the address and any proxy";
+
+    private static final int TEXT_BYTES_MAX = 500;
+
+    static Problem of(HttpResponse<byte[]> response) {
+        Problem problem = of(response.statusCode(), Json.parse(response.body()), "type");
+        // A gossip port, like most other servers, explains itself in plain text.
+        boolean isText =
+                response.headers().firstValue("Content-Type").orElse("").startsWith("text/plain");
+        String text = isText
+                ? new String(
+                        response.body(), 0, Math.min(response.body().length, TEXT_BYTES_MAX), StandardCharsets.UTF_8)
+                : "";
+        return new Problem(
+                problem.status,
+                problem.type,
+                text.lines().findFirst().orElse(problem.detail),
+                Http.retryAfter(response).orElse(Duration.ZERO));
+    }
+
     /** @param typeField a WebSocket message has the type in another field than an HTTP response */
     static Problem of(int status, JsonNode json, String typeField) {
         String type = json.path(typeField).asText();
         return new Problem(
                 status,
                 type.startsWith("/problems/") ? type.substring("/problems/".length()) : "",
-                json.path("detail").asText("the response is not from Likewise; check the seed and any proxy"));
+                json.path("detail").asText(NO_DETAIL),
+                Duration.ZERO);
     }
 
     /** Whether the same request may succeed later. */
-    boolean isTemporary() {
+    public boolean isTemporary() {
         return status >= 500 || status == 408 || status == 425 || status == 429 || type.equals("tap-in-flight");
     }
 

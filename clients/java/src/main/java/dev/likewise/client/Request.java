@@ -7,7 +7,11 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -26,6 +30,7 @@ final class Request {
     private final String template;
     private final boolean isWrite;
     private final StringBuilder target = new StringBuilder();
+    private final Map<String, String> headers = new TreeMap<>();
     private boolean hasQuery;
 
     private Optional<String> user = Optional.empty();
@@ -66,8 +71,20 @@ final class Request {
         return id;
     }
 
+    /** Divides a list into parts that fit into one request each. */
+    static <T> List<List<T>> chunks(List<T> all, int size) {
+        List<List<T>> chunks = new ArrayList<>();
+        for (int from = 0; from < all.size(); from += size) {
+            chunks.add(all.subList(from, Math.min(all.size(), from + size)));
+        }
+        return chunks;
+    }
+
     private static String encode(String text) {
-        return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+        // A path segment of only dots would be a relative reference.
+        return text.matches("\\.+")
+                ? text.replace(".", "%2E")
+                : URLEncoder.encode(text, UTF_8).replace("+", "%20");
     }
 
     /** Sends the request with this user's identity and session. */
@@ -93,9 +110,17 @@ final class Request {
         return this;
     }
 
+    Request header(String name, String value) {
+        headers.put(name, value);
+        return this;
+    }
+
     Request json(Object value) {
-        byte[] bytes = Json.write(value);
-        contentType = "application/json";
+        return body("application/json", Json.write(value));
+    }
+
+    Request body(String type, byte[] bytes) {
+        contentType = type;
         body = delay -> bytes;
         return this;
     }
@@ -128,6 +153,7 @@ final class Request {
     /** @param delay the time since the call began; empty for a prompt first attempt */
     HttpRequest.Builder build(Endpoint endpoint, Optional<Duration> delay) {
         HttpRequest.Builder http = HttpRequest.newBuilder(URI.create(endpoint.url() + target()));
+        headers.forEach(http::header);
         user.filter(HEADER_SAFE.asMatchPredicate()).ifPresent(id -> http.header("X-User-Id", id));
         key.ifPresent(value -> {
             Optional<Duration> total = ageAfter(age, delay);
@@ -170,5 +196,10 @@ final class Request {
     /** Returns the method and the path without ids, which is safe to log. */
     String route() {
         return method + " " + template;
+    }
+
+    /** Returns the method and the target, which may contain ids. */
+    String line() {
+        return method + " " + target;
     }
 }

@@ -260,7 +260,7 @@ final class Router {
     }
 
     private static boolean isLocal(URI url) {
-        return url.getHost().matches("(?i)localhost|127\\.[0-9.]+|0\\.0\\.0\\.0|\\[[0:]+1?]");
+        return url.getHost() != null && url.getHost().matches("(?i)localhost|127\\.[0-9.]+|0\\.0\\.0\\.0|\\[[0:]+1?]");
     }
 
     private void select() {

@@ -2,6 +2,8 @@ package dev.likewise.client;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +37,7 @@ public record TapResult(
         Durability durability) {
     /** Copies the collections. */
     public TapResult {
-        reactions = Map.copyOf(reactions);
+        reactions = Collections.unmodifiableMap(new LinkedHashMap<>(reactions));
         ownReactions = List.copyOf(ownReactions);
     }
 

@@ -1,11 +1,9 @@
 package dev.likewise.client;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.System.Logger.Level;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -24,7 +22,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Starts {@linkplain Call calls}, limits their requests in flight, and holds what they share. Thread-safe. */
-final class Transport {
+final class Transport implements Sender {
     private static final System.Logger LOG = System.getLogger(Likewise.class.getName());
     private static final Pattern TOKEN = Pattern.compile("[!-~]+");
 
@@ -56,7 +54,7 @@ final class Transport {
         permits = settings.requestsMax;
         sessions = new Sessions(settings.sessionsMax);
         // Connecting times out first, because that failure proves that nothing was written.
-        http = new Http(settings.httpClient, attemptTimeout.multipliedBy(2).dividedBy(3));
+        http = new Http(settings.httpClient, attemptTimeout.multipliedBy(2).dividedBy(3), true);
         router = new Router(http, settings.seeds, settings.discovery, attemptTimeout);
         router.refresh();
     }
@@ -66,13 +64,8 @@ final class Transport {
         return send(request, json -> null);
     }
 
-    /** @param parser throws a {@link RuntimeException} if the body is not the expected one */
-    <T> CompletableFuture<T> send(Request request, Function<ObjectNode, T> parser) {
-        return sendForResponse(request, response -> parser.apply(Json.parse(response.body())));
-    }
-
-    /** Like {@link #send(Request, Function)}, for a response that is more than one JSON object. */
-    <T> CompletableFuture<T> sendForResponse(Request request, Function<HttpResponse<byte[]>, T> parser) {
+    @Override
+    public <T> CompletableFuture<T> sendForResponse(Request request, Function<HttpResponse<byte[]>, T> parser) {
         Call<T> call = new Call<>(this, request, parser);
         CompletableFuture<Long> previous = null;
         CompletableFuture<Long> overridden = null;
@@ -106,10 +99,8 @@ final class Transport {
             Collection<String> ids, int size, Function<List<String>, CompletableFuture<Map<String, V>>> read) {
         List<String> distinct =
                 ids.stream().map(id -> Request.checkId("id", id)).distinct().toList();
-        List<CompletableFuture<Map<String, V>>> chunks = new ArrayList<>();
-        for (int from = 0; from < distinct.size(); from += size) {
-            chunks.add(read.apply(distinct.subList(from, Math.min(distinct.size(), from + size))));
-        }
+        List<CompletableFuture<Map<String, V>>> chunks =
+                Request.chunks(distinct, size).stream().map(read).toList();
         CompletableFuture<Map<String, V>> all = CompletableFuture.allOf(chunks.toArray(CompletableFuture<?>[]::new))
                 .thenApply(nothing -> {
                     Map<String, V> values = new LinkedHashMap<>();

@@ -4,12 +4,9 @@ import static dev.likewise.client.Transport.await;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Reads and writes as one user; see {@link Likewise#as(String)}.
@@ -22,8 +19,6 @@ import java.util.stream.Stream;
  * include a write only once it has replicated.
  */
 public final class UserClient {
-    private static final int LOOKUP_POSTS_MAX = 200;
-    private static final int LOOKUP_DETAILED_POSTS_MAX = 50;
 
     private final Transport transport;
     private final String user;
@@ -78,7 +73,8 @@ public final class UserClient {
     public CompletableFuture<PostLikes> lookupAsync(String post, Detail... details) {
         List<String> one = List.of(Request.checkId("post", post));
         return transport.send(
-                lookupRequest(one, details), json -> PostLikes.of(json, one).get(post));
+                PostLikes.request(user, one, List.of(), details),
+                json -> PostLikes.of(json, one).get(post));
     }
 
     /**
@@ -90,36 +86,21 @@ public final class UserClient {
 
     /** The asynchronous form of {@link #lookup(Collection, Detail...)}. */
     public CompletableFuture<Map<String, PostLikes>> lookupAsync(Collection<String> posts, Detail... details) {
-        boolean isDetailed =
-                Stream.of(details).anyMatch(detail -> detail == Detail.COMMENTS || detail == Detail.SAMPLE);
         return Transport.inChunks(
                 posts,
-                isDetailed ? LOOKUP_DETAILED_POSTS_MAX : LOOKUP_POSTS_MAX,
-                chunk -> transport.send(lookupRequest(chunk, details), json -> PostLikes.of(json, chunk)));
-    }
-
-    private Request lookupRequest(List<String> posts, Detail... details) {
-        String with = Stream.of(details)
-                .distinct()
-                .map(detail -> detail.name().toLowerCase(Locale.ROOT))
-                .collect(Collectors.joining(","));
-        Request request = Request.read("POST", "/v1/likes:lookup").as(user).json(Map.of("posts", posts));
-        return with.isEmpty() ? request : request.query("with", with);
+                PostLikes.perRequest(details),
+                chunk -> transport.send(
+                        PostLikes.request(user, chunk, List.of(), details), json -> PostLikes.of(json, chunk)));
     }
 
     /** Lists the users who like a post, by id. By default, this requires a user. */
     public Listing<Listing.Entry> likers(String post) {
-        return Listing.ofEntries(
-                transport,
-                () -> Request.read("GET", "/v1/posts/{}/likers", post).as(user),
-                "likers",
-                "user");
+        return Listing.likers(transport, user, post);
     }
 
     /** Lists the posts that the user likes, newest first. */
     public Listing<Listing.Entry> likes() {
-        return Listing.ofEntries(
-                transport, () -> Request.read("GET", "/v1/me/likes").as(user), "likes", "post");
+        return Listing.likes(transport, user);
     }
 
     /** Returns a client for {@code shares}, {@code saves} or a relation that the cluster declares, such as follows. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.CellMap;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
@@ -70,8 +71,8 @@ class AdminClientTest {
         TestCluster cluster = cells.cell("a", "us", "eu");
         AdminClient us = admin(cluster.get("us"));
         AdminClient eu = admin(cluster.get("eu"));
-        String replica = eu.status().replica();
-        await().until(() -> us.peers().stream()
+        String replica = eu.status().value().replica();
+        await().until(() -> us.peers().value().stream()
                 .anyMatch(peer -> peer.replica().equals(replica) && peer.state() == Admin.LinkState.UP));
 
         us.setLinkFault("eu", Admin.LinkFault.PARTITION);
@@ -82,10 +83,11 @@ class AdminClientTest {
 
         cluster.stop("eu");
         assertThatThrownBy(eu::status).isInstanceOf(UnavailableException.class);
-        await().untilAsserted(() ->
-                assertThat(us.health().issues()).flatMap(Admin.Issue::nodes).contains("eu/eu-1"));
-        assertThat(us.retire(replica).safe()).isTrue();
-        assertThat(us.members())
+        await().untilAsserted(() -> assertThat(us.health().value().issues())
+                .flatMap(Admin.Issue::nodes)
+                .contains("eu/eu-1"));
+        assertThat(us.retire(replica).value().safe()).isTrue();
+        assertThat(us.members().value())
                 .filteredOn(Admin.Member::retired)
                 .map(Admin.Member::region)
                 .containsExactly("eu");
@@ -101,10 +103,10 @@ class AdminClientTest {
                 AdminClient.builder(TestCells.adminUrl(node)).token(() -> token).build());
 
         assertThatThrownBy(() -> admin(node).backUp("first")).isInstanceOf(RefusedException.class);
-        assertThat(Path.of(admin.backUp("first").path())).isNotEmptyDirectory();
-        String id = admin.startAudit(List.of()).id();
-        await().until(() -> admin.audit(id).state() == Admin.AuditState.DONE);
-        assertThat(admin.audit(id).drift()).isEmpty();
+        assertThat(Path.of(admin.backUp("first").value().path())).isNotEmptyDirectory();
+        String id = admin.startAudit(List.of(), false).value().id();
+        await().until(() -> admin.audit(id).value().state() == Admin.AuditState.DONE);
+        assertThat(admin.audit(id).value().drift()).isEmpty();
     }
 
     @Test
@@ -129,7 +131,9 @@ class AdminClientTest {
         Admin.Review review = admin.moderationQueue().stream().findFirst().orElseThrow();
         assertThat(review.comment().text()).contains("Buy now");
         assertThat(review.reasons()).containsExactly("spam");
-        assertThat(admin.moderate(id, review.version(), Comment.Status.FILTERED).status())
+        assertThat(admin.moderate(id, review.version(), Comment.Status.FILTERED)
+                        .value()
+                        .status())
                 .isEqualTo(Comment.Status.FILTERED);
         assertThat(admin.moderationQueue().stream()).isEmpty();
     }
@@ -147,11 +151,15 @@ class AdminClientTest {
         Node c = second.start(second.config("us", "us-2").with("cell", "c"));
         AdminClient b = admin(second.get("us"));
         await().ignoreException(RefusedException.class)
-                .until(() ->
-                        b.startSplit("c", List.of(TestCells.adminUrl(c))).into().equals("c"));
-        await().until(() -> b.split().step().equals("none") && !c.cell().isSplitting());
+                .until(() -> b.startSplit("c", List.of(TestCells.adminUrl(c)))
+                        .value()
+                        .into()
+                        .equals("c"));
+        await().until(() -> b.split().value().step().equals("none") && !c.cell().isSplitting());
         assertThatThrownBy(b::abortSplit).hasMessageContaining("split-refused");
-        assertThat(admin(a).cells().cells()).map(Admin.Cell::name).containsExactly("a", "b");
+        assertThat(admin(a).cells().value().cells())
+                .map(CellMap.CellAssignment::name)
+                .containsExactly("a", "b");
         List<Node> nodes = List.of(a, second.get("us"), c);
         assertThat(nodes).allMatch(node -> TestCluster.count(node, "p") > 0);
 
@@ -159,7 +167,7 @@ class AdminClientTest {
 
         assertThat(nodes).allSatisfy(node -> {
             assertThat(TestCluster.count(node, "p")).isZero();
-            assertThat(admin(node).auditErasures(proofs).erasures())
+            assertThat(admin(node).auditErasures(proofs, false).value().erasures())
                     .map(Admin.ErasureTraces::state)
                     .containsExactly(Admin.ErasureState.REMOVED);
         });

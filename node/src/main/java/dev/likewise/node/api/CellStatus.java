@@ -31,8 +31,4 @@ public record CellStatus(
                 map.entries(),
                 own.whyOutdated().orElse(""));
     }
-
-    public CellMap map() {
-        return CellMap.of(cells);
-    }
 }

@@ -1,5 +1,6 @@
 package dev.likewise.node.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
@@ -57,6 +58,7 @@ public record GatewayStatus(
      * Returns whether the gateway can serve all users, none of its workers is failing, and its nodes share its
      * settings.
      */
+    @JsonProperty("healthy")
     public boolean isHealthy() {
         return reachesAllCells()
                 && readOnlyCells().isEmpty()
@@ -65,6 +67,7 @@ public record GatewayStatus(
     }
 
     /** Returns the names of the cells that serve reads, but in which no linked node accepts writes. */
+    @JsonProperty("read_only_cells")
     public List<String> readOnlyCells() {
         return cells.stream()
                 .filter(cell -> cell.share() > 0 && cell.linksUp() > 0)
@@ -75,6 +78,7 @@ public record GatewayStatus(
     }
 
     /** Returns the names of the cells that own users but have no working link. */
+    @JsonProperty("cells_not_reached")
     public List<String> cellsNotReached() {
         return cells.stream()
                 .filter(cell -> cell.share() > 0 && cell.linksUp() == 0)

@@ -7,11 +7,11 @@ import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.feature.changes.Change;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.ApiCase.Call;
@@ -186,7 +186,8 @@ class ReservedIdsTest {
     void likeOfAMissingCommentIsNotExportedAsALikeOfAPost() {
         HybridTimestamp time = HybridTimestamp.ofMicros(1);
         LwwRegister like = CountingRule.tap(LwwRegister.NEVER, 1, time, new Stamp(time, FakeNode.SELF));
-        Change change = Change.of("", 0, new RegisterKey(Subject.likesOfComment(COMMENT), "ann"), like, "");
+        RegisterChange change =
+                RegisterChange.of("", 0, new RegisterKey(Subject.likesOfComment(COMMENT), "ann"), like, "");
 
         assertThat(DumpLine.of(change, comment -> Optional.empty())).isEmpty();
     }

@@ -1,12 +1,10 @@
 package dev.likewise.simulations.bench;
 
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.NodeClient;
+import dev.likewise.client.NodeClient;
 import dev.likewise.simulations.process.ChildProcess;
 import dev.likewise.simulations.process.NodeProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,12 +50,12 @@ final class CellCluster implements Server {
         ChildProcess gateway =
                 testbed.own(() -> ChildProcess.start(testbed.directory(name).resolve("gateway.log"), command));
         pids.put("gateway", gateway.pid());
-        client = testbed.own(() -> new NodeClient(URI.create("http://" + http), TIMEOUT, trace -> {}));
+        client = testbed.own(() -> Nodes.CONNECTOR.node("http://" + http).build());
         Awaitility.await()
                 .atMost(TIMEOUT)
                 .failFast(gateway::requireAlive)
                 .ignoreExceptions()
-                .untilAsserted(() -> client.counts(CallerIdentity.ANONYMOUS, List.of("any")));
+                .untilAsserted(() -> client.lookup("any"));
     }
 
     @Override

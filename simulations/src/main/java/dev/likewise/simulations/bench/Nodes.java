@@ -1,9 +1,9 @@
 package dev.likewise.simulations.bench;
 
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.node.api.NodeView.PeerStatus;
+import dev.likewise.cli.client.Connector;
+import dev.likewise.client.Admin.Peer;
+import dev.likewise.client.AdminClient;
+import dev.likewise.client.NodeClient;
 import dev.likewise.simulations.bench.Generator.Load;
 import dev.likewise.simulations.process.Command;
 import dev.likewise.simulations.process.NodeProcess;
@@ -34,6 +34,8 @@ final class Nodes implements Server {
      * The status of a link may be slightly stale, so the last deltas get this long before a count is considered wrong.
      */
     private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(10);
+
+    static final Connector CONNECTOR = Connector.local(TIMEOUT, trace -> {});
 
     private record Node(NodeProcess process, NodeClient client, AdminClient admin) {}
 
@@ -91,9 +93,8 @@ final class Nodes implements Server {
         settings.forEach(setting -> process.with("--" + setting));
         all.add(new Node(
                 process,
-                testbed.own(() -> new NodeClient(URI.create(process.url()), TIMEOUT, trace -> {})),
-                testbed.own(() -> new AdminClient(
-                        URI.create(process.adminUrl()), CallerIdentity.ANONYMOUS, TIMEOUT, trace -> {}))));
+                testbed.own(() -> CONNECTOR.node(process.url()).build()),
+                testbed.own(() -> CONNECTOR.admin(process.adminUrl()).build())));
         return process;
     }
 
@@ -214,8 +215,8 @@ final class Nodes implements Server {
     @Override
     public void awaitReplication() {
         polling().until(() -> {
-            Stream<PeerStatus> links = all.stream().flatMap(node -> node.admin().peers().value().stream());
-            return links.filter(PeerStatus::isUp)
+            Stream<Peer> links = all.stream().flatMap(node -> node.admin().peers().value().stream());
+            return links.filter(Peer::isUp)
                             .filter(peer -> peer.lagDeltas() == 0)
                             .count()
                     == all.size() * (all.size() - 1L);
@@ -243,10 +244,11 @@ final class Nodes implements Server {
         if (posts.isEmpty()) {
             return List.of();
         }
-        var counts = client.freshCounts(CallerIdentity.ANONYMOUS, posts, false)
-                .value()
-                .posts();
-        return posts.stream().map(counts::get).map(one -> one.count()).toList();
+        var counts = client.lookup(posts, List.of()).value();
+        return posts.stream()
+                .map(counts::get)
+                .map(one -> one.count().orElseThrow())
+                .toList();
     }
 
     private static ConditionFactory polling() {

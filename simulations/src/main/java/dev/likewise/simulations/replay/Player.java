@@ -1,14 +1,14 @@
 package dev.likewise.simulations.replay;
 
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.NodeClient.TapReceived;
-import dev.likewise.cli.client.NodeResponse;
 import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.client.NodeClient;
+import dev.likewise.client.NodeResponse;
+import dev.likewise.client.Tap;
+import dev.likewise.client.TapResult;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -126,7 +126,7 @@ final class Player {
         for (int attempt = 0; failure.get() == null; attempt++) {
             int node = atOrAfter(preferred + attempt);
             try {
-                NodeResponse<TapReceived> response = send(tap, nodes.get(node));
+                NodeResponse<TapResult> response = send(tap, nodes.get(node));
                 sessions.responded(tap, response.session());
                 acknowledged.increment();
                 if (node != preferred) {
@@ -140,7 +140,7 @@ final class Player {
                 if (!e.isTemporary()) {
                     throw atLine(tap, e);
                 }
-                beforeNext(tap, attempt, e.retryAfter().orElse(Duration.ZERO), end, e);
+                beforeNext(tap, attempt, e.retryAfter(), end, e);
             }
         }
     }
@@ -157,8 +157,10 @@ final class Player {
         return node % nodes.size();
     }
 
-    private NodeResponse<TapReceived> send(int tap, NodeClient node) {
-        return node.tap(sessions.who(tap), trace.post(trace.postOf(tap)), trace.isLike(tap), false);
+    private NodeResponse<TapResult> send(int tap, NodeClient node) {
+        String post = trace.post(trace.postOf(tap));
+        return node.as(trace.user(trace.userOf(tap)), sessions.of(tap))
+                .tap(trace.isLike(tap) ? Tap.like(post) : Tap.unlike(post));
     }
 
     private void beforeNext(int tap, int attempt, Duration retryAfter, long end, Failure last) {
@@ -302,10 +304,9 @@ final class Player {
             }
         }
 
-        CallerIdentity who(int tap) {
+        Optional<String> of(int tap) {
             String own = ofPair.get(trace.pairOf(tap));
-            String session = own == null ? newest.get(trace.userOf(tap)) : own;
-            return CallerIdentity.user(trace.user(trace.userOf(tap))).withSession(Optional.ofNullable(session));
+            return Optional.ofNullable(own == null ? newest.get(trace.userOf(tap)) : own);
         }
 
         void responded(int tap, Optional<String> session) {

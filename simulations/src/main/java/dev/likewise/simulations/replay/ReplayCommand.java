@@ -2,7 +2,6 @@ package dev.likewise.simulations.replay;
 
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.UrlOption;
-import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -10,6 +9,7 @@ import dev.likewise.cli.shell.ProgressBar;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.client.NodeClient;
 import dev.likewise.simulations.replay.Player.PlayOptions;
 import dev.likewise.simulations.replay.Player.ReplayTotals;
 import dev.likewise.simulations.replay.Player.Spread;

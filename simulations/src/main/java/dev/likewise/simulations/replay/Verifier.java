@@ -1,12 +1,13 @@
 package dev.likewise.simulations.replay;
 
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.Counts.PostCountView;
-import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.NodeResponse;
+import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.Unreachable;
+import dev.likewise.cli.command.ExplainCommand;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.client.NodeClient;
+import dev.likewise.client.NodeResponse;
+import dev.likewise.client.PostLikes;
 import dev.likewise.simulations.replay.Trace.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ final class Verifier {
         List<Map<String, Long>> shownBefore = List.of();
         while (true) {
             boolean timeIsUp = time.nanos() - start >= atMost.toNanos();
-            List<NodeResponse<Map<String, PostCountView>>> responses =
+            List<NodeResponse<Map<String, PostLikes>>> responses =
                     fetchCounts(List.copyOf(outcome.likes().keySet()), timeIsUp);
             if (!responses.isEmpty()) {
                 List<Map<String, Long>> shown =
@@ -60,7 +61,7 @@ final class Verifier {
                     shownBefore = shown;
                 }
                 Verification result =
-                        Verification.of(expected, NodeResponse.labels(responses), shown, Duration.ofNanos(now - start));
+                        Verification.of(expected, NodeNames.labels(responses), shown, Duration.ofNanos(now - start));
                 boolean settled = result.agree() && now - unchangedSince >= settle.toNanos();
                 if (result.isCorrect() || settled || timeIsUp) {
                     return result;
@@ -78,7 +79,7 @@ final class Verifier {
         try {
             for (Map.Entry<String, Long> post : expected.entrySet()) {
                 if (shown.getOrDefault(post.getKey(), -1L) > post.getValue() && !baseIsKnown.contains(post.getKey())) {
-                    post.setValue(post.getValue() + nodes.get(0).baseCount(CallerIdentity.ANONYMOUS, post.getKey()));
+                    post.setValue(post.getValue() + ExplainCommand.baseCount(nodes.get(0), post.getKey()));
                     baseIsKnown.add(post.getKey());
                 }
             }
@@ -88,9 +89,9 @@ final class Verifier {
     }
 
     /** Returns one response per node, or an empty list if any node fails temporarily. */
-    private List<NodeResponse<Map<String, PostCountView>>> fetchCounts(List<String> posts, boolean lastTime) {
+    private List<NodeResponse<Map<String, PostLikes>>> fetchCounts(List<String> posts, boolean lastTime) {
         try {
-            return Unreachable.callAll(nodes, node -> node.counts(CallerIdentity.ANONYMOUS, posts));
+            return Unreachable.callAll(nodes, node -> node.lookup(posts, List.of()));
         } catch (Unreachable | Refused e) {
             if (lastTime || !e.isTemporary()) {
                 throw e;
@@ -99,9 +100,10 @@ final class Verifier {
         }
     }
 
-    private static Map<String, Long> counts(NodeResponse<Map<String, PostCountView>> response) {
+    private static Map<String, Long> counts(NodeResponse<Map<String, PostLikes>> response) {
         Map<String, Long> counts = new HashMap<>();
-        response.value().forEach((post, counted) -> counts.put(post, counted.hidden() ? -1 : counted.count()));
+        response.value()
+                .forEach((post, counted) -> counts.put(post, counted.count().orElse(-1)));
         return counts;
     }
 

@@ -27,7 +27,7 @@ class TestcontainersModuleTest {
                         .hasValue(1);
             }
             try (AdminClient admin = AdminClient.builder(node.getAdminUrl()).build()) {
-                assertThat(admin.status().ready()).isTrue();
+                assertThat(admin.status().value().ready()).isTrue();
             }
         }
     }

@@ -12,16 +12,15 @@ class SessionsTest {
 
     @Test
     void firstTapHasNoSession() {
-        assertThat(sessions.who(0).session()).isEmpty();
-        assertThat(sessions.who(0).user()).contains("u1");
+        assertThat(sessions.of(0)).isEmpty();
     }
 
     @Test
     void latestSessionIsSentOnlyWithThatUsersNextTap() {
         sessions.responded(0, Optional.of("a"));
 
-        assertThat(sessions.who(1).session()).contains("a");
-        assertThat(sessions.who(2).session()).isEmpty();
+        assertThat(sessions.of(1)).contains("a");
+        assertThat(sessions.of(2)).isEmpty();
     }
 
     @Test
@@ -29,9 +28,9 @@ class SessionsTest {
         sessions.responded(0, Optional.of("a"));
         sessions.responded(1, Optional.of("b"));
 
-        assertThat(sessions.who(3).session()).contains("a");
+        assertThat(sessions.of(3)).contains("a");
         sessions.responded(3, Optional.of("c"));
-        assertThat(sessions.who(4).session()).contains("c");
+        assertThat(sessions.of(4)).contains("c");
     }
 
     @Test
@@ -39,6 +38,6 @@ class SessionsTest {
         sessions.responded(0, Optional.of("a"));
         sessions.responded(1, Optional.empty());
 
-        assertThat(sessions.who(4).session()).contains("a");
+        assertThat(sessions.of(4)).contains("a");
     }
 }

@@ -1,12 +1,10 @@
 package dev.likewise.cli.consumer.archive;
 
+import dev.likewise.cli.consumer.FeedLine;
+import dev.likewise.cli.shell.CommandJson;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.crdt.Ids;
-import dev.likewise.node.feature.changes.Change;
-import dev.likewise.node.json.JsonException;
-import dev.likewise.node.json.JsonObject;
-import dev.likewise.node.json.JsonText;
 import dev.likewise.replication.wire.Chain;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -152,21 +151,24 @@ record Archive(ArchiveStorage target) {
      * Writes a manifest, which must precede its files. Returns false if it exists, for example after a lost response.
      */
     boolean writeManifest(Manifest manifest) throws IOException {
-        byte[] compressed = compress(List.of(Ids.utf8(JsonText.of(manifest) + "\n")));
+        byte[] compressed = compress(List.of(Ids.utf8(CommandJson.text(manifest) + "\n")));
         return target.create(nameOf(manifest.commit(), compressed), compressed);
     }
 
     /**
      * @throws DamagedArchiveException if the file does not match its commit
      */
-    List<Change> read(Part part) throws IOException {
+    List<FeedLine> read(Part part) throws IOException {
         byte[] compressed = require(part.name());
         if (!sha256(compressed).equals(part.sha256())) {
             throw damaged(part.name(), null);
         }
         try {
-            return Change.decode(decompress(compressed));
-        } catch (IOException | JsonException e) {
+            return new String(decompress(compressed), StandardCharsets.UTF_8)
+                    .lines()
+                    .map(FeedLine::parse)
+                    .toList();
+        } catch (IOException | IllegalArgumentException e) {
             throw damaged(part.name(), e);
         }
     }
@@ -174,7 +176,7 @@ record Archive(ArchiveStorage target) {
     /** Appends a commit, or returns false if another writer has taken its number. May be retried after an exception. */
     boolean append(Commit commit) throws IOException {
         String name = nameOf(commit.number());
-        byte[] compressed = compress(List.of(Ids.utf8(JsonText.of(commit) + "\n")));
+        byte[] compressed = compress(List.of(Ids.utf8(CommandJson.text(commit) + "\n")));
         // An earlier attempt may have succeeded even though its response was lost.
         return target.create(name, compressed)
                 || Arrays.equals(compressed, target.read(name).orElse(null));
@@ -190,12 +192,12 @@ record Archive(ArchiveStorage target) {
         String name = nameOf(number);
         byte[] compressed = require(name);
         try {
-            Commit commit = JsonObject.read(decompress(compressed)).as(Commit.class);
+            Commit commit = CommandJson.read(decompress(compressed), Commit.class);
             if (commit.number() == number && areParts(commit.files())) {
                 return commit;
             }
             throw damaged(name, null);
-        } catch (IOException | JsonException e) {
+        } catch (IOException e) {
             throw damaged(name, e);
         }
     }
@@ -271,11 +273,11 @@ record Archive(ArchiveStorage target) {
             return Optional.empty();
         }
         try {
-            Manifest manifest = JsonObject.read(decompress(compressed.get())).as(Manifest.class);
+            Manifest manifest = CommandJson.read(decompress(compressed.get()), Manifest.class);
             if (nameOf(manifest.commit(), compressed.get()).equals(name) && areParts(manifest.files())) {
                 return Optional.of(manifest);
             }
-        } catch (IOException | JsonException e) {
+        } catch (IOException e) {
             // Reported below.
         }
         LOG.warn("Retention skipped {}, which is damaged in {}", name, target);

@@ -1,12 +1,13 @@
 package dev.likewise.cli.consumer.archive;
 
 import dev.likewise.cli.consumer.FeedConsumer;
+import dev.likewise.cli.consumer.FeedLine;
 import dev.likewise.cli.consumer.Follower;
 import dev.likewise.cli.consumer.archive.Archive.Commit;
 import dev.likewise.cli.consumer.archive.Archive.Part;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Time;
-import dev.likewise.node.feature.changes.Change;
+import dev.likewise.crdt.Ids;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -198,7 +199,7 @@ final class Archiver implements FeedConsumer {
     }
 
     @Override
-    public void changes(List<Change> changes, String next) {
+    public void changes(List<FeedLine> changes, String next) {
         add(changes);
         cursor = next;
         idle();
@@ -215,7 +216,7 @@ final class Archiver implements FeedConsumer {
     }
 
     @Override
-    public void exported(List<Change> registers) {
+    public void exported(List<FeedLine> registers) {
         add(registers);
         idle();
     }
@@ -241,13 +242,14 @@ final class Archiver implements FeedConsumer {
         }
     }
 
-    private void add(List<Change> changes) {
+    private void add(List<FeedLine> changes) {
         for (int from = 0; from < changes.size(); from += CHUNK_CHANGES) {
             markBuffered();
             changes.subList(from, Math.min(changes.size(), from + CHUNK_CHANGES)).stream()
-                    .collect(Collectors.groupingBy(Change::shard))
+                    .collect(Collectors.groupingBy(line -> line.change().shard()))
                     .forEach((shard, some) -> {
-                        byte[] lines = Change.encode(some);
+                        byte[] lines =
+                                Ids.utf8(some.stream().map(FeedLine::json).collect(Collectors.joining("\n", "", "\n")));
                         buffered.computeIfAbsent(shard, none -> new ArrayList<>())
                                 .add(lines);
                         bufferedBytes += lines.length;

@@ -1,12 +1,11 @@
 package dev.likewise.cli.consumer.archive;
 
+import dev.likewise.cli.consumer.FeedLine;
 import dev.likewise.cli.consumer.MergedRegisters;
 import dev.likewise.cli.consumer.archive.Archive.Commit;
 import dev.likewise.cli.consumer.archive.Archive.Part;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.node.feature.changes.Change;
-import dev.likewise.node.json.JsonText;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -59,7 +58,7 @@ public record Rebuild(MergedRegisters registers, Consumer<String> originCheck) {
                 for (Part part : commit.files()) {
                     // Export files in later commits belong to an export that never completed.
                     if (part.isExport() == isExport) {
-                        List<Change> some = archive.read(part);
+                        List<FeedLine> some = archive.read(part);
                         some.forEach(registers::merge);
                         changes += isExport ? 0 : some.size();
                     }
@@ -67,15 +66,15 @@ public record Rebuild(MergedRegisters registers, Consumer<String> originCheck) {
                 lastGoodTime = number >= head.exportLast() ? Optional.of(commit.at()) : lastGoodTime;
                 progress.accept(number == head.number() ? "" : Text.count(head.number() - number, "commit") + " left");
             }
-            note.accept("the archive has an export of " + JsonText.time(head.exportedAt()) + ", and "
-                    + Text.count(changes, "change") + " up to " + JsonText.time(head.at()));
+            note.accept("the archive has an export of " + Text.time(head.exportedAt()) + ", and "
+                    + Text.count(changes, "change") + " up to " + Text.time(head.at()));
             return head.at();
         } catch (Archive.DamagedArchiveException e) {
             throw new Failure(
                     e.exitCode(),
                     e.getMessage()
                             + ", so nothing was imported: restore the file from a copy, or choose an earlier time with --until "
-                            + lastGoodTime.map(JsonText::time).orElse("DATE"),
+                            + lastGoodTime.map(Text::time).orElse("DATE"),
                     e);
         }
     }

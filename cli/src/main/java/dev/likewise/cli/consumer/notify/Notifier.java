@@ -1,10 +1,11 @@
 package dev.likewise.cli.consumer.notify;
 
 import dev.likewise.cli.consumer.FeedConsumer;
+import dev.likewise.cli.consumer.FeedLine;
 import dev.likewise.cli.consumer.MaterializedView;
 import dev.likewise.cli.consumer.MaterializedView.LikeDelta;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.node.feature.changes.Change;
 import dev.likewise.notifications.Notification;
 import dev.likewise.notifications.NotificationRules;
 import dev.likewise.notifications.NotificationRules.Outcome;
@@ -107,7 +108,7 @@ final class Notifier implements FeedConsumer, AutoCloseable {
 
     /** Blocks while the outbox is full. The nodes retain the likes in the meantime. */
     @Override
-    public void changes(List<Change> changes, String cursor) {
+    public void changes(List<FeedLine> changes, String cursor) {
         if (!hasRoom()) {
             LOG.warn("The outbox is full; no likes are read until its receiver accepts messages");
         }
@@ -127,7 +128,7 @@ final class Notifier implements FeedConsumer, AutoCloseable {
     }
 
     @Override
-    public void exported(List<Change> registers) {
+    public void exported(List<FeedLine> registers) {
         view.exported(relevant(registers));
     }
 
@@ -147,11 +148,11 @@ final class Notifier implements FeedConsumer, AutoCloseable {
     }
 
     /** Keeps the likes of posts and the settings that the rules look up. */
-    private static List<Change> relevant(List<Change> changes) {
+    private static List<FeedLine> relevant(List<FeedLine> changes) {
         return changes.stream()
-                .filter(change -> change.key().subject().isLikesOfPost()
+                .filter(line -> line.change().key().subject().isLikesOfPost()
                         || NotificationRules.SETTINGS.contains(
-                                change.key().subject().relation()))
+                                line.change().key().subject().relation()))
                 .toList();
     }
 
@@ -185,7 +186,7 @@ final class Notifier implements FeedConsumer, AutoCloseable {
     }
 
     private static void apply(LikeDelta delta, NotificationRules rules) {
-        Change change = delta.change();
+        RegisterChange change = delta.change();
         String post = change.key().subject().id();
         long sinceMillis = change.key().isBase() ? 0 : change.since().millis();
         rules.countChanged(post, change.author(), delta.count() - delta.delta(), delta.count(), sinceMillis);

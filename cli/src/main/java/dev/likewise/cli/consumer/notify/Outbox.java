@@ -4,12 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.likewise.cli.consumer.MaterializedView;
 import dev.likewise.cli.consumer.notify.Channel.Delivery;
-import dev.likewise.node.json.JsonObject;
-import dev.likewise.node.json.JsonText;
+import dev.likewise.cli.shell.CommandJson;
 import dev.likewise.notifications.Notification;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -84,10 +85,10 @@ final class Outbox implements Channel.DeliveryReport {
             for (MaterializedView.ViewEntry row :
                     batch.scan(PREFIX, key(lastSubmitted + 1), IN_FLIGHT_MAX - inFlight.size())) {
                 lastSubmitted = ByteBuffer.wrap(row.key()).getLong(PREFIX.length);
-                JsonObject json = JsonObject.read(row.value());
-                inFlight.put(lastSubmitted, Instant.parse(json.text("timestamp")));
+                Envelope envelope = Envelope.of(row.value());
+                inFlight.put(lastSubmitted, envelope.timestamp());
                 String text = new String(row.value(), UTF_8);
-                channel.send(new Delivery(lastSubmitted, json.text("delivery_id"), json.text("recipient"), text), this);
+                channel.send(new Delivery(lastSubmitted, envelope.deliveryId(), envelope.recipient(), text), this);
             }
         }
         oldest = inFlight.isEmpty() ? null : inFlight.firstEntry().getValue();
@@ -96,7 +97,7 @@ final class Outbox implements Channel.DeliveryReport {
     void add(MaterializedView.Batch batch, Notification notification) {
         long number = read(batch, LAST_NUMBER_KEY) + 1;
         write(batch, LAST_NUMBER_KEY, number);
-        batch.put(key(number), JsonText.of(notification.fields()).getBytes(UTF_8));
+        batch.put(key(number), CommandJson.text(notification.fields()).getBytes(UTF_8));
         resize(batch, 1);
     }
 
@@ -145,5 +146,16 @@ final class Outbox implements Channel.DeliveryReport {
                 .put(PREFIX)
                 .putLong(number)
                 .array();
+    }
+
+    /** The fields of a stored notification that its delivery needs. */
+    private record Envelope(String deliveryId, String recipient, Instant timestamp) {
+        static Envelope of(byte[] json) {
+            try {
+                return CommandJson.read(json, Envelope.class);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 }

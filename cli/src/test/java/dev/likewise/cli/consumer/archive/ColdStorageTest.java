@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.Main;
-import dev.likewise.cli.client.CallerIdentity;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.consumer.DumpConverter;
 import dev.likewise.cli.consumer.Follower;
@@ -17,6 +16,7 @@ import dev.likewise.cli.consumer.archive.RunningArchiver.Fault;
 import dev.likewise.cli.consumer.archive.RunningArchiver.Killed;
 import dev.likewise.cli.local.Forum;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Text;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -25,7 +25,6 @@ import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.feature.transfer.DumpLine;
-import dev.likewise.node.json.JsonText;
 import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Slow;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -331,7 +330,7 @@ class ColdStorageTest {
         Files.write(cy, Files.readAllBytes(bob));
         assertThat(refusal(rebuilt)).contains(cy.getFileName() + " is damaged");
         Files.delete(cy);
-        String until = JsonText.time(withBob.at());
+        String until = Text.time(withBob.at());
         assertThat(refusal(rebuilt)).contains(cy.getFileName() + " is missing", "--until " + until);
         assertThat(rebuilt.ok("export").lines()).hasSize(1);
 
@@ -570,7 +569,7 @@ class ColdStorageTest {
     @Test
     void docsAndAlertsUseTheArchiversMetricNames() throws IOException {
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        Follower follower = new Follower(List.of(), () -> CallerIdentity.ANONYMOUS, Time.SYSTEM, meters);
+        Follower follower = new Follower(List.of(), Time.SYSTEM, meters);
         Archiver archiver = new Archiver(new Archive(target), USUAL, follower, Clock.systemUTC(), Time.SYSTEM, meters);
 
         Set<String> shown = metricsIn(meters.scrape());

@@ -1,17 +1,16 @@
 package dev.likewise.cli.consumer.archive;
 
-import dev.likewise.cli.client.CallerIdentity;
-import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.Connector;
 import dev.likewise.cli.consumer.Follower;
 import dev.likewise.cli.consumer.archive.Archiver.Schedule;
 import dev.likewise.cli.local.Forum;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.client.NodeClient;
 import dev.likewise.testkit.Waits;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -50,8 +49,9 @@ final class RunningArchiver implements AutoCloseable {
     private final CompletableFuture<Void> running;
 
     RunningArchiver(ArchiveStorage target, Schedule schedule, Clock clock, Fault fault, Forum node) {
-        NodeClient client = new NodeClient(URI.create(node.url()), Waits.TIMEOUT, line -> {});
-        follower = new Follower(List.of(client), () -> CallerIdentity.ANONYMOUS, HASTY, meters);
+        NodeClient client =
+                Connector.local(Waits.TIMEOUT, line -> {}).node(node.url()).build();
+        follower = new Follower(List.of(client), HASTY, meters);
         Archiver archiver =
                 new Archiver(new Archive(new Faulty(target, fault)), schedule, follower, clock, HASTY, meters);
         running = CompletableFuture.runAsync(

@@ -2,13 +2,14 @@ package dev.likewise.cli.consumer.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.likewise.cli.JsonObject;
+import dev.likewise.cli.consumer.FeedLine;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
-import dev.likewise.node.feature.changes.Change;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.notifications.NotificationRules;
 import dev.likewise.notifications.OptOuts;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -50,7 +51,7 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
 
     private final Path directory;
     private final NotificationRules.Policy policy;
-    private final List<Change> feed = new ArrayList<>();
+    private final List<FeedLine> feed = new ArrayList<>();
     private final List<Runnable> refused = new ArrayList<>();
     private Instant now = Instant.parse("2030-01-01T00:00:00Z");
     private final Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
@@ -83,10 +84,11 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
     }
 
     /** A write at the current time, which is not in the feed yet. */
-    Change change(RegisterKey key, int weight, String author, Instant since) {
+    FeedLine change(RegisterKey key, int weight, String author, Instant since) {
         version = HybridTimestamp.max(version.next(), HybridTimestamp.ofMicros(now.toEpochMilli() * 1000));
         HybridTimestamp date = HybridTimestamp.ofMicros(since.toEpochMilli() * 1000);
-        return new Change("", 0, key, weight, 0, Body.NONE, date, new Stamp(version, REPLICA), author);
+        return new FeedLine(
+                "", new RegisterChange("", 0, key, weight, 0, Body.NONE, date, new Stamp(version, REPLICA), author));
     }
 
     void write(RegisterKey key, int weight, String author, Instant since) {
@@ -105,7 +107,7 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
         write(setting, isSet ? 1 : 0, "", now);
     }
 
-    void export(List<Change> registers) {
+    void export(List<FeedLine> registers) {
         notifier.exportBegins();
         notifier.exported(registers);
         notifier.exportEnds("" + feed.size());

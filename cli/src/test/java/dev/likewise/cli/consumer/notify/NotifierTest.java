@@ -6,12 +6,12 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.cli.JsonObject;
+import dev.likewise.cli.consumer.FeedLine;
 import dev.likewise.cli.consumer.MaterializedView;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.feature.changes.Change;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.notifications.NotificationRules;
 import dev.likewise.notifications.OptOuts;
 import dev.likewise.testkit.Slow;
@@ -383,7 +383,7 @@ class NotifierTest {
     void theFirstExportMakesNoMessageEvenIfItIsKilled() {
         stage.close();
         stage = new NotifierFixture(dir.resolve("new"), NotifierFixture.USUAL);
-        List<Change> registers = List.of(
+        List<FeedLine> registers = List.of(
                 stage.change(RegisterKey.base("p1"), 999, "ann", stage.now()),
                 stage.change(RegisterKey.like("p1", "alice"), 1, "ann", stage.now()));
         stage.idle();

@@ -1,24 +1,23 @@
 package dev.likewise.cli.consumer.notify;
 
 import static dev.likewise.cli.consumer.notify.Reports.TIMEOUT;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.Main;
 import dev.likewise.cli.RunningCommand;
-import dev.likewise.cli.client.HttpCall;
-import dev.likewise.cli.client.HttpPool;
-import dev.likewise.cli.client.RawResponse;
 import dev.likewise.cli.local.Forum;
 import dev.likewise.cli.shell.ExitCode;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.JavaProcess;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,19 +57,22 @@ class NotifyCommandTest {
     }
 
     static void setAuthor(String url, String post, String author) throws IOException {
-        send(
-                url,
-                HttpCall.of("PUT", "v1", "posts", post, "settings")
-                        .withJson("{\"author\":\"" + author + "\",\"hide_count\":false}"));
+        send(url, "PUT", "/v1/posts/" + post + "/settings", "{\"author\":\"" + author + "\",\"hide_count\":false}");
     }
 
-    private static String send(String url, HttpCall call) throws IOException {
-        try (HttpPool pool = new HttpPool(URI.create(url))) {
-            RawResponse response = pool.send(call, TIMEOUT);
-            String body = new String(response.body(), UTF_8);
-            assertThat(response.isSuccess()).as(body).isTrue();
-            return body;
-        }
+    private static String send(String url, String method, String path, String json) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + path))
+                .version(HttpClient.Version.HTTP_1_1)
+                .timeout(TIMEOUT)
+                .header("X-User-Id", "ann")
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(json))
+                .build();
+        HttpResponse<String> response = HttpClient.newHttpClient()
+                .sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .join();
+        assertThat(response.statusCode()).as(response.body()).isBetween(200, 299);
+        return response.body();
     }
 
     private static Set<String> metricsIn(String text) {
@@ -97,7 +99,7 @@ class NotifyCommandTest {
                     + " --off-file " + Files.writeString(dir.resolve("off"), "zoe\n");
             setAuthor(us, "p1", "ann");
             setAuthor(us, "p2", "zoe");
-            send(us, HttpCall.of("PUT", "v1", "me", "blocked", "mallory").withHeader("X-User-Id", "ann"));
+            send(us, "PUT", "/v1/me/blocked/mallory", "");
             run("like p1 --user early --url " + us);
             run(converged);
 
@@ -124,7 +126,7 @@ class NotifyCommandTest {
             String metrics = "127.0.0.1:" + FreePorts.next();
             try (JavaProcess notify = start(dir, options + " --metrics " + metrics)) {
                 awaitThat(notify, () -> receiver.taken.toString().contains("bob"));
-                Set<String> shown = metricsIn(send("http://" + metrics, HttpCall.of("GET", "metrics")));
+                Set<String> shown = metricsIn(send("http://" + metrics, "GET", "/metrics", ""));
                 assertThat(metricsIn(Files.readString(Path.of("../docs/how-to/integrate/webhooks.md"))))
                         .isEqualTo(shown);
                 assertThat(metricsIn(Files.readString(Path.of("../docker/prometheus/rules/notify.yml"))))

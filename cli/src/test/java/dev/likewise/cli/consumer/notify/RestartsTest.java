@@ -2,7 +2,7 @@ package dev.likewise.cli.consumer.notify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.json.JsonObject;
+import dev.likewise.cli.JsonObject;
 import dev.likewise.notifications.NotificationRules;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;

@@ -5,9 +5,8 @@ import dev.likewise.client.ChangeFeed;
 import dev.likewise.client.ChangeFeed.FeedPage;
 import dev.likewise.client.Likewise;
 import dev.likewise.client.RefusedException;
-import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Ids;
-import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.kafka.FeedPartition;
@@ -19,8 +18,8 @@ import dev.likewise.kafka.connect.FeedOffset.Phase;
 import dev.likewise.notifications.NotificationRules;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -236,57 +235,23 @@ final class FeedReader {
                 || NotificationRules.SETTINGS.contains(relation);
     }
 
-    private static Register register(Change change) {
-        if (change instanceof Change.Like like) {
-            return register(
-                    RegisterKey.like(like.post(), like.user()),
-                    like.liked() ? 1 : 0,
-                    like.reactionKind(),
-                    like.postAuthor().orElse(null),
-                    like.metadata());
-        }
-        if (change instanceof Change.BaseCount base) {
-            return register(RegisterKey.base(base.post()), base.count(), 0, null, base.metadata());
-        }
-        if (change instanceof Change.Relation entry) {
-            Relation relation = Relation.named(
-                    entry.relation(), Relation.IdType.valueOf(entry.targetType().toUpperCase(Locale.ROOT)));
-            return register(
-                    new RegisterKey(new Subject(relation, entry.target()), entry.user()),
-                    entry.active() ? 1 : 0,
-                    0,
-                    null,
-                    entry.metadata());
-        }
-        Change.Other other = (Change.Other) change;
-        Change.Metadata metadata = other.metadata();
+    private static Register register(Change line) {
+        RegisterChange change = line.toRegister();
+        Subject subject = change.key().subject();
         return new Register(
-                other.relationId(),
-                other.subject(),
-                other.element(),
-                other.present() ? 1 : 0,
-                other.kind(),
-                other.rank(),
-                other.present() && Relation.of(other.relationId()).holdsComments() ? other.body() : null,
-                null,
-                metadata.since().toEpochMilli(),
-                metadata.version(),
-                metadata.shard());
-    }
-
-    private static Register register(RegisterKey key, int weight, int kind, String author, Change.Metadata metadata) {
-        return new Register(
-                key.subject().relation().id(),
-                key.subject().qualifiedId(),
-                key.element(),
-                weight,
-                kind,
-                Body.UNRANKED,
-                null,
-                author,
-                metadata.since().toEpochMilli(),
-                metadata.version(),
-                metadata.shard());
+                subject.relation().id(),
+                subject.qualifiedId(),
+                change.key().element(),
+                change.weight(),
+                change.kind(),
+                change.body().rank(),
+                change.present() && subject.relation().holdsComments()
+                        ? Base64.getEncoder().encodeToString(change.body().bytes())
+                        : null,
+                change.author().isEmpty() ? null : change.author(),
+                change.since().millis(),
+                change.version().toString(),
+                change.shard());
     }
 
     /** Returns the time since the reader last had all changes. Thread-safe. */

@@ -2,6 +2,7 @@ package dev.likewise.node.feature.changes;
 
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ShardSlice;
@@ -220,7 +221,7 @@ public final class ChangesFeature implements Feature {
                     List.of());
         }
         Map<String, String> authors = new HashMap<>();
-        List<Change> changes = new ArrayList<>(page.writes().size());
+        List<RegisterChange> changes = new ArrayList<>(page.writes().size());
         for (ClusterReader.RegisterChange write : page.writes()) {
             if (isVisible(of, write.key())) {
                 WritePosition position = write.position();
@@ -229,7 +230,7 @@ public final class ChangesFeature implements Feature {
             }
         }
         return new ChangesPage(
-                Change.encode(changes),
+                ChangeLines.encode(changes),
                 cursor(reader, query.slice(), page.next()),
                 page.more(),
                 reader.lacksWritesOf(after),
@@ -346,7 +347,7 @@ public final class ChangesFeature implements Feature {
         FeedContent of = query.of();
         int limit = query.limit();
         Map<String, String> authors = new HashMap<>();
-        List<Change> changes = new ArrayList<>();
+        List<RegisterChange> changes = new ArrayList<>();
         ExportCursor at = from;
         // A page of likes can span several shards. Other registers have bodies, so their page is a single read, which
         // is bounded in bytes.
@@ -366,19 +367,20 @@ public final class ChangesFeature implements Feature {
                     && (of == FeedContent.EVERYTHING || last.subject().relation() == Relation.LIKE);
             at = hasMore ? at.after(last) : new ExportCursor(at.changes(), at.shard() + 1, Optional.empty());
         }
-        return exportPage(reader, Change.encode(changes), query, at);
+        return exportPage(reader, ChangeLines.encode(changes), query, at);
     }
 
     private Response exportPage(ClusterReader reader, byte[] body, FeedQuery query, ExportCursor next) {
         return FeedQuery.page(body, cursor(reader, query.of(), query.slice(), next), next.shard() < shards);
     }
 
-    private Change change(String id, int shard, RegisterKey key, LwwRegister register, Map<String, String> authors) {
+    private RegisterChange change(
+            String id, int shard, RegisterKey key, LwwRegister register, Map<String, String> authors) {
         String author = FeedContent.LIKES.has(key.subject())
                 ? authors.computeIfAbsent(
                         key.subject().id(), post -> likes.reader().author(post).orElse(""))
                 : "";
-        Change change = Change.of(id, shard, key, register, author);
+        RegisterChange change = RegisterChange.of(id, shard, key, register, author);
         if (!change.isWellFormed()) {
             services.supervisor().unreadableRows().addMalformed(key);
         }

@@ -3,6 +3,7 @@ package dev.likewise.node.feature.changes;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.ShardSlice;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.ErrorCode;
@@ -80,8 +81,8 @@ public final class GatewayChanges implements Feature {
             return CellResponses.header(response.getHeadersList(), name);
         }
 
-        Stream<Change> changes() {
-            return Change.decode(response.getBody().toByteArray()).stream();
+        Stream<RegisterChange> changes() {
+            return ChangeLines.decode(response.getBody().toByteArray()).stream();
         }
 
         /** Returns the posts in a page of counts. */
@@ -312,12 +313,12 @@ public final class GatewayChanges implements Feature {
             if (now - since < AUTHORS_TIMEOUT.toNanos() || !CellResponses.isUnavailable(e)) {
                 throw e;
             }
-            return Change.encode(pages.stream().flatMap(Page::changes).toList());
+            return ChangeLines.encode(pages.stream().flatMap(Page::changes).toList());
         }
     }
 
     private byte[] withAuthors(CellMap map, List<Page> pages) {
-        List<Change> changes = pages.stream().flatMap(Page::changes).toList();
+        List<RegisterChange> changes = pages.stream().flatMap(Page::changes).toList();
         Cell first = map.cellOf(0);
         Set<String> posts = changes.stream()
                 .filter(change ->
@@ -325,12 +326,12 @@ public final class GatewayChanges implements Feature {
                 .map(change -> change.key().subject().id())
                 .collect(Collectors.toSet());
         if (posts.isEmpty()) {
-            return Change.encode(changes);
+            return ChangeLines.encode(changes);
         }
         ForwardedRead call = InternalRoutes.call(ChangesFeature.AUTHORS, posts).build();
         ByPost authors = InternalRoutes.read(CellResponses.await(cells.request(first, null, call)), ByPost.class);
         authorsUnavailableSinceNanos.set(OptionalLong.empty());
-        return Change.encode(changes.stream()
+        return ChangeLines.encode(changes.stream()
                 .map(change -> change.key().subject().isLikesOfPost()
                         ? change.withAuthor(authors.posts()
                                 .getOrDefault(change.key().subject().id(), change.author()))

@@ -9,11 +9,12 @@ import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.feature.changes.Change;
+import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.transfer.DumpValues.CommentValue;
 import dev.likewise.node.json.Json;
 import dev.likewise.node.json.JsonException;
@@ -186,7 +187,7 @@ public record DumpLine(
      *
      * @param locations maps the id of a comment or reply to the subject that contains it
      */
-    public static Optional<DumpLine> of(Change change, Function<String, Optional<Subject>> locations) {
+    public static Optional<DumpLine> of(RegisterChange change, Function<String, Optional<Subject>> locations) {
         RegisterKey key = change.key();
         if (!change.present()) {
             return Optional.empty();
@@ -257,6 +258,16 @@ public record DumpLine(
     /** Returns whether importing this line starts the erasure of a user or post. */
     public boolean startsErasure() {
         return recordType.equals(RecordType.ERASE_USER.label()) || recordType.equals(RecordType.ERASE_POST.label());
+    }
+
+    /** Returns whether this line records a completed erasure. */
+    public boolean isErasureProof() {
+        return key().subject().equals(Erasure.PROOFS);
+    }
+
+    /** Returns the register that this line writes. */
+    public RegisterKey key() {
+        return toWrite().key();
     }
 
     /** Returns the write that imports this line. */

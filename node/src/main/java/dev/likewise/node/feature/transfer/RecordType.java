@@ -3,12 +3,12 @@ package dev.likewise.node.feature.transfer;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.Payload;
 import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.feature.changes.Change;
 import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.transfer.DumpValues.CommentValue;
@@ -260,7 +260,7 @@ final class RecordType {
      *
      * @param locations see {@link DumpLine#of}
      */
-    Optional<DumpLine> line(Change change, Function<String, Optional<Subject>> locations) {
+    Optional<DumpLine> line(RegisterChange change, Function<String, Optional<Subject>> locations) {
         Subject set = change.key().subject();
         String id = set.id();
         Function<Field, String> fieldValues =

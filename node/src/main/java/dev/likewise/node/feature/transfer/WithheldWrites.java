@@ -1,8 +1,8 @@
 package dev.likewise.node.feature.transfer;
 
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.CommentIndex;
-import dev.likewise.node.feature.changes.Change;
 import dev.likewise.replication.replica.LostWrites.LostWrite;
 import dev.likewise.replication.store.NodeStore;
 import java.util.Optional;
@@ -19,7 +19,7 @@ public final class WithheldWrites {
      */
     public static Optional<String> importLine(NodeStore quarantined, LostWrite write) {
         CommentIndex comments = new CommentIndex(quarantined::elementRows);
-        return DumpLine.of(Change.of("", 0, write.key(), write.register(), ""), comments::locationOf)
+        return DumpLine.of(RegisterChange.of("", 0, write.key(), write.register(), ""), comments::locationOf)
                 .map(DumpLine::toFileJson);
     }
 

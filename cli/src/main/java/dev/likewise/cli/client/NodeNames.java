@@ -1,34 +1,26 @@
 package dev.likewise.cli.client;
 
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.node.json.JsonObject;
+import dev.likewise.client.Admin;
+import dev.likewise.client.AdminClient;
+import dev.likewise.client.NodeResponse;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 
-/**
- * A parsed response from a node.
- *
- * @param url the URL that was called
- * @param region the node's region
- * @param node the node's name
- * @param session the session token for the user's next request
- * @param body the JSON as the node sent it
- * @param value the value that was parsed from the body
- */
-public record NodeResponse<T>(URI url, String region, String node, Optional<String> session, JsonObject body, T value) {
-    public <R> NodeResponse<R> map(Function<T, R> function) {
-        return new NodeResponse<>(url, region, node, session, body, function.apply(value));
-    }
+/** Names nodes in the output of commands. */
+public final class NodeNames {
+    private NodeNames() {}
 
-    /** The node's name in tables and JSON, like {@code us/us-1}; its URL if it sent no name. */
-    public String label() {
-        return region.isEmpty() ? url.toString() : region + "/" + node;
+    /** Asks a node for its identity, such as {@code cluster prod, cell a, node us/us-1 at http://us-1:7080}. */
+    public static String describe(AdminClient node) {
+        NodeResponse<Admin.NodeStatus> status = node.status();
+        return "cluster " + status.value().cluster()
+                + status.value().cell().map(cell -> ", cell " + cell).orElse("") + ", node " + status.label() + " at "
+                + node.url();
     }
 
     /** Returns the shortest names that distinguish the nodes: their regions, otherwise their labels or URLs. */
@@ -62,13 +54,5 @@ public record NodeResponse<T>(URI url, String region, String node, Optional<Stri
                                 : before + " and " + response.url() + ": these are the same node, " + name);
             }
         }
-    }
-
-    /** Returns the body with the fields {@code region} and {@code node} appended. */
-    public Map<String, Object> bodyWithNode() {
-        Map<String, Object> json = new LinkedHashMap<>(body.members());
-        json.put("region", region);
-        json.put("node", node);
-        return json;
     }
 }

@@ -1,0 +1,16 @@
+package dev.likewise.cli.consumer;
+
+import dev.likewise.client.Change;
+import dev.likewise.crdt.RegisterChange;
+
+/**
+ * A line of the change feed or of an export.
+ *
+ * @param json as the node wrote it, so that an archive also keeps the fields that this version does not know
+ */
+public record FeedLine(String json, RegisterChange change) {
+    /** @throws IllegalArgumentException if the line does not describe a register */
+    public static FeedLine parse(String json) {
+        return new FeedLine(json, Change.parse(json).toRegister());
+    }
+}

@@ -31,8 +31,6 @@ public final class Canonical<T> {
     public static final Canonical<CounterEntry> PN_COUNTER =
             new Canonical<>(CounterEntry::writeTo, CounterEntry::readFrom);
     public static final Canonical<PnVector> PN_VECTOR = new Canonical<>(PnVector::writeTo, PnVector::readFrom);
-    public static final Canonical<VersionVector> VERSION_VECTOR =
-            new Canonical<>(VersionVector::writeTo, VersionVector::readFrom);
     public static final Canonical<MemberTable> MEMBER_TABLE =
             new Canonical<>(MemberTable::writeTo, MemberTable::readFrom);
     public static final Canonical<CellMap> CELL_MAP = new Canonical<>(CellMap::writeTo, CellMap::readFrom);

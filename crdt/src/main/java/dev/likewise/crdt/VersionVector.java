@@ -82,28 +82,6 @@ public final class VersionVector {
         return Collections.unmodifiableNavigableMap(positions);
     }
 
-    void writeTo(Canonical.Output out) {
-        out.count(positions.size());
-        positions.forEach((origin, position) -> {
-            out.replica(origin);
-            out.unsigned(position.seq());
-            out.fixed64(position.chain());
-        });
-    }
-
-    static VersionVector readFrom(Canonical.Input in) {
-        NavigableMap<ReplicaId, LogPosition> read = new TreeMap<>();
-        int n = in.count();
-        for (int i = 0; i < n; i++) {
-            ReplicaId origin = in.replica();
-            in.require(read.isEmpty() || read.lastKey().compareTo(origin) < 0, "origins out of order");
-            LogPosition position = new LogPosition(in.unsigned(), in.fixed64());
-            in.require(position.seq() > 0, "a position at the start");
-            read.put(origin, position);
-        }
-        return new VersionVector(read);
-    }
-
     @Override
     public boolean equals(Object other) {
         return other instanceof VersionVector that && positions.equals(that.positions);

@@ -115,16 +115,6 @@ class GoldenFilesTest {
                             "kinds",
                             PnVector.of(EU, new CounterEntry(1, 1)).with(EU.forKind(31), new CounterEntry(2, 0)))),
             GoldenFile.of(
-                    Canonical.VERSION_VECTOR,
-                    "version_vector",
-                    entry("empty", VersionVector.EMPTY),
-                    entry("one", VersionVector.EMPTY.with(EU, new LogPosition(1, 0x0123456789abcdefL))),
-                    entry(
-                            "two",
-                            VersionVector.EMPTY
-                                    .with(US, new LogPosition(Long.MAX_VALUE, -1))
-                                    .with(EU, new LogPosition(128, 0)))),
-            GoldenFile.of(
                     Canonical.MEMBER_TABLE,
                     "member_table",
                     entry("empty", MemberTable.EMPTY),

@@ -21,7 +21,6 @@ class CodecInvariantsTest {
             new CodecInvariants<>("STAMP", Canonical.STAMP, Values.STAMP),
             new CodecInvariants<>("PN_COUNTER", Canonical.PN_COUNTER, Values.COUNTER_ENTRY),
             new CodecInvariants<>("PN_VECTOR", Canonical.PN_VECTOR, Values.VECTOR),
-            new CodecInvariants<>("VERSION_VECTOR", Canonical.VERSION_VECTOR, Values.VERSION_VECTOR),
             new CodecInvariants<>("CELL_MAP", Canonical.CELL_MAP, Values.CELL_MAP),
             new CodecInvariants<>("CELL_STATE", Canonical.CELL_STATE, Values.CELL_STATE),
             new CodecInvariants<>("MEMBER_TABLE", Canonical.MEMBER_TABLE, Values.MEMBER_TABLE));

@@ -39,9 +39,4 @@ public record GossipSettings(
                     "redial: " + redialMinMillis + " to " + redialMaxMillis + " ms (expected: 1 <= min <= max)");
         }
     }
-
-    /** Returns the defaults: a heartbeat every second, a link timeout of 5 s, and a dial backoff of 0.1 to 5 s. */
-    public static GossipSettings standard(String cluster, ShardPlacement placement, List<String> peers) {
-        return new GossipSettings(cluster, placement, new TreeMap<>(), peers, 1_000, 5_000, 100, 5_000);
-    }
 }

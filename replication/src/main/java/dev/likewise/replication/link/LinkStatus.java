@@ -3,7 +3,6 @@ package dev.likewise.replication.link;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.Links.Link;
-import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.PeerView;
 import java.util.List;
 
@@ -19,7 +18,6 @@ import java.util.List;
  * @param link the driver's id of the link; −1 if there is none
  * @param roundTripMicros the shortest recent round trip; −1 if there is none
  * @param clockOffsetMicros the peer's wall clock minus the local one, measured in that round trip
- * @param lastReceivedTicks when the last frame arrived, see {@link Now#ticks}
  * @param views the peer's report of each shard, by number; empty if the link is down
  */
 public record LinkStatus(
@@ -32,7 +30,6 @@ public record LinkStatus(
         long link,
         long roundTripMicros,
         long clockOffsetMicros,
-        long lastReceivedTicks,
         List<PeerView> views) {
     /** The reason until the first attempt has ended. */
     public static final String NOT_DIALLED = "not dialled yet";
@@ -52,7 +49,6 @@ public record LinkStatus(
                 link.id,
                 link.pings.roundTripMicros(),
                 link.pings.offsetMicros(),
-                link.lastReceivedTicks(),
                 link.peerReports.views());
     }
 
@@ -61,7 +57,7 @@ public record LinkStatus(
                 ? nameOf(target.address, table)
                 : target.peer().toString();
         return new LinkStatus(
-                name, target.address, false, target.isRefused(), target.reason(), true, -1, -1, 0, -1, List.of());
+                name, target.address, false, target.isRefused(), target.reason(), true, -1, -1, 0, List.of());
     }
 
     /** Returns the id of the only active member with this address, or else the address. Names inbound-only peers. */

@@ -59,11 +59,6 @@ public final class MemoryNodeStore implements NodeStore {
         return new MemoryNodeStore(new Disk(shards), faults);
     }
 
-    /** Simulates a crash that loses everything that was not synced. */
-    public MemoryNodeStore crash() {
-        return crash(0);
-    }
-
     /**
      * Simulates a crash that loses all but the oldest unsynced commits.
      *
@@ -104,11 +99,6 @@ public final class MemoryNodeStore implements NodeStore {
     /** How many calls of {@link #commit} a crash would lose. */
     public int unsynced() {
         return read(Disk::unsynced);
-    }
-
-    /** The estimated size on disk. */
-    public long bytes() {
-        return read(Disk::bytes);
     }
 
     /** Returns a copy of a shard's element index, with each element's rows newest first. */
@@ -284,10 +274,6 @@ public final class MemoryNodeStore implements NodeStore {
 
         void saveMembers(MemberTable table) {
             members = table;
-        }
-
-        long bytes() {
-            return shards.stream().mapToLong(ShardImage::bytes).sum();
         }
 
         int unsynced() {

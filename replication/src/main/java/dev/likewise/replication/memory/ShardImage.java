@@ -39,7 +39,6 @@ final class ShardImage {
     final DerivedRows derived;
     final Stage stage;
     private ShardState state;
-    private long bytes;
 
     ShardImage() {
         registers = new TreeMap<>();
@@ -57,7 +56,6 @@ final class ShardImage {
         derived = other.derived.copy();
         stage = other.stage.copy();
         state = other.state;
-        bytes = other.bytes;
     }
 
     ShardImage copy() {
@@ -66,10 +64,6 @@ final class ShardImage {
 
     ShardState state() {
         return state;
-    }
-
-    long bytes() {
-        return bytes;
     }
 
     StoredRegister register(RegisterKey key) {
@@ -107,9 +101,9 @@ final class ShardImage {
             entriesBefore.put(subject, write.before());
             put(subject, write.after());
         });
-        commit.deltas().forEach(this::add);
+        commit.deltas().forEach(log::add);
         List<StoredDelta> trimmed = new ArrayList<>();
-        commit.trims().forEach((origin, last) -> trimmed.addAll(trim(origin, last)));
+        commit.trims().forEach((origin, last) -> trimmed.addAll(log.trim(origin, last)));
         Deque<StageWrite> stageBefore = new ArrayDeque<>();
         commit.stage().forEach(write -> stage.apply(write).forEach(stageBefore::addFirst));
         // Explicit rows come last, so that they override the rows derived from the registers.
@@ -135,8 +129,8 @@ final class ShardImage {
         }
         change.entriesBefore().forEach(this::put);
         change.stageBefore().forEach(stage::apply);
-        change.trimmed().forEach(this::add);
-        change.deltas().forEach(this::remove);
+        change.trimmed().forEach(log::add);
+        change.deltas().forEach(log::remove);
         state = change.stateBefore();
     }
 
@@ -147,28 +141,14 @@ final class ShardImage {
             registers.put(key, after);
         }
         derived.replace(key, before, after);
-        bytes += RowSizes.of(key, after) - RowSizes.of(key, before);
     }
 
     private void put(Subject subject, PnVector after) {
-        PnVector before = after.isEmpty() ? counterEntries.remove(subject) : counterEntries.put(subject, after);
-        bytes += RowSizes.of(subject, after) - RowSizes.of(subject, before == null ? PnVector.EMPTY : before);
-    }
-
-    private void add(StoredDelta delta) {
-        log.add(delta);
-        bytes += RowSizes.of(delta);
-    }
-
-    private List<StoredDelta> trim(ReplicaId origin, long last) {
-        List<StoredDelta> trimmed = log.trim(origin, last);
-        trimmed.forEach(delta -> bytes -= RowSizes.of(delta));
-        return trimmed;
-    }
-
-    private void remove(StoredDelta delta) {
-        log.remove(delta);
-        bytes -= RowSizes.of(delta);
+        if (after.isEmpty()) {
+            counterEntries.remove(subject);
+        } else {
+            counterEntries.put(subject, after);
+        }
     }
 
     /**
@@ -227,7 +207,9 @@ final class ShardImage {
                     ? LogExtent.NONE
                     : new LogExtent(
                             deltas.firstKey(),
-                            deltas.values().stream().mapToLong(RowSizes::of).sum());
+                            deltas.values().stream()
+                                    .mapToLong(delta -> 2L * Long.BYTES + delta.bytes().length)
+                                    .sum());
         }
 
         /** See {@link dev.likewise.replication.store.ShardReader#deltas}. */
@@ -293,10 +275,6 @@ final class ShardImage {
             return snapshots.computeIfAbsent(id, first -> new TreeMap<>());
         }
 
-        int snapshots() {
-            return snapshots.size();
-        }
-
         Optional<StagedSnapshot> staged() {
             return snapshots.entrySet().stream().findFirst().map(found -> {
                 NavigableMap<Integer, byte[]> chunks = found.getValue();
@@ -312,35 +290,6 @@ final class ShardImage {
         byte[] chunk(long id, int chunk) {
             NavigableMap<Integer, byte[]> chunks = snapshots.get(id);
             return chunks == null ? null : chunks.get(chunk);
-        }
-    }
-
-    /** Estimates the size of rows on a disk: one byte for each character, and a fixed size for each number. */
-    private static final class RowSizes {
-        private static final int NUMBER = 8;
-        private static final int CREDIT = 4;
-
-        private RowSizes() {}
-
-        static long of(RegisterKey key, StoredRegister stored) {
-            if (stored.isNone()) {
-                return 0;
-            }
-            int ids = key.subject().id().length() + key.element().length();
-            return ids
-                    + stored.register().body().size()
-                    + 2L * NUMBER
-                    + (long) CREDIT * stored.register().credits().size();
-        }
-
-        static long of(Subject subject, PnVector entries) {
-            long[] size = {0};
-            entries.forEach((replica, entry) -> size[0] += subject.id().length() + 3L * NUMBER);
-            return size[0];
-        }
-
-        static long of(StoredDelta delta) {
-            return 2L * NUMBER + delta.bytes().length;
         }
     }
 

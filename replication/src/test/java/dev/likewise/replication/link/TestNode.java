@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /** One node's links, with a recording driver and views that the test sets. */
@@ -35,7 +36,8 @@ final class TestNode {
         for (int shard = 0; shard < shards; shard++) {
             views.add(view(shard, VersionVector.EMPTY));
         }
-        GossipSettings settings = GossipSettings.standard(cluster, new ShardPlacement(shards, 1), peers);
+        GossipSettings settings = new GossipSettings(
+                cluster, new ShardPlacement(shards, 1), new TreeMap<>(), peers, 1_000, 5_000, 100, 5_000);
         ClusterMember addresses = new ClusterMember(0, List.of(id.region() + ":7"), List.of(), false, cell);
         // Half the jitter: pauses are three quarters of the full ones.
         gossip = new Gossip(

@@ -32,7 +32,7 @@ class MemoryCrashTest {
         store.sync();
         commits(2);
         assertThat(store.unsynced()).isEqualTo(2);
-        store = store.crash();
+        store = store.crash(0);
         assertThat(held()).isEqualTo(3);
         assertThat(store.unsynced()).isZero();
     }
@@ -42,7 +42,7 @@ class MemoryCrashTest {
         commits(5);
         store = store.crash(4);
         assertThat(held()).isEqualTo(4);
-        store = store.crash();
+        store = store.crash(0);
         assertThat(held()).isEqualTo(4);
         assertThatThrownBy(() -> store.crash(1)).isInstanceOf(IllegalArgumentException.class);
     }
@@ -51,7 +51,6 @@ class MemoryCrashTest {
     void crashUndoesAllThatACommitWrote() {
         commits(1);
         store.sync();
-        long bytes = store.bytes();
         CommitBuilder.of(store, 0)
                 .put(KEY, CommitBuilder.unliked(A, 9, 2))
                 .put(RegisterKey.like("post", "other"), CommitBuilder.liked(A, 9))
@@ -59,9 +58,10 @@ class MemoryCrashTest {
                 .delta(A, 100)
                 .commit();
         CommitBuilder.of(store, 0).erase(KEY).commit();
-        store = store.crash();
+        store = store.crash(0);
         assertThat(held()).isEqualTo(1);
-        assertThat(store.bytes()).isEqualTo(bytes);
+        assertThat(store.shard(0).registers(List.of(RegisterKey.like("post", "other"))))
+                .allMatch(StoredRegister::isNone);
         assertThat(store.shard(0).registers(List.of(KEY))).containsExactly(CommitBuilder.liked(A, 1));
         assertThat(store.shard(0).counterEntries(KEY.subject()).count()).isEqualTo(1);
         assertThat(store.shard(0).deltas(A, 1, 1000)).isEmpty();
@@ -101,7 +101,7 @@ class MemoryCrashTest {
         commits(5);
         faults.sync = OptionalInt.of(3);
         assertThatThrownBy(() -> store.sync()).isInstanceOf(StoreException.class);
-        store = store.crash();
+        store = store.crash(0);
         assertThat(held()).isEqualTo(3);
     }
 
@@ -127,7 +127,7 @@ class MemoryCrashTest {
         MemoryNodeStore old = store;
         store = store.reopen();
         assertThatThrownBy(old::reopen).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(old::crash).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> old.crash(0)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(old::copy).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> old.shard(0).state()).isInstanceOf(IllegalStateException.class);
         assertThat(held()).isEqualTo(1);
@@ -149,7 +149,7 @@ class MemoryCrashTest {
         CommitBuilder.of(store, 0).erase(KEY).erase(other).commit();
         assertThat(store.elementRows(0)).isEmpty();
         assertThat(store.tombstoneRows(0)).isEmpty();
-        assertThat(store.bytes()).isZero();
+        assertThat(store.shard(0).registers(List.of(KEY, other))).allMatch(StoredRegister::isNone);
     }
 
     private void commits(int n) {
@@ -194,7 +194,7 @@ class MemoryCrashTest {
                 .memberRow(stray, true)
                 .memberRow(stray, false)
                 .commit();
-        store = store.crash();
+        store = store.crash(0);
         assertThat(store.elementRows(0)).containsExactly(first);
     }
 }

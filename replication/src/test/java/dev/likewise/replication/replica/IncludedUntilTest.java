@@ -25,7 +25,7 @@ class IncludedUntilTest {
     void watermarkHoldsAfterRestartWithTheClockSetBack() {
         HybridTimestamp promised = step(NOON, new Input.Tick()).view().includedUntil();
         store.sync();
-        store = store.crash();
+        store = store.crash(0);
         replica = replica();
         assertThat(replica.view().includedUntil()).isEqualTo(promised);
 

@@ -23,11 +23,6 @@ public final class ClaimedCredentials implements Credentials {
 
     private final Optional<BearerCredentials> visitorCredentials;
 
-    /** Creates credentials that do not accept visitor tokens. */
-    public ClaimedCredentials() {
-        this(Optional.empty());
-    }
-
     ClaimedCredentials(Optional<BearerCredentials> visitorCredentials) {
         this.visitorCredentials = visitorCredentials;
     }

@@ -50,11 +50,6 @@ final class TokenVerifier {
     private final Optional<String> audience;
     private final long leewayMillis;
 
-    /** Creates a verifier for account tokens only. Reads the key files. Blocks. */
-    TokenVerifier(JwtSettings settings) throws KeyFileException {
-        this(Optional.of(settings), Optional.empty());
-    }
-
     /** Reads the key files. Blocks. */
     TokenVerifier(Optional<JwtSettings> accounts, Optional<AuthSettings.VisitorSettings> visitors)
             throws KeyFileException {

@@ -1,8 +1,7 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.replication.wire.Chain;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** Entity tags: RFC 9110, section 8.8.3. */
@@ -21,12 +20,8 @@ public final class EntityTag {
 
     /** Returns the strong tag of these bytes, which is equal only for identical content. */
     public static String strong(byte[] content) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
-            return '"' + HexFormat.of().formatHex(digest, 0, STRONG_BYTES) + '"';
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java has SHA-256", e);
-        }
+        byte[] digest = Chain.sha256().digest(content);
+        return '"' + HexFormat.of().formatHex(digest, 0, STRONG_BYTES) + '"';
     }
 
     /** Whether {@code If-None-Match} names this tag, by weak comparison. */

@@ -16,17 +16,10 @@ public final class Router {
     private static final int PARAMETERS_MAX = 4;
     private static final Match WHOLE_SERVER = new Match(new Resource("*"), List.of());
 
-    private final List<RouteSpec> specs;
     private final Node root = new Node();
 
     public Router(List<RouteSpec> specs) {
-        this.specs = List.copyOf(specs);
-        this.specs.forEach(this::add);
-    }
-
-    /** Returns the table's entries in order. */
-    public List<RouteSpec> specs() {
-        return specs;
+        specs.forEach(this::add);
     }
 
     private void add(RouteSpec spec) {

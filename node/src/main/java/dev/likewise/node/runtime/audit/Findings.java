@@ -176,10 +176,6 @@ final class Findings {
         }
     }
 
-    synchronized boolean isOver() {
-        return finishedAt.isPresent();
-    }
-
     synchronized AuditReport report() {
         return new AuditReport(
                 id,

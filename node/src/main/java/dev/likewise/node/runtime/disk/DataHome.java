@@ -63,14 +63,10 @@ public final class DataHome {
     /**
      * Opens the store, or creates one with a new identity. Blocks; durable on return.
      *
+     * @param unusable the damage that has made an earlier start fail, so that the node needs a stand-in
      * @throws DiskException if the directory belongs to another node, or is empty and neither bootstrap nor peers are
      *     configured
      */
-    public RocksNodeStore open() {
-        return open(Optional.empty());
-    }
-
-    /** @param unusable the damage that has made an earlier start fail, so that the node needs a stand-in */
     public RocksNodeStore open(Optional<String> unusable) {
         requireDataDirectory();
         try {

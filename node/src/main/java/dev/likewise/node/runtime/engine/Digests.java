@@ -10,8 +10,8 @@ import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.replication.wire.Chain;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -72,7 +72,7 @@ final class Digests {
     }
 
     private static ShardDigest read(int shard, VersionVector applied, ShardReader store) {
-        MessageDigest registers = sha256();
+        MessageDigest registers = Chain.sha256();
         long[] count = new long[1];
         store.forEachRegister((key, stored) -> {
             if (isIncluded(stored)) {
@@ -81,7 +81,7 @@ final class Digests {
                 count[0]++;
             }
         });
-        MessageDigest entries = sha256();
+        MessageDigest entries = Chain.sha256();
         store.forEachCounter((subject, vector) -> {
             // Ignore entries that add up to zero, because nodes purge those of erased subjects at different times.
             PnVector nonZero = vector.withNonZeroNet();
@@ -96,14 +96,6 @@ final class Digests {
     /** Excludes tombstones without credits, because nodes purge them at different times. */
     private static boolean isIncluded(StoredRegister stored) {
         return stored.register().present() || !stored.register().credits().isEmpty();
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform must support SHA-256", e);
-        }
     }
 
     private static String hex(MessageDigest digest) {

@@ -45,7 +45,8 @@ class TokenCacheTest {
     }
 
     private WatchedFiles<TokenCache> watch(List<Path> paths, JwtSettings settings) throws IOException {
-        return TokenCache.watching(paths, () -> new TokenVerifier(settings), clock, clock);
+        return TokenCache.watching(
+                paths, () -> new TokenVerifier(Optional.of(settings), Optional.empty()), clock, clock);
     }
 
     private Caller recall(String token) throws RejectedToken {

@@ -34,7 +34,7 @@ class TokenFuzzTest {
                         dir.resolve("k"), new JWKSet(List.of(TestTokens.rsa(), TestTokens.EC)).toString())),
                 Optional.empty(),
                 Optional.empty());
-        TokenVerifier verifier = new TokenVerifier(settings);
+        TokenVerifier verifier = new TokenVerifier(Optional.of(settings), Optional.empty());
         // ES256 is a hundred times slower than the others.
         List<String> good = List.of(
                 TestTokens.hs256(TestTokens.claims("u1")),

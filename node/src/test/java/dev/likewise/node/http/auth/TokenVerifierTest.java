@@ -60,7 +60,9 @@ class TokenVerifierTest {
     private Caller verify(String token, Optional<String> issuer, Optional<String> audience)
             throws RejectedToken, KeyFileException {
         JwtSettings settings = new JwtSettings(Optional.of(secretFile), Optional.of(jwksFile), issuer, audience);
-        return new TokenVerifier(settings).verify(token).at(clock.millis());
+        return new TokenVerifier(Optional.of(settings), Optional.empty())
+                .verify(token)
+                .at(clock.millis());
     }
 
     private void rejects(String token, String reason) {

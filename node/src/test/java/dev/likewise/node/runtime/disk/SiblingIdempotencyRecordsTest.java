@@ -15,6 +15,7 @@ import dev.likewise.replication.store.TapOutcome;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,8 +33,10 @@ class SiblingIdempotencyRecordsTest {
 
     @BeforeEach
     void create(@TempDir Path dir) {
-        source = new DataHome(NodeConfig.of("test", "eu", "a", dir.resolve("a")).with("bootstrap", "true")).open();
-        target = new DataHome(NodeConfig.of("test", "eu", "b", dir.resolve("b")).with("bootstrap", "true")).open();
+        source = new DataHome(NodeConfig.of("test", "eu", "a", dir.resolve("a")).with("bootstrap", "true"))
+                .open(Optional.empty());
+        target = new DataHome(NodeConfig.of("test", "eu", "b", dir.resolve("b")).with("bootstrap", "true"))
+                .open(Optional.empty());
     }
 
     @AfterEach

@@ -91,7 +91,7 @@ final class ControlledStore implements EngineStore {
     }
 
     private ControlledStore crash() {
-        return new ControlledStore(disk, inner.crash());
+        return new ControlledStore(disk, inner.crash(0));
     }
 
     @Override

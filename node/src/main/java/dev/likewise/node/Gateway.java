@@ -45,7 +45,7 @@ public final class Gateway implements AutoCloseable {
     private Gateway(GatewayConfig config, ApiSettings settings) throws IOException {
         this.config = config;
         client = new CellClient(config, settings, Admission.sharedSettings(settings), supervisor);
-        metrics = new ProcessMetrics(monitored);
+        metrics = new ProcessMetrics(monitored, Clock.systemUTC());
         monitored.add(supervisor, client);
     }
 

@@ -142,8 +142,8 @@ final class NodeInstance implements AutoCloseable {
         eraser = new Eraser(config, engine, links::stability, cell, store, supervisor);
         trending = new TrendCounter(clock::ticks, clock::wallMicros);
 
-        metrics = new ProcessMetrics(monitored);
-        health = new HealthMonitor(config, engine, links, monitored, metrics::samples, supervisor);
+        metrics = new ProcessMetrics(monitored, Clock.systemUTC());
+        health = new HealthMonitor(config, engine, links, monitored, metrics::samples, Clock.systemUTC(), supervisor);
         view = new LocalView(config, engine, links, replicator.siblings(), health);
         faults = settings.node().chaos()
                 ? Optional.of(

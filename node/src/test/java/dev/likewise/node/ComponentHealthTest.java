@@ -13,6 +13,7 @@ import dev.likewise.node.telemetry.MetricSamples;
 import dev.likewise.node.telemetry.MetricSamples.MetricSample;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -51,7 +52,7 @@ class ComponentHealthTest {
 
     private List<HealthIssue> issues() {
         Machine machine = new Machine("us/us-1", "url", "--admin url", new Step("where", "start"));
-        HealthCheck check = new HealthCheck(machine, node.config.data(), samples);
+        HealthCheck check = new HealthCheck(machine, node.config.data(), samples, Instant.EPOCH);
         node.monitored.checkHealth(check);
         return check.issues();
     }

@@ -38,14 +38,14 @@ public record CertificateValidity(PemFile file, Instant from, Instant until) imp
         out.gauge(
                         "likewise_certificate_remaining_seconds",
                         "Time until a certificate of this node expires; negative after that.")
-                .is(MetricWriter.seconds(Duration.between(Instant.now(), until)), "setting", file.setting());
+                .is(-out.secondsSince(until), "setting", file.setting());
         out.gauge("likewise_certificate_lifetime_seconds", "Total validity period of a certificate of this node.")
                 .is(MetricWriter.seconds(Duration.between(from, until)), "setting", file.setting());
     }
 
     @Override
     public void checkHealth(HealthCheck check) {
-        Instant now = Instant.now();
+        Instant now = check.now();
         if (isExpiring(now)) {
             String path = Formats.path(file.path());
             Step verify = check.machine().shell("check the new file:", "openssl x509 -noout -enddate -in " + path);

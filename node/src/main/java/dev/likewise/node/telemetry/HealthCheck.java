@@ -3,6 +3,7 @@ package dev.likewise.node.telemetry;
 import dev.likewise.node.telemetry.Health.HealthIssue;
 import dev.likewise.node.telemetry.Health.Step;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,14 +26,16 @@ public final class HealthCheck {
     private final Machine machine;
     private final String data;
     private final MetricSamples metrics;
+    private final Instant now;
     private final List<HealthIssue> issues = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
     /** @param data the node's data directory */
-    public HealthCheck(Machine machine, Path data, MetricSamples metrics) {
+    public HealthCheck(Machine machine, Path data, MetricSamples metrics, Instant now) {
         this.machine = machine;
         this.data = Formats.path(data);
         this.metrics = metrics;
+        this.now = now;
     }
 
     /**
@@ -72,6 +75,10 @@ public final class HealthCheck {
     /** Returns this node's name, as {@code region/node}. */
     public String node() {
         return machine.node();
+    }
+
+    public Instant now() {
+        return now;
     }
 
     public Machine machine() {

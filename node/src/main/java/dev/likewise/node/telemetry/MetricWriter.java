@@ -11,6 +11,7 @@ import io.prometheus.metrics.model.snapshots.Label;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +31,17 @@ public final class MetricWriter {
     private final Map<String, Gauge> gauges = new HashMap<>();
     private final Map<String, Counter> counters = new HashMap<>();
     private final List<MetricSnapshot> infos = new ArrayList<>();
+    private final Instant now;
+
+    /** @param now the time of the scrape */
+    public MetricWriter(Instant now) {
+        this.now = now;
+    }
+
+    /** Returns the age of an event at the time of the scrape, which is negative if it lies ahead. */
+    public double secondsSince(Instant event) {
+        return seconds(Duration.between(event, now));
+    }
 
     /** Adds a gauge. */
     public Gauge gauge(String name, String help) {

@@ -22,8 +22,8 @@ import dev.likewise.node.work.Worker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +59,7 @@ public final class HealthMonitor implements AutoCloseable {
     private final PeerLinks links;
     private final Monitored components;
     private final Supplier<List<MetricSample>> metrics;
+    private final Clock clock;
     private final MetricSamples samples = new MetricSamples();
     /** Entries outlive links, because a peer's start command is needed precisely when the peer is down. */
     private final Map<ReplicaId, Machine> machines = new ConcurrentHashMap<>();
@@ -78,6 +79,7 @@ public final class HealthMonitor implements AutoCloseable {
             PeerLinks links,
             Monitored components,
             Supplier<List<MetricSample>> metrics,
+            Clock clock,
             Supervisor supervisor) {
         this.supervisor = supervisor;
         this.worker = supervisor.worker(WORKER);
@@ -86,6 +88,7 @@ public final class HealthMonitor implements AutoCloseable {
         this.links = links;
         this.components = components;
         this.metrics = metrics;
+        this.clock = clock;
         Machine unknown = machine("");
         HealthIssue starting = Notice.STARTING.issue(unknown.node(), List.of());
         publish(new HealthReport(unknown, List.of(), List.of(starting), false));
@@ -165,13 +168,13 @@ public final class HealthMonitor implements AutoCloseable {
         }
         boolean logs = evaluations % EVALUATIONS_PER_LOG == 0;
         evaluations++;
-        HealthCheck check = new HealthCheck(machine, config.data(), samples);
+        HealthCheck check = new HealthCheck(machine, config.data(), samples, clock.instant());
         components.checkHealth(check);
         publish(new HealthReport(
                 machine, links.linked(), check.issues(), engine.readRefusal().isEmpty()));
         warnings = check.warnings();
         if (logs) {
-            warningLog.log(warnings, Instant.now());
+            warningLog.log(warnings, check.now());
         }
         Map<ReplicaId, String> received = links.healthOfPeers();
         if (!received.equals(lastReceived) || !machines.keySet().containsAll(received.keySet())) {
@@ -196,7 +199,7 @@ public final class HealthMonitor implements AutoCloseable {
         HealthIssue stuck = Notice.CHECKS_STUCK.issue(
                 machine.node(), List.of(machine.shell("check for disk errors:", "sudo dmesg | tail")));
         // A failure of the health worker itself may be the cause.
-        HealthCheck check = new HealthCheck(machine, config.data(), new MetricSamples());
+        HealthCheck check = new HealthCheck(machine, config.data(), new MetricSamples(), clock.instant());
         supervisor.checkHealth(check);
         check.raise(stuck);
         HealthReport report = new HealthReport(machine, links.linked(), check.issues(), false);

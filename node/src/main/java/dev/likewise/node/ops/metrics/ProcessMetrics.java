@@ -25,6 +25,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.lang.management.ManagementFactory;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,12 +42,15 @@ public final class ProcessMetrics implements Scraper, AutoCloseable {
     private final HttpCounters counters = new HttpCounters();
     private final RequestTimers requests;
     private final Monitored components;
+    private final Clock clock;
     private volatile Optional<StepTimers> steps = Optional.empty();
 
     /** @param components are read on each scrape */
-    public ProcessMetrics(Monitored components) {
+    public ProcessMetrics(Monitored components, Clock clock) {
         this.components = components;
-        MultiCollector collector = () -> new MetricSnapshots(collect(components).snapshots());
+        this.clock = clock;
+        MultiCollector collector =
+                () -> new MetricSnapshots(collect(components, clock).snapshots());
         registry.getPrometheusRegistry().register(collector);
         // These names violate the Prometheus conventions. processorTime() exports the same values.
         registry.config().meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"));
@@ -76,8 +80,8 @@ public final class ProcessMetrics implements Scraper, AutoCloseable {
                 .register(registry);
     }
 
-    private static MetricWriter collect(Monitored components) {
-        MetricWriter out = new MetricWriter();
+    private static MetricWriter collect(Monitored components, Clock clock) {
+        MetricWriter out = new MetricWriter(clock.instant());
         components.writeMetrics(out);
         return out;
     }
@@ -102,7 +106,7 @@ public final class ProcessMetrics implements Scraper, AutoCloseable {
     /** Samples the components' gauges and counters, and the request counts of the error budgets. Accesses the disk. */
     public List<MetricSample> samples() {
         List<MetricSample> samples = new ArrayList<>(requests.budgets());
-        samples.addAll(collect(components).samples());
+        samples.addAll(collect(components, clock).samples());
         return samples;
     }
 

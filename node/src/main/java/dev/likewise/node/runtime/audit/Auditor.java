@@ -185,14 +185,13 @@ public final class Auditor implements Audits, Monitored, AutoCloseable {
     @Override
     public void writeMetrics(MetricWriter out) {
         Summary summary = summary();
-        Duration age = Duration.between(summary.checkedAt().orElse(createdAt), clock.instant());
         out.counter("likewise_audit_rows_total", "Rows that audits have read.").is(rows.sum());
         out.gauge("likewise_count_drift_posts", "Posts with unrepaired drift at their last audit.")
                 .is(summary.driftPosts());
         out.gauge(
                         "likewise_audit_age_seconds",
                         "Time since the last full audit, or since startup if there has been none.")
-                .is(MetricWriter.seconds(age));
+                .is(out.secondsSince(summary.checkedAt().orElse(createdAt)));
         out.gauge("likewise_audit_interval_seconds", "Interval between full audits, as set by audit-interval.")
                 .is(MetricWriter.seconds(interval));
     }

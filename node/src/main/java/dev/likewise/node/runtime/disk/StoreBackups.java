@@ -96,7 +96,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
                 .is(failure().isPresent() ? 1 : 0);
         newest.ifPresent(at -> out.gauge(
                         "likewise_backup_age_seconds", "Age of this node's newest backup; absent before the first.")
-                .is(MetricWriter.seconds(Duration.between(at, clock.instant()))));
+                .is(out.secondsSince(at)));
     }
 
     @Override

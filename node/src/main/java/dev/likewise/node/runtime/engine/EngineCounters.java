@@ -11,7 +11,6 @@ import dev.likewise.node.telemetry.Threshold;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -125,12 +124,10 @@ final class EngineCounters implements Monitored {
                 .is(writesDurableInRegion.sum(), "durability", Durability.REGION.label());
         out.counter("likewise_anti_entropy_rows_total", "Registers that anti-entropy has hashed.")
                 .is(hashed.sum());
-        Instant now = Instant.now();
         out.gauge(
                         "likewise_anti_entropy_age_seconds",
                         "Longest time for which a shard has not completed a comparison with its peers.")
-                .is(Math.max(
-                        0, MetricWriter.seconds(Duration.between(comparedAt().orElse(now), now))));
+                .is(Math.max(0, comparedAt().map(out::secondsSince).orElse(0.0)));
     }
 
     @Override

@@ -25,6 +25,7 @@ import dev.likewise.replication.link.Standing;
 import dev.likewise.replication.region.Region.SiblingStatus;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -75,14 +76,15 @@ class ChecksTest {
 
     private List<HealthIssue> own(ReplicaId... members) {
         table = members(members);
-        HealthCheck check = new HealthCheck(machine(US), CONFIG.data(), samples);
+        HealthCheck check = new HealthCheck(machine(US), CONFIG.data(), samples, Instant.EPOCH);
         supervisor.checkHealth(check);
         siblingMonitor.checkHealth(check);
         return check.issues();
     }
 
     private List<HealthIssue> notWritable(String cause) {
-        return List.of(TestIssues.notWritable(new HealthCheck(machine(US), CONFIG.data(), samples), cause));
+        return List.of(
+                TestIssues.notWritable(new HealthCheck(machine(US), CONFIG.data(), samples, Instant.EPOCH), cause));
     }
 
     private static List<MetricSample> tapsOnOneDisk(int taps) {

@@ -140,7 +140,7 @@ class PrivateReadsTest {
             assertThat(stream.nextCount()).isZero();
             authenticate(renewed, TOKEN);
 
-            running.setTime(expiry);
+            running.setTime(expiry.plusSeconds(TestTokens.LEEWAY_SECONDS));
             running.like("p", "u2", "Authorization", "Bearer " + TestTokens.longLived("u2", ""));
 
             renewed.untilCount(1);

@@ -18,12 +18,12 @@
 
   <!-- Dependencies point one way: crdt <- replication <- node <- cli; simulations beside them. The client needs none. -->
   <modules>
-    <module>testkit</module>
+    <module>simulations/testkit</module>
     <module>crdt</module>
     <module>replication</module>
     <module>node</module>
     <module>clients/java</module>
-    <module>notifications</module>
+    <module>clients/notifications</module>
     <module>clients/kafka</module>
     <module>clients/testcontainers</module>
     <module>cli</module>

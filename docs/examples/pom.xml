@@ -9,7 +9,7 @@
   <description>Builds the examples together with the client, which is not on Maven Central yet. Use -Dquick.</description>
 
   <modules>
-    <module>../../testkit</module>
+    <module>../../simulations/testkit</module>
     <module>../../crdt</module>
     <module>../../clients/java</module>
     <module>spring-boot</module>

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class TestTiersTest {
     private static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
     private static final List<String> MODULES =
-            List.of("crdt", "replication", "node", "clients/java", "notifications", "cli", "simulations");
+            List.of("crdt", "replication", "node", "clients/java", "clients/notifications", "cli", "simulations");
 
     /** Classes that skip a test or decide whether to. */
     private static final Set<String> SKIPPING = Set.of(

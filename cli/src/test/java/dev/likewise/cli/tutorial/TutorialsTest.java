@@ -86,7 +86,7 @@ class TutorialsTest {
         try (Terminal terminal = new Terminal(home)) {
             if (markdown.contains(EXAMPLES)) {
                 // The examples are built together with the client.
-                for (String source : List.of(EXAMPLES, "pom.xml", "testkit", "crdt", "clients/java")) {
+                for (String source : List.of(EXAMPLES, "pom.xml", "simulations/testkit", "crdt", "clients/java")) {
                     copy(source, terminal);
                 }
             }

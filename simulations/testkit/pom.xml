@@ -6,6 +6,7 @@
     <groupId>dev.likewise</groupId>
     <artifactId>likewise</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>likewise-testkit</artifactId>

@@ -39,6 +39,7 @@ import dev.likewise.cli.local.VerifyBackupCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -93,7 +94,8 @@ public final class Likewise extends CommandGroup {
                 .usageMessage()
                 .sectionMap(Map.of(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> overview(help, sections)));
         boolean colour = shell.outIsTerminal() && !shell.colourIsForbidden();
-        return line.setOut(shell.out())
+        // The test tools print through picocli, and must show each result of a long run as it arrives.
+        return line.setOut(new PrintWriter(shell.out(), true))
                 .setErr(shell.err())
                 .registerConverter(Duration.class, new DurationConverter())
                 .setColorScheme(CommandLine.Help.defaultColorScheme(

@@ -24,7 +24,7 @@ import dev.likewise.node.feature.comments.GatewayComments;
 import dev.likewise.node.feature.erasure.ErasureFeature;
 import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.feature.likes.GatewayWarming;
-import dev.likewise.node.feature.likes.LikeServices;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.feature.likes.LikesFeature;
 import dev.likewise.node.feature.likes.WarmRoute;
 import dev.likewise.node.feature.live.LiveFeature;
@@ -74,35 +74,35 @@ public final class Features {
                 HotPosts hotPosts,
                 Optional<LocalServers> localServers)
                 throws IOException {
-            LikeServices.OnNode local = LikeServices.onNode(
+            SharedServices.OnNode local = SharedServices.onNode(
                     services,
                     idempotencyRecords,
                     siblings,
                     () -> view.placement().spread() > 1 || cell.isSplitting());
-            LikeServices likes = local.likes();
-            CommentsFeature comments = new CommentsFeature(likes, view.self(), idempotencyRecords);
-            ViewersFeature viewers = new ViewersFeature(likes, view);
-            RelationsFeature relations = new RelationsFeature(likes);
-            SampleFeature sample = new SampleFeature(likes, cell);
-            List<Feature> features = shared(likes);
+            SharedServices shared = local.shared();
+            CommentsFeature comments = new CommentsFeature(shared, view.self(), idempotencyRecords);
+            ViewersFeature viewers = new ViewersFeature(shared, view);
+            RelationsFeature relations = new RelationsFeature(shared);
+            SampleFeature sample = new SampleFeature(shared, cell);
+            List<Feature> features = common(shared);
             features.addAll(List.of(
                     new LikesFeature(
-                            likes,
+                            shared,
                             List.of(comments, relations.extra(), viewers),
-                            new SampleExtra(likes, sample),
+                            new SampleExtra(shared, sample),
                             request -> new WarmRoute.Warmed(request.posts().size(), 1, 0)),
                     relations,
                     comments,
                     viewers,
                     sample,
-                    new TrendingFeature(likes, hotPosts),
-                    new ChangesFeature(events, view, cell, likes),
+                    new TrendingFeature(shared, hotPosts),
+                    new ChangesFeature(events, view, cell, shared),
                     new ImportRoute(
                             services.writes().delegate(),
                             cell,
                             services.reads(),
                             view,
-                            likes.relations(),
+                            shared.relations(),
                             services.clock(),
                             services.pool()),
                     local.siblings(),
@@ -140,24 +140,24 @@ public final class Features {
             Services services, CellClient client, GatewayConfig config, Optional<LocalServers> localServers)
             throws IOException {
         Cells cells = client.cells();
-        LikeServices likes =
-                LikeServices.onGateway(services, client.reads(), new ResumableReads(client, services), client.writes());
-        GatewayComments comments = new GatewayComments(cells, likes);
+        SharedServices shared =
+                SharedServices.onGateway(services, client.reads(), new ResumableReads(client, services), client.writes());
+        GatewayComments comments = new GatewayComments(cells, shared);
         GatewayViewers viewers = new GatewayViewers(cells, services);
         GatewayWarming warming = new GatewayWarming(cells, services);
-        RelationsFeature relations = new RelationsFeature(likes);
-        List<Feature> features = shared(likes);
+        RelationsFeature relations = new RelationsFeature(shared);
+        List<Feature> features = common(shared);
         features.addAll(List.of(
                 new LikesFeature(
-                        likes,
+                        shared,
                         List.of(comments, relations.extra(), viewers),
-                        new SampleExtra(likes, new GatewaySample(cells)),
+                        new SampleExtra(shared, new GatewaySample(cells)),
                         warming::warm),
                 relations,
                 warming,
                 comments,
                 viewers,
-                new GatewayTrending(cells, likes),
+                new GatewayTrending(cells, shared),
                 new GatewayChanges(cells, services),
                 new ProcessRoutes(services, config.effective()),
                 new GatewayAdminFeature(() -> client.status(services.limitWarnings()))));
@@ -166,13 +166,12 @@ public final class Features {
     }
 
     /** Returns the features that nodes and gateways have in common. */
-    private static List<Feature> shared(LikeServices likes) {
-        Optional<InetSocketAddress> redis = likes.services().settings().ports().redis();
-        LiveFeature live = new LiveFeature(likes);
-        return new ArrayList<>(List.of(
-                live,
-                new VisitorsFeature(likes),
-                new RedisServer(likes, live.counters(), redis),
+    private static List<Feature> common(SharedServices shared) {
+        Optional<InetSocketAddress> redis = shared.services().settings().ports().redis();
+        LiveFeature live = new LiveFeature(shared);
+        return new ArrayList<>(List.of(shared, live,
+                new VisitorsFeature(shared),
+                new RedisServer(shared, live.counters(), redis),
                 StaticFiles.forClients()));
     }
 }

@@ -8,7 +8,7 @@ import dev.likewise.node.api.WriteSubmitter;
 import dev.likewise.node.cells.gateway.CellClient;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
-import dev.likewise.node.feature.likes.Admission;
+import dev.likewise.node.service.Admission;
 import dev.likewise.node.host.Backend;
 import dev.likewise.node.host.FeatureHost;
 import dev.likewise.node.host.Observability;

@@ -8,7 +8,7 @@ import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings.StoreSettings;
-import dev.likewise.node.feature.likes.FilterHook;
+import dev.likewise.node.service.FilterHook;
 import dev.likewise.node.http.auth.Auth;
 import dev.likewise.node.http.server.Tls;
 import dev.likewise.node.runtime.disk.DataHome;

@@ -26,7 +26,7 @@ import dev.likewise.node.feature.comments.HiddenWords;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.node.feature.erasure.ErasureRecoveryFilter;
-import dev.likewise.node.feature.likes.PostPolicy;
+import dev.likewise.node.feature.comments.PostPolicy;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.replica.Input.BackdatedWrite;

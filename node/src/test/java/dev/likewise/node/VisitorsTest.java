@@ -18,7 +18,7 @@ import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.feature.likes.SessionToken;
+import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.runtime.disk.FileDamage;
 import dev.likewise.node.runtime.disk.Restore;

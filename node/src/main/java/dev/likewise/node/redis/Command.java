@@ -6,7 +6,7 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest;
-import dev.likewise.node.feature.likes.Relations;
+import dev.likewise.node.service.Relations;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package dev.likewise.node.redis;
 
 import dev.likewise.node.api.ServerView;
-import dev.likewise.node.feature.likes.Admission;
+import dev.likewise.node.service.Admission;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.BearerCredentials;
 import dev.likewise.node.http.server.Caller;

@@ -7,8 +7,8 @@ import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Reads.Watched;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.ApiSettings.LiveSettings;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.Relations;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Relations;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
@@ -42,7 +42,7 @@ final class Publisher implements CountWatch, AutoCloseable {
     /** Holds one permit for each pattern that clients may still subscribe to. */
     final Semaphore patternPermits = new Semaphore(PATTERNS_MAX);
 
-    private final LikeReader reader;
+    private final RegisterReader reader;
     private final Relations relations;
     private final Map<Subject, Set<Subscriber>> bySubject = new ConcurrentHashMap<>();
     private final Set<Subscriber> byPattern = ConcurrentHashMap.newKeySet();
@@ -51,7 +51,7 @@ final class Publisher implements CountWatch, AutoCloseable {
     private final Worker ticker;
     private final Duration tick;
 
-    Publisher(LikeReader reader, Relations relations, LiveSettings settings, Supervisor supervisor) {
+    Publisher(RegisterReader reader, Relations relations, LiveSettings settings, Supervisor supervisor) {
         this.reader = reader;
         this.relations = relations;
         this.ticker = supervisor.worker("redis-publish");

@@ -4,8 +4,8 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.config.AuthSettings.LikersVisibility;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.Relations;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Relations;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.util.LinkedHashMap;
@@ -48,8 +48,8 @@ final class Queries {
         this.visibility = visibility;
     }
 
-    /** Returns the reply to a command, which may be an error. This is a read in the sense of {@link LikeReader#run}. */
-    Object reply(Command command, Caller caller, LikeReader reader) {
+    /** Returns the reply to a command, which may be an error. This is a read in the sense of {@link RegisterReader#run}. */
+    Object reply(Command command, Caller caller, RegisterReader reader) {
         try {
             return switch (command.verb()) {
                 case SISMEMBER -> liked(command, caller, reader).get(0);
@@ -94,7 +94,7 @@ final class Queries {
         }
     }
 
-    private List<Integer> liked(Command command, Caller caller, LikeReader reader) {
+    private List<Integer> liked(Command command, Caller caller, RegisterReader reader) {
         List<RegisterKey> keys = command.registerKeys(subject(command, 1, caller));
         if (!keys.stream().allMatch(writes.range()::contains)) {
             throw RedisError.misdirected();
@@ -102,13 +102,13 @@ final class Queries {
         return keys.stream().map(key -> reader.register(key).present() ? 1 : 0).toList();
     }
 
-    private static Optional<Long> count(Subject subject, LikeReader reader) {
+    private static Optional<Long> count(Subject subject, RegisterReader reader) {
         long count = reader.counterEntries(subject).count();
         return reader.isHidden(subject, null) ? Optional.empty() : Optional.of(count);
     }
 
     /** A post with a hidden count always exists, because anything else would reveal whether the count is 0. */
-    private static boolean exists(Subject subject, LikeReader reader) {
+    private static boolean exists(Subject subject, RegisterReader reader) {
         return count(subject, reader).map(count -> count > 0).orElse(true);
     }
 
@@ -120,14 +120,14 @@ final class Queries {
     }
 
     /** Like {@link #subjects}, but also lets a gateway fetch their counts in one batch. */
-    private List<Subject> prefetched(Command command, Caller caller, LikeReader reader) {
+    private List<Subject> prefetched(Command command, Caller caller, RegisterReader reader) {
         List<Subject> subjects = subjects(command, caller);
         reader.prefetch(subjects);
         return subjects;
     }
 
     /** Returns the count as a string, or {@code null} if it is hidden. */
-    static String countText(Subject subject, LikeReader reader) {
+    static String countText(Subject subject, RegisterReader reader) {
         return count(subject, reader).map(Object::toString).orElse(null);
     }
 
@@ -135,11 +135,11 @@ final class Queries {
         return new RedisError("HIDDEN the author hides the count of this post");
     }
 
-    private List<String> likers(Position from, int max, Caller caller, LikeReader reader) {
+    private List<String> likers(Position from, int max, Caller caller, RegisterReader reader) {
         return likerIds(from, max, caller, reader).stream().map(Command::wordOf).toList();
     }
 
-    private List<String> likerIds(Position from, int max, Caller caller, LikeReader reader) {
+    private List<String> likerIds(Position from, int max, Caller caller, RegisterReader reader) {
         if (visibility == LikersVisibility.SCOPE
                 && !(from.subject().relation().isNamed() && caller.has(Relations.READ_SCOPE))) {
             requireScope(caller, LikersVisibility.SCOPE_NAME);
@@ -152,7 +152,7 @@ final class Queries {
         return found.stream().map(PresentElement::element).toList();
     }
 
-    private Set<String> intersection(Command command, Caller caller, LikeReader reader) {
+    private Set<String> intersection(Command command, Caller caller, RegisterReader reader) {
         Set<String> common = null;
         int remaining = FULL_READ_LIKERS_MAX;
         for (Subject subject : subjects(command, caller)) {
@@ -170,7 +170,7 @@ final class Queries {
     }
 
     /** Reads in pages, because a cell returns at most one page for each call of a gateway. */
-    private Set<String> allLikers(Subject subject, int max, Caller caller, LikeReader reader) {
+    private Set<String> allLikers(Subject subject, int max, Caller caller, RegisterReader reader) {
         Set<String> all = new LinkedHashSet<>();
         String after = "";
         while (true) {
@@ -187,7 +187,7 @@ final class Queries {
         }
     }
 
-    private Object randomMembers(Command command, Caller caller, LikeReader reader) {
+    private Object randomMembers(Command command, Caller caller, RegisterReader reader) {
         if (command.size() > 3) {
             throw RedisError.syntax();
         }
@@ -206,7 +206,7 @@ final class Queries {
         return command.size() == 3 ? sample : sample.get(0);
     }
 
-    private List<Object> scan(Command command, Caller caller, LikeReader reader) {
+    private List<Object> scan(Command command, Caller caller, RegisterReader reader) {
         Position from = position(subject(command, 1, caller), command.integer(2, INVALID_CURSOR));
         int size = PAGE_DEFAULT;
         Glob pattern = new Glob("*");

@@ -7,7 +7,7 @@ import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.Limits.Timeouts;
-import dev.likewise.node.feature.likes.LikeReader;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.redis.Command.Verb;
@@ -104,7 +104,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
         this.budget = budget;
         replies = new Replies(channel);
         handshake = new Handshake(services, server.counters, this, replies, budget, id);
-        writes = new RedisWrites(server.likes, this);
+        writes = new RedisWrites(server.shared, this);
         subscriber =
                 new Subscriber(server.publisher, server.counters, server.pushes, this, replies, budget.subscriptions);
         checks = services.supervisor().repeatOn(executor(), "redis-timeouts", CHECK_MILLIS, this::checkDeadlines);
@@ -312,7 +312,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
             if (transaction == null || NEVER_QUEUED.contains(verb)) {
                 run(command);
             } else {
-                transaction.add(command, server.likes.relations());
+                transaction.add(command, server.shared.relations());
                 replies.add(Replies.Status.QUEUED);
             }
         } catch (RedisError e) {
@@ -418,11 +418,11 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
         requireInitialSync();
         awaitingBytes = command.bytesInMemory();
         Caller caller = handshake.caller();
-        Consumer<LikeReader> read = reader -> resume(server.queries.reply(command, caller, reader));
+        Consumer<RegisterReader> read = reader -> resume(server.queries.reply(command, caller, reader));
         if (command.size() > LOOP_WORDS_MAX) {
-            await(() -> services.pool().run(this, () -> read.accept(server.likes.reader())));
+            await(() -> services.pool().run(this, () -> read.accept(server.shared.reader())));
         } else {
-            await(() -> server.likes.reader().run(this, read));
+            await(() -> server.shared.reader().run(this, read));
         }
     }
 

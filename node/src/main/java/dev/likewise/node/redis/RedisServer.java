@@ -4,7 +4,7 @@ import dev.likewise.common.HostPort.ListenException;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
-import dev.likewise.node.feature.likes.LikeServices;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.feature.live.LiveCounters;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
@@ -40,7 +40,7 @@ public final class RedisServer implements Feature {
     private static final int KEEPALIVE_INTERVAL_SECONDS = 30;
     private static final int KEEPALIVE_PROBES = 4;
     final Services services;
-    final LikeServices likes;
+    final SharedServices shared;
     final LiveCounters pushes;
     final RedisCounters counters = new RedisCounters();
     volatile HttpServer http;
@@ -54,15 +54,15 @@ public final class RedisServer implements Feature {
     private volatile boolean draining;
 
     /** @param address empty if the protocol is disabled; port 0 selects a free port */
-    public RedisServer(LikeServices likes, LiveCounters pushes, Optional<InetSocketAddress> address) {
-        this.likes = likes;
-        this.services = likes.services();
+    public RedisServer(SharedServices shared, LiveCounters pushes, Optional<InetSocketAddress> address) {
+        this.shared = shared;
+        this.services = shared.services();
         this.pushes = pushes;
         this.configured = address;
         queries = new Queries(
-                services.settings().auth().likersVisibility(), services.writes().delegate(), likes.relations());
+                services.settings().auth().likersVisibility(), services.writes().delegate(), shared.relations());
         publisher = new Publisher(
-                likes.reader(), likes.relations(), services.settings().live(), services.supervisor());
+                shared.reader(), shared.relations(), services.settings().live(), services.supervisor());
     }
 
     @Override

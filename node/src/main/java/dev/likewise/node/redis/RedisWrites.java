@@ -7,11 +7,11 @@ import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.WriteWindow;
 import dev.likewise.node.api.Writes;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.Relations;
-import dev.likewise.node.feature.likes.TapCounters;
-import dev.likewise.node.feature.likes.TapCounters.TapStatus;
-import dev.likewise.node.feature.likes.TapCounters.Via;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Relations;
+import dev.likewise.node.service.TapCounters;
+import dev.likewise.node.service.TapCounters.TapStatus;
+import dev.likewise.node.service.TapCounters.Via;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.redis.Command.Verb;
 import dev.likewise.replication.region.Durability;
@@ -51,10 +51,10 @@ final class RedisWrites {
         private RedisError error;
     }
 
-    RedisWrites(LikeServices likes, RedisConnection connection) {
-        this.services = likes.services();
-        this.relations = likes.relations();
-        this.counters = likes.counters();
+    RedisWrites(SharedServices shared, RedisConnection connection) {
+        this.services = shared.services();
+        this.relations = shared.relations();
+        this.counters = shared.counters();
         this.connection = connection;
         // The window yields so that mailbox capacity remains for taps from HTTP. hasRoom() bounds its size.
         this.window = new WriteWindow<>(

@@ -1,7 +1,7 @@
 package dev.likewise.node.redis;
 
 import dev.likewise.node.api.TapRequest;
-import dev.likewise.node.feature.likes.Relations;
+import dev.likewise.node.service.Relations;
 import dev.likewise.node.redis.Command.Verb;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -6,7 +6,7 @@ import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.likewise.node.feature.likes.SessionFuzzer;
+import dev.likewise.node.service.SessionFuzzer;
 import dev.likewise.node.http.server.Cursor;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

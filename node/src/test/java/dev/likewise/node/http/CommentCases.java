@@ -5,7 +5,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Session;
-import dev.likewise.node.feature.likes.SessionToken;
+import dev.likewise.node.service.SessionToken;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;

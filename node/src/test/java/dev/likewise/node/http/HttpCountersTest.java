@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.api.Writes.SubmitResult;
-import dev.likewise.node.feature.likes.TapCounters.TapStatus;
-import dev.likewise.node.feature.likes.TapCounters.Via;
+import dev.likewise.node.service.TapCounters.TapStatus;
+import dev.likewise.node.service.TapCounters.Via;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import dev.likewise.node.telemetry.MetricWriter;

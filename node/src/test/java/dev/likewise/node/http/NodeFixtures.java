@@ -16,7 +16,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Writes;
-import dev.likewise.node.feature.likes.SessionToken;
+import dev.likewise.node.service.SessionToken;
 import dev.likewise.replication.store.StoreException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

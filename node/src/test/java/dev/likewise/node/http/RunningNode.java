@@ -16,10 +16,9 @@ import dev.likewise.node.api.Writes;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.LikesFeature;
-import dev.likewise.node.feature.likes.NewPostOutcome;
-import dev.likewise.node.feature.likes.TapCounters;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.NewPostOutcome;
+import dev.likewise.node.service.TapCounters;
 import dev.likewise.node.feature.live.LiveCounters;
 import dev.likewise.node.feature.live.LiveFeature;
 import dev.likewise.node.feature.trending.HotPosts;
@@ -348,16 +347,16 @@ final class RunningNode implements AutoCloseable {
             EnumCounters<HttpCounters.TokenFault> refused,
             CacheCounters tokens) {
         static Counters of(FeatureHost host) {
-            LikeServices likes = host.feature(LikesFeature.class).likes();
-            HttpCounters shared = host.services().counters();
+            SharedServices shared = host.feature(SharedServices.class);
+            HttpCounters http = host.services().counters();
             return new Counters(
-                    likes.counters(),
-                    likes.admission().newPostCounters(),
+                    shared.counters(),
+                    shared.admission().newPostCounters(),
                     host.feature(LiveFeature.class).counters(),
                     host.feature(RedisServer.class).counters(),
-                    shared.sheds(),
-                    shared.refused(),
-                    shared.tokens());
+                    http.sheds(),
+                    http.refused(),
+                    http.tokens());
         }
     }
 }

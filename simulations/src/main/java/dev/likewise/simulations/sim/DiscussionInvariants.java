@@ -9,7 +9,7 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.feature.comments.Discussion;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.comments.ModerationQueue;
-import dev.likewise.node.feature.likes.LikeReader;
+import dev.likewise.node.service.RegisterReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -92,7 +92,7 @@ final class DiscussionInvariants {
         if (keys.isEmpty()) {
             return;
         }
-        LikeReader reader = node.process().reader();
+        RegisterReader reader = node.process().reader();
         List<String> queue = queueAt(node);
         keys.forEach((id, key) -> {
             Discussion discussion = new Discussion(reader, posts.get(id), null, Session.EMPTY);
@@ -115,7 +115,7 @@ final class DiscussionInvariants {
     }
 
     /** A comment that was filtered both on admission and by a verdict may or may not be waiting. */
-    private void checkQueue(SimNode node, LikeReader reader, CommentRow row, boolean queued) {
+    private void checkQueue(SimNode node, RegisterReader reader, CommentRow row, boolean queued) {
         CommentStatus status = row.comment().status();
         boolean filtered = status == CommentStatus.FILTERED;
         boolean certain = status == CommentStatus.PENDING
@@ -126,12 +126,12 @@ final class DiscussionInvariants {
         require(possible || !queued, "only a held or reported comment is in the moderation queue", node, row.key());
     }
 
-    private static boolean hasOpenReport(LikeReader reader, CommentRow row) {
+    private static boolean hasOpenReport(RegisterReader reader, CommentRow row) {
         return !reader.elementsAfter(Subject.reports(row.id()), "", 1).isEmpty()
                 && !reader.elementsAfter(Subject.reportedTexts(row.id()), "", 1).isEmpty();
     }
 
-    private void checkMention(SimNode node, LikeReader reader, CommentRow row, Optional<String> shown) {
+    private void checkMention(SimNode node, RegisterReader reader, CommentRow row, Optional<String> shown) {
         Optional<CommentRow> parent = Optional.ofNullable(parents.get(row.key()))
                 .filter(any -> row.comment().status() != CommentStatus.DELETED);
         Optional<String> expected = parent.flatMap(seen -> Comment.undeleted(reader.register(seen.key())))

@@ -15,7 +15,7 @@ import dev.likewise.node.feature.comments.Discussion;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
-import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
+import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.feature.transfer.Importer;
 import dev.likewise.simulations.sim.Counters.Counter;

@@ -8,7 +8,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Reads;
-import dev.likewise.node.feature.likes.LikeReader;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.work.UnreadableRows;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.GossipSettings;
@@ -340,8 +340,8 @@ final class SimProcess implements LinkDriver {
     }
 
     /** Returns a reader for blocking reads, which need no runner. */
-    LikeReader reader() {
-        return new LikeReader(reads(), null, new UnreadableRows());
+    RegisterReader reader() {
+        return new RegisterReader(reads(), null, new UnreadableRows());
     }
 
     /**

@@ -17,7 +17,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.feature.changes.FeedQuery.CountLine;
 import dev.likewise.node.feature.changes.FeedQuery.FeedContent;
-import dev.likewise.node.feature.likes.LikeServices;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
@@ -66,13 +66,13 @@ public final class ChangesFeature implements Feature {
     private final NodeView view;
     private final OwnCell cell;
     private final ChangeStreams streams;
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final int shards;
 
-    public ChangesFeature(EventLog log, NodeView view, OwnCell cell, LikeServices likes) {
-        this.likes = likes;
-        this.services = likes.services();
+    public ChangesFeature(EventLog log, NodeView view, OwnCell cell, SharedServices shared) {
+        this.shared = shared;
+        this.services = shared.services();
         this.cell = cell;
         this.streams = new ChangeStreams(services.supervisor());
         this.log = log;
@@ -104,7 +104,7 @@ public final class ChangesFeature implements Feature {
     public List<RouteSpec> gatewayRoutes() {
         return List.of(
                 InternalRoutes.route(
-                        AUTHORS, services, request -> InternalRoutes.forEachPost(request, likes.reader()::author)),
+                        AUTHORS, services, request -> InternalRoutes.forEachPost(request, shared.reader()::author)),
                 InternalRoutes.route(COUNTS, services, request -> read(reader -> cellCounts(reader, request))));
     }
 
@@ -378,7 +378,7 @@ public final class ChangesFeature implements Feature {
             String id, int shard, RegisterKey key, LwwRegister register, Map<String, String> authors) {
         String author = FeedContent.LIKES.has(key.subject())
                 ? authors.computeIfAbsent(
-                        key.subject().id(), post -> likes.reader().author(post).orElse(""))
+                        key.subject().id(), post -> shared.reader().author(post).orElse(""))
                 : "";
         RegisterChange change = RegisterChange.of(id, shard, key, register, author);
         if (!change.isWellFormed()) {
@@ -396,7 +396,7 @@ public final class ChangesFeature implements Feature {
         for (Subject subject : subjects) {
             if (FeedContent.COUNTS.has(subject)) {
                 try {
-                    lines.add(new CountLine(subject.id(), likes.reader().storedCount(subject)));
+                    lines.add(new CountLine(subject.id(), shared.reader().storedCount(subject)));
                 } catch (UnreadableRowException e) {
                     // Already reported by the store. The consumer keeps this post's previous count and receives the
                     // others.

@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.comments;
 
+import dev.likewise.node.http.server.Caller;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
@@ -7,11 +8,10 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikeResponses;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.PostPolicy;
-import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.JsonBody;
@@ -29,9 +29,9 @@ import java.util.Optional;
 final class AuthorRoutes {
     private static final int USERS_PER_PAGE = 50;
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
-    private final LikeReader reader;
+    private final RegisterReader reader;
     private final Cursor cursors;
 
     /** Without this lock, concurrent requests could each find room for one more pin. */
@@ -41,10 +41,10 @@ final class AuthorRoutes {
 
     private record WordList(List<String> words) {}
 
-    AuthorRoutes(LikeServices likes) {
-        this.likes = likes;
-        this.services = likes.services();
-        this.reader = likes.reader();
+    AuthorRoutes(SharedServices shared) {
+        this.shared = shared;
+        this.services = shared.services();
+        this.reader = shared.reader();
         this.cursors = new Cursor(services.view().cursorScope());
     }
 
@@ -57,7 +57,7 @@ final class AuthorRoutes {
     /** {@code PUT /v1/posts/{post}/comment-settings}. */
     void putPolicy(Request request, Responder responder) {
         Discussion discussion =
-                CommentRequests.discussion(likes, request, request.caller().user());
+                CommentRequests.discussion(shared, request, request.caller().user());
         PostPolicy policy = JsonBody.read(request.body(), PostPolicy.class);
         services.pool().run(responder, () -> {
             requireAuthor(request, discussion);
@@ -71,14 +71,14 @@ final class AuthorRoutes {
 
     private void requireAuthor(Request request, Discussion discussion) {
         if (!discussion.isViewerPostAuthor()) {
-            services.credentials().requireScope(request, PostPolicy.WRITE_SCOPE);
+            services.credentials().requireScope(request, Caller.POSTS_SCOPE);
         }
     }
 
     /** {@code PUT} and {@code DELETE /v1/posts/{post}/comments/{id}/pin}. */
     void pin(Request request, Responder responder) {
         Discussion discussion =
-                CommentRequests.discussion(likes, request, request.caller().user());
+                CommentRequests.discussion(shared, request, request.caller().user());
         String id = CommentRequests.id(request);
         boolean pin = request.method().equals(HttpMethod.PUT);
         // Authorize before locking, so that other users cannot delay the author.
@@ -94,12 +94,12 @@ final class AuthorRoutes {
                         List<RegisterUpdate> writes = pin
                                 ? new CommentWrites(discussion).pin(id)
                                 : List.of(RegisterUpdate.set(RegisterKey.pin(discussion.post(), id), false));
-                        likes.writer()
+                        shared.writer()
                                 .write(
                                         request,
                                         releasing,
                                         writes,
-                                        result -> releasing.respond(LikeResponses.noContent()));
+                                        result -> releasing.respond(Responses.noContent()));
                     }));
         });
     }
@@ -130,7 +130,7 @@ final class AuthorRoutes {
                     request,
                     responder,
                     RegisterUpdate.set(key, request.method().equals(HttpMethod.PUT)),
-                    LikeResponses.noContent());
+                    Responses.noContent());
         };
     }
 
@@ -178,10 +178,10 @@ final class AuthorRoutes {
     }
 
     private void write(Request request, Responder responder, RegisterUpdate write, Response done) {
-        likes.writer().write(request, responder, List.of(write), result -> responder.respond(done));
+        shared.writer().write(request, responder, List.of(write), result -> responder.respond(done));
     }
 
     private static Response ok(Record body) {
-        return LikeResponses.ok(LikeResponses.PRIVATE, body);
+        return Responses.ok(Responses.PRIVATE, body);
     }
 }

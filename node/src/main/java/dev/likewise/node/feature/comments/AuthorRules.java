@@ -8,7 +8,7 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.feature.likes.LikeReader;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.text.Phrases;
 import java.util.Optional;
 
@@ -17,14 +17,14 @@ final class AuthorRules {
     /** The heap limit for compiled lists of hidden words, in bytes. */
     private static final int WORDS_BYTES_MAX = 8 << 20;
 
-    private final LikeReader reader;
+    private final RegisterReader reader;
     private final Cache<Body, Phrases> words = Caffeine.newBuilder()
             .maximumWeight(WORDS_BYTES_MAX)
             .<Body, Phrases>weigher((body, prepared) -> body.size() + prepared.heapBytes())
             .executor(Runnable::run)
             .build();
 
-    AuthorRules(LikeReader reader) {
+    AuthorRules(RegisterReader reader) {
         this.reader = reader;
     }
 

@@ -12,11 +12,10 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.CommentSettings;
-import dev.likewise.node.feature.likes.FilterHook;
-import dev.likewise.node.feature.likes.FilterHook.FilterVerdict;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.PostPolicy;
-import dev.likewise.node.feature.likes.PostPolicy.WhoComments;
+import dev.likewise.node.service.FilterHook;
+import dev.likewise.node.service.FilterHook.FilterVerdict;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.feature.comments.PostPolicy.WhoComments;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.telemetry.EnumCounters;
@@ -35,10 +34,10 @@ final class CommentAdmission {
     private final ObjIntConsumer<Request> addressLimit;
     private final EnumCounters<CommentEvent> events;
 
-    CommentAdmission(LikeServices likes, EnumCounters<CommentEvent> events) {
-        CommentSettings settings = likes.services().settings().comments();
-        this.filter = likes.admission().filter();
-        RateLimits rates = likes.services().rates();
+    CommentAdmission(SharedServices shared, EnumCounters<CommentEvent> events) {
+        CommentSettings settings = shared.services().settings().comments();
+        this.filter = shared.admission().filter();
+        RateLimits rates = shared.services().rates();
         this.userLimit = rates.perMinute("comments of this user", settings.userPerMinute());
         this.addressLimit = rates.byAddress(
                 "rate-comments", rates.perMinute("comments of this address", settings.addressPerMinute()));

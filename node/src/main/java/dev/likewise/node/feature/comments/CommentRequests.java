@@ -6,9 +6,9 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
-import dev.likewise.node.feature.likes.LikeResponses;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.SessionToken;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.json.Json;
@@ -21,12 +21,12 @@ final class CommentRequests {
     private CommentRequests() {}
 
     /** Returns the discussion under the post in a request's path. */
-    static Discussion discussion(LikeServices likes, Request request, String viewer) {
-        return discussion(likes, request, request.pathId("post"), viewer);
+    static Discussion discussion(SharedServices shared, Request request, String viewer) {
+        return discussion(shared, request, request.pathId("post"), viewer);
     }
 
-    static Discussion discussion(LikeServices likes, Request request, String post, String viewer) {
-        return new Discussion(likes.reader(), post, viewer, SessionToken.of(request, viewer), request.hidesCounts());
+    static Discussion discussion(SharedServices shared, Request request, String post, String viewer) {
+        return new Discussion(shared.reader(), post, viewer, SessionToken.of(request, viewer), request.hidesCounts());
     }
 
     /** Returns the comment id in a request's path. */
@@ -66,9 +66,9 @@ final class CommentRequests {
 
     /** Returns a private response, with the session token unless the viewer is anonymous. */
     static Response forViewer(HttpResponseStatus status, Record body, Discussion discussion, Session session) {
-        Response response = Response.of(status, LikeResponses.PRIVATE, Json.bytes(body));
+        Response response = Response.of(status, Responses.PRIVATE, Json.bytes(body));
         return discussion.viewer() == null
                 ? response
-                : response.with(LikeResponses.SESSION, SessionToken.encode(discussion.viewer(), session));
+                : response.with(Responses.SESSION, SessionToken.encode(discussion.viewer(), session));
     }
 }

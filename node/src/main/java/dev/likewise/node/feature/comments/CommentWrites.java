@@ -8,8 +8,8 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +54,7 @@ public record CommentWrites(Discussion discussion) {
      * pending one keeps its reported texts.
      */
     public List<RegisterUpdate> afterVerdict(CommentRow row, CommentStatus status) {
-        LikeReader reader = discussion.reader();
+        RegisterReader reader = discussion.reader();
         List<RegisterUpdate> writes = new ArrayList<>();
         RegisterKey pin = RegisterKey.pin(discussion.post(), row.id());
         if (status != CommentStatus.VISIBLE && reader.register(pin).present()) {
@@ -80,7 +80,7 @@ public record CommentWrites(Discussion discussion) {
      * unless the comment was edited in between.
      */
     public List<RegisterUpdate> report(CommentRow row, String reason) {
-        LikeReader reader = discussion.reader();
+        RegisterReader reader = discussion.reader();
         Comment comment = row.comment();
         List<RegisterUpdate> writes = new ArrayList<>();
         if (!hasReported(row)) {

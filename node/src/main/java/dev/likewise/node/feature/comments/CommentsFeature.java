@@ -12,9 +12,9 @@ import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.link.InternalRoutes;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.PostExtra;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.PostExtra;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.HttpServer;
@@ -42,7 +42,7 @@ public final class CommentsFeature implements Feature, PostExtra {
     private static final String COMMENT = COMMENTS + "/{id}";
     static final String COMMENT_LIKE = COMMENT + "/like";
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final EnumCounters<CommentEvent> events = new EnumCounters<>(CommentEvent.class);
     private final Rankings rankings;
@@ -52,22 +52,22 @@ public final class CommentsFeature implements Feature, PostExtra {
     private final QueueRoutes queue;
     private final AuthorRoutes authors;
 
-    public CommentsFeature(LikeServices likes, ReplicaId self, IdempotencyRecords idempotencyRecords) {
-        this.likes = likes;
-        this.services = likes.services();
-        CommentAdmission admission = new CommentAdmission(likes, events);
-        rankings = new Rankings(likes.reader(), services.reads(), services.supervisor());
-        pages = new PageRoutes(likes, rankings);
+    public CommentsFeature(SharedServices shared, ReplicaId self, IdempotencyRecords idempotencyRecords) {
+        this.shared = shared;
+        this.services = shared.services();
+        CommentAdmission admission = new CommentAdmission(shared, events);
+        rankings = new Rankings(shared.reader(), services.reads(), services.supervisor());
+        pages = new PageRoutes(shared, rankings);
         writes = new WriteRoutes(
-                likes,
+                shared,
                 admission,
                 events,
                 self,
                 idempotencyRecords,
                 services.settings().comments().editMillis());
-        moderation = new ModerationRoutes(likes, admission, events);
-        queue = new QueueRoutes(likes);
-        authors = new AuthorRoutes(likes);
+        moderation = new ModerationRoutes(shared, admission, events);
+        queue = new QueueRoutes(shared);
+        authors = new AuthorRoutes(shared);
     }
 
     /**
@@ -142,7 +142,7 @@ public final class CommentsFeature implements Feature, PostExtra {
                 services,
                 request -> InternalRoutes.forEachPost(request, post -> {
                     Discussion discussion = CommentRequests.discussion(
-                            likes, request, post, request.caller().user());
+                            shared, request, post, request.caller().user());
                     return Optional.of(new String(pages.preview(discussion), StandardCharsets.UTF_8));
                 })));
     }
@@ -158,7 +158,7 @@ public final class CommentsFeature implements Feature, PostExtra {
     }
 
     @Override
-    public Appender read(LikeReader reader, List<String> posts, String user, Session session, Client client) {
+    public Appender read(RegisterReader reader, List<String> posts, String user, Session session, Client client) {
         List<byte[]> previews = posts.stream()
                 .map(post -> pages.preview(new Discussion(reader, post, user, session)))
                 .toList();

@@ -11,9 +11,8 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
-import dev.likewise.node.feature.likes.Blocks;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.PostPolicy;
+import dev.likewise.node.service.Blocks;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.UnreadableRowException;
@@ -55,13 +54,13 @@ public final class Discussion {
         /**
          * Decodes a row for a page or a ranking. Returns empty if it is malformed, so that other rows are still shown.
          */
-        static Optional<CommentRow> of(LikeReader reader, Subject subject, PresentElement stored) {
+        static Optional<CommentRow> of(RegisterReader reader, Subject subject, PresentElement stored) {
             RegisterKey key = new RegisterKey(subject, stored.element());
             return reader.decodeComment(key, stored.register()).map(comment -> new CommentRow(key, comment));
         }
 
         /** Reads a row, or returns empty if it is absent or unreadable. */
-        static Optional<CommentRow> at(LikeReader reader, RegisterKey key) {
+        static Optional<CommentRow> at(RegisterReader reader, RegisterKey key) {
             try {
                 return reader.decodeComment(key, reader.register(key)).map(comment -> new CommentRow(key, comment));
             } catch (UnreadableRowException reported) {
@@ -92,7 +91,7 @@ public final class Discussion {
      */
     record Page(List<CommentRow> rows, Optional<String> last) {}
 
-    private final LikeReader reader;
+    private final RegisterReader reader;
     private final String post;
     private final String viewer;
     private final Session session;
@@ -106,14 +105,14 @@ public final class Discussion {
     private List<ElementRow> ownTexts;
 
     /** @param viewer {@code null} for an anonymous read */
-    public Discussion(LikeReader reader, String post, String viewer, Session session) {
+    public Discussion(RegisterReader reader, String post, String viewer, Session session) {
         this(reader, post, viewer, session, false);
     }
 
     /**
      * @param hidesCounts whether the viewer hides all counts, according to a setting that is stored in another cell
      */
-    Discussion(LikeReader reader, String post, String viewer, Session session, boolean hidesCounts) {
+    Discussion(RegisterReader reader, String post, String viewer, Session session, boolean hidesCounts) {
         this.hidesCounts = hidesCounts;
         this.reader = reader;
         this.post = post;
@@ -125,7 +124,7 @@ public final class Discussion {
      * Returns an anonymous view of the discussion that contains a comment or reply, or empty if it has not replicated
      * here yet.
      */
-    static Optional<Discussion> containing(LikeReader reader, String id) {
+    static Optional<Discussion> containing(RegisterReader reader, String id) {
         return new CommentIndex(reader::rowsOf)
                 .postsOf(id)
                 .findFirst()
@@ -137,7 +136,7 @@ public final class Discussion {
         return "~wrote:" + id;
     }
 
-    LikeReader reader() {
+    RegisterReader reader() {
         return reader;
     }
 

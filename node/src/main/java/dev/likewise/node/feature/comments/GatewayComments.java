@@ -9,11 +9,11 @@ import dev.likewise.node.cells.gateway.Cells;
 import dev.likewise.node.cells.gateway.FetchedValues;
 import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.cells.link.InternalRoutes.ByPost;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.PostExtra;
-import dev.likewise.node.feature.likes.SessionToken;
-import dev.likewise.node.feature.likes.TapRoute;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.PostExtra;
+import dev.likewise.node.service.SessionToken;
+import dev.likewise.node.service.TapRoute;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.limit.RateLimits;
@@ -38,13 +38,13 @@ public final class GatewayComments implements Feature, Route, PostExtra {
     private static final int PREVIEW_BYTES = 4 << 10;
 
     private final Cells cells;
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final RateLimits rates;
 
-    public GatewayComments(Cells cells, LikeServices likes) {
-        this.likes = likes;
-        this.services = likes.services();
+    public GatewayComments(Cells cells, SharedServices shared) {
+        this.shared = shared;
+        this.services = shared.services();
         this.cells = cells;
 
         this.rates = services.rates();
@@ -78,7 +78,7 @@ public final class GatewayComments implements Feature, Route, PostExtra {
             throw services.credentials().missing();
         }
         boolean dependsOnKey = !request.isSafe() && dependsOnKey(request);
-        likes.reader().run(responder, reader -> {
+        shared.reader().run(responder, reader -> {
             ForwardedRead.Builder call =
                     request.toCell(rates.clientOf(request)).setHidesCounts(reader.hidesAllCounts(user));
             followedAuthor(request, reader).ifPresent(author -> call.addScopes(WriteRoutes.FOLLOWER_SCOPE + author));
@@ -90,12 +90,12 @@ public final class GatewayComments implements Feature, Route, PostExtra {
     }
 
     /** Returns the post's author if one of their followers adds a comment. The first cell may not have that follow. */
-    private Optional<String> followedAuthor(Request request, LikeReader reader) {
+    private Optional<String> followedAuthor(Request request, RegisterReader reader) {
         String user = request.caller().user();
         boolean addsComment = !request.isSafe() && request.spec().template().equals(CommentsFeature.COMMENTS);
-        return addsComment && user != null && likes.relations().follows().isPresent()
+        return addsComment && user != null && shared.relations().follows().isPresent()
                 ? reader.author(request.pathId("post"))
-                        .filter(author -> likes.relations().isFollower(reader, user, author))
+                        .filter(author -> shared.relations().isFollower(reader, user, author))
                 : Optional.empty();
     }
 
@@ -107,13 +107,13 @@ public final class GatewayComments implements Feature, Route, PostExtra {
                         && JsonBody.read(request.body(), WriteRoutes.CommentBody.class)
                                 .id()
                                 .isEmpty();
-            case CommentsFeature.COMMENT_LIKE -> new TapRoute(likes, true).dependsOnKey(request);
+            case CommentsFeature.COMMENT_LIKE -> new TapRoute(shared, true).dependsOnKey(request);
             default -> false;
         };
     }
 
     @Override
-    public Appender read(LikeReader reader, List<String> posts, String user, Session session, Client client) {
+    public Appender read(RegisterReader reader, List<String> posts, String user, Session session, Client client) {
         ForwardedRead.Builder call =
                 InternalRoutes.call(CommentsFeature.PREVIEWS, posts).setClient(ByteString.copyFrom(client.address()));
         if (user != null) {

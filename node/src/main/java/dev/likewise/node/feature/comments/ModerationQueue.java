@@ -5,7 +5,7 @@ import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
-import dev.likewise.node.feature.likes.LikeReader;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.replication.store.ElementRow;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import java.util.function.BiPredicate;
  * The comments that are waiting for a moderator, oldest first. The store derives the entries of {@link Relation#QUEUE}
  * from the comments and their reported texts, so nothing writes to the queue. Thread-safe; blocks on disk reads.
  */
-public record ModerationQueue(LikeReader reader) {
+public record ModerationQueue(RegisterReader reader) {
     /**
      * Visits the next comments. It skips those that are deleted or have not replicated here yet, and scans at most
      * {@link Discussion#SCANNED_ROWS_MAX} entries.

@@ -7,12 +7,12 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
-import dev.likewise.node.feature.likes.Blocks;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikeResponses;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
-import dev.likewise.node.feature.likes.SessionToken;
+import dev.likewise.node.service.Blocks;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
+import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
@@ -31,11 +31,11 @@ final class ModerationRoutes {
     /** The scope that identifies a moderator. */
     static final String SCOPE = "moderate";
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final CommentAdmission admission;
     private final EnumCounters<CommentEvent> events;
-    private final LikeReader reader;
+    private final RegisterReader reader;
 
     /**
      * The body of a request that sets a status.
@@ -87,18 +87,18 @@ final class ModerationRoutes {
         }
     }
 
-    ModerationRoutes(LikeServices likes, CommentAdmission admission, EnumCounters<CommentEvent> events) {
-        this.likes = likes;
-        this.services = likes.services();
+    ModerationRoutes(SharedServices shared, CommentAdmission admission, EnumCounters<CommentEvent> events) {
+        this.shared = shared;
+        this.services = shared.services();
         this.admission = admission;
         this.events = events;
-        this.reader = likes.reader();
+        this.reader = shared.reader();
     }
 
     /** {@code DELETE /v1/posts/{post}/comments/{id}}: by its author, by the post's author, or by a moderator. */
     void delete(Request request, Responder responder) {
         String user = services.credentials().requireAccount(request);
-        Discussion discussion = CommentRequests.discussion(likes, request, user);
+        Discussion discussion = CommentRequests.discussion(shared, request, user);
         String id = CommentRequests.id(request);
         boolean moderator = request.caller().scopes().contains(SCOPE);
         services.pool().run(responder, () -> {
@@ -116,7 +116,7 @@ final class ModerationRoutes {
                 Session session =
                         CommentRequests.sessionAfter(discussion, new CommentRow(row.key(), Comment.DELETED), result);
                 responder.respond(
-                        LikeResponses.noContent().with(LikeResponses.SESSION, SessionToken.encode(user, session)));
+                        Responses.noContent().with(Responses.SESSION, SessionToken.encode(user, session)));
             });
         });
     }
@@ -124,7 +124,7 @@ final class ModerationRoutes {
     /** {@code PUT /v1/posts/{post}/comments/{id}/status}: by a moderator, or an approval by the post's author. */
     void setStatus(Request request, Responder responder) {
         Discussion discussion =
-                CommentRequests.discussion(likes, request, request.caller().user());
+                CommentRequests.discussion(shared, request, request.caller().user());
         String id = CommentRequests.id(request);
         Verdict verdict = Verdict.parse(request);
         services.pool().run(responder, () -> {
@@ -155,7 +155,7 @@ final class ModerationRoutes {
         CommentRow before = discussion.require(id, discussion::canSeeUndeleted);
         RegisterUpdate approval = RegisterUpdate.change(
                 before.key(), Comment.approve(verdict.version().orElseThrow()));
-        likes.writer().write(request, responder, List.of(approval), result -> {
+        shared.writer().write(request, responder, List.of(approval), result -> {
             CommentRow row = after(before, result);
             verdict.requireApplicableTo(row.comment());
             if (row.comment().locked() || row.comment().awaitsVerdict()) {
@@ -217,7 +217,7 @@ final class ModerationRoutes {
             Consumer<WriteResult> onDurable) {
         CommentStatus status = verdict.status();
         List<RegisterUpdate> cleanup = new CommentWrites(discussion).afterVerdict(row, status);
-        likes.writer()
+        shared.writer()
                 .write(request, responder, List.of(RegisterUpdate.change(row.key(), verdict.change())), result -> {
                     Comment stored = after(row, result).comment();
                     verdict.requireApplicableTo(stored);
@@ -230,7 +230,7 @@ final class ModerationRoutes {
                     if (cleanup.isEmpty()) {
                         onDurable.accept(result);
                     } else {
-                        likes.writer().writeNow(request, responder, cleanup, cleaned -> onDurable.accept(result));
+                        shared.writer().writeNow(request, responder, cleanup, cleaned -> onDurable.accept(result));
                     }
                 });
     }
@@ -238,7 +238,7 @@ final class ModerationRoutes {
     /** {@code POST /v1/posts/{post}/comments/{id}/reports}. */
     void report(Request request, Responder responder) {
         String user = services.credentials().requireAccount(request);
-        Discussion discussion = CommentRequests.discussion(likes, request, user);
+        Discussion discussion = CommentRequests.discussion(shared, request, user);
         String id = CommentRequests.id(request);
         String reason = reason(request);
         services.pool().run(responder, () -> {
@@ -257,11 +257,11 @@ final class ModerationRoutes {
                     ? List.of(RegisterUpdate.change(row.key(), (old, stamp) -> Optional.empty()))
                     : planner.report(row, reason);
             admission.chargeRateLimits(request, user);
-            likes.writer().write(request, responder, writes, result -> {
+            shared.writer().write(request, responder, writes, result -> {
                 if (first) {
                     events.count(CommentEvent.REPORTED);
                 }
-                responder.respond(LikeResponses.noContent());
+                responder.respond(Responses.noContent());
             });
         });
     }

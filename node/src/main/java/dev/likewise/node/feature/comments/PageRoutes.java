@@ -10,8 +10,8 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.comments.Discussion.Page;
 import dev.likewise.node.feature.comments.Rankings.Entry;
-import dev.likewise.node.feature.likes.LikeResponses;
-import dev.likewise.node.feature.likes.LikeServices;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.Request;
@@ -61,7 +61,7 @@ final class PageRoutes {
     private static final int OWN_MAX = 3;
     private static final long OWN_AGE_MAX_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final Rankings rankings;
     private final Cursor cursors;
@@ -108,9 +108,9 @@ final class PageRoutes {
             Instant asOf,
             Set<String> behind) {}
 
-    PageRoutes(LikeServices likes, Rankings rankings) {
-        this.likes = likes;
-        this.services = likes.services();
+    PageRoutes(SharedServices shared, Rankings rankings) {
+        this.shared = shared;
+        this.services = shared.services();
         this.rankings = rankings;
         this.cursors = new Cursor(services.view().cursorScope());
     }
@@ -118,7 +118,7 @@ final class PageRoutes {
     /** {@code GET /v1/posts/{post}/comments}. */
     void comments(Request request, Responder responder) {
         Discussion discussion =
-                CommentRequests.discussion(likes, request, request.caller().user());
+                CommentRequests.discussion(shared, request, request.caller().user());
         String sort = Optional.ofNullable(request.query().text("sort")).orElse("top");
         if (!Set.of("top", "new", "old").contains(sort)) {
             throw ServiceException.field("sort", "sort: unknown value (expected: top, new, old)");
@@ -152,7 +152,7 @@ final class PageRoutes {
     /** {@code GET /v1/posts/{post}/comments/{id}/replies}. */
     void replies(Request request, Responder responder) {
         Discussion discussion =
-                CommentRequests.discussion(likes, request, request.caller().user());
+                CommentRequests.discussion(shared, request, request.caller().user());
         String id = CommentRequests.id(request);
         int limit = Cursor.limit(request, REPLIES_PER_PAGE, LIMIT_MAX);
         String list = "replies " + id;
@@ -167,7 +167,7 @@ final class PageRoutes {
     /** {@code GET /v1/posts/{post}/comments/{id}}. Moderators can read a comment of any status. */
     void comment(Request request, Responder responder) {
         Discussion discussion =
-                CommentRequests.discussion(likes, request, request.caller().user());
+                CommentRequests.discussion(shared, request, request.caller().user());
         String id = CommentRequests.id(request);
         boolean moderator = request.caller().scopes().contains(ModerationRoutes.SCOPE);
         services.respondFromDisk(
@@ -212,7 +212,7 @@ final class PageRoutes {
                 freshness.asOf(),
                 freshness.behind());
         return discussion.viewer() == null
-                ? LikeResponses.ok(LikeResponses.anonymous(freshness), page)
+                ? Responses.ok(Responses.anonymous(freshness), page)
                 : CommentRequests.forViewer(HttpResponseStatus.OK, page, discussion, discussion.session());
     }
 
@@ -222,7 +222,7 @@ final class PageRoutes {
      */
     private List<CommentRow> ranked(Discussion discussion, int limit, Set<String> follows) {
         Subject subject = Subject.comments(discussion.post());
-        if (likes.reader().counterEntries(subject).isEmpty()) {
+        if (shared.reader().counterEntries(subject).isEmpty()) {
             return List.of();
         }
         Map<String, Entry> entries = new HashMap<>();
@@ -254,7 +254,7 @@ final class PageRoutes {
         if (discussion.viewer() == null) {
             return Stream.empty();
         }
-        return likes.reader().rowsOf(discussion.viewer(), Relation.WROTE, Optional.empty(), OWN_ROWS_READ).stream()
+        return shared.reader().rowsOf(discussion.viewer(), Relation.WROTE, Optional.empty(), OWN_ROWS_READ).stream()
                 .filter(entry -> entry.key().subject().relation().holdsComments())
                 .limit(OWN_SEARCHED)
                 .map(entry -> entry.subject().id())
@@ -307,7 +307,7 @@ final class PageRoutes {
         }
         if (page.size() < wanted) {
             // Fall back to the newest comments, so that a post's first comments appear before the next refresh.
-            Stream<String> newest = likes.reader().elementsBefore(subject, "", COMMENTS_PER_PAGE).stream()
+            Stream<String> newest = shared.reader().elementsBefore(subject, "", COMMENTS_PER_PAGE).stream()
                     .map(PresentElement::element);
             fill(page, wanted, discussion, newest, PageRoutes::isVisible);
         }

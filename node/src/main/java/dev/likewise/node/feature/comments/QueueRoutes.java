@@ -7,9 +7,9 @@ import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikeResponses;
-import dev.likewise.node.feature.likes.LikeServices;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.Request;
@@ -31,7 +31,7 @@ final class QueueRoutes {
     private static final int REASONS_READ = 10;
 
     private final Services services;
-    private final LikeReader reader;
+    private final RegisterReader reader;
     private final ModerationQueue queue;
     private final Cursor cursors;
 
@@ -40,9 +40,9 @@ final class QueueRoutes {
     private record QueuedComment(
             @JsonUnwrapped CommentResponse comment, long reports, List<String> reasons, List<String> reportedTexts) {}
 
-    QueueRoutes(LikeServices likes) {
-        this.services = likes.services();
-        this.reader = likes.reader();
+    QueueRoutes(SharedServices shared) {
+        this.services = shared.services();
+        this.reader = shared.reader();
         this.queue = new ModerationQueue(reader);
         this.cursors = new Cursor(services.view().cursorScope());
     }
@@ -66,8 +66,8 @@ final class QueueRoutes {
                 bytes[0] += Json.bytes(comment).length;
                 return page.size() < limit && bytes[0] < PAGE_BYTES;
             });
-            return LikeResponses.ok(
-                    LikeResponses.PRIVATE, new QueuePage(page, last.map(id -> cursors.encode("queue", Ids.utf8(id)))));
+            return Responses.ok(
+                    Responses.PRIVATE, new QueuePage(page, last.map(id -> cursors.encode("queue", Ids.utf8(id)))));
         });
     }
 
@@ -83,7 +83,7 @@ final class QueueRoutes {
         services.respondFromDisk(responder, () -> {
             Discussion discussion = Discussion.containing(reader, id).orElseThrow(ModerationRoutes::noSuchComment);
             CommentRow row = discussion.find(id).orElseThrow(ModerationRoutes::noSuchComment);
-            return LikeResponses.ok(LikeResponses.PRIVATE, withReports(discussion, row));
+            return Responses.ok(Responses.PRIVATE, withReports(discussion, row));
         });
     }
 

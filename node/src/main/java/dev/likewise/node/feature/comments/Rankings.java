@@ -9,7 +9,7 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
-import dev.likewise.node.feature.likes.LikeReader;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.ShardReader.PresentElement;
@@ -87,7 +87,7 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
                 .reversed();
     }
 
-    private final LikeReader reader;
+    private final RegisterReader reader;
     private final Reads reads;
     private final Cache<String, Ranking> posts = Caffeine.newBuilder()
             .maximumWeight(ENTRIES_MAX)
@@ -104,7 +104,7 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
 
     private final Worker worker;
 
-    Rankings(LikeReader reader, Reads reads, Supervisor supervisor) {
+    Rankings(RegisterReader reader, Reads reads, Supervisor supervisor) {
         this.worker = supervisor.worker("rankings");
         this.reader = reader;
         this.reads = reads;

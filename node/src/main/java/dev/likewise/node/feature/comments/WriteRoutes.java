@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.comments;
 
+import dev.likewise.node.http.server.Caller;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import dev.likewise.crdt.Comment.CommentStatus;
@@ -16,11 +17,10 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.feature.comments.CommentAdmission.Draft;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
-import dev.likewise.node.feature.likes.IdempotencyKeys;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.PostPolicy;
-import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
-import dev.likewise.node.feature.likes.TapRoute;
+import dev.likewise.node.service.IdempotencyKeys;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
+import dev.likewise.node.service.TapRoute;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.KeyedLock;
@@ -49,7 +49,7 @@ final class WriteRoutes {
     private static final String TEXT = "text";
     private static final String PARENT = "parent";
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final CommentAdmission admission;
     private final EnumCounters<CommentEvent> events;
@@ -88,18 +88,18 @@ final class WriteRoutes {
      * @param editMillis how long after its creation a comment can be edited
      */
     WriteRoutes(
-            LikeServices likes,
+            SharedServices shared,
             CommentAdmission admission,
             EnumCounters<CommentEvent> events,
             ReplicaId self,
             IdempotencyRecords idempotencyRecords,
             long editMillis) {
-        this.likes = likes;
-        this.services = likes.services();
+        this.shared = shared;
+        this.services = shared.services();
         this.admission = admission;
         this.events = events;
         this.idempotencyRecords = idempotencyRecords;
-        this.rules = new AuthorRules(likes.reader());
+        this.rules = new AuthorRules(shared.reader());
         this.editMillis = editMillis;
         this.self = self;
     }
@@ -110,12 +110,12 @@ final class WriteRoutes {
         CommentBody body = JsonBody.read(request.body(), CommentBody.class);
         NewComment newComment = new NewComment(
                 request,
-                CommentRequests.discussion(likes, request, user),
+                CommentRequests.discussion(shared, request, user),
                 CommentText.commentText(TEXT, body.text()),
                 body.parent(),
                 follows(request, body.follower()));
         // Only the application may choose an id freely, because a user could take the id of another user's comment.
-        boolean trusted = request.caller().has(PostPolicy.WRITE_SCOPE);
+        boolean trusted = request.caller().has(Caller.POSTS_SCOPE);
         Optional<String> id = body.id().map(sent -> trusted ? sent : newComment.idFor(CommentIds.millis(sent), sent));
         Optional<IdempotencyKey> key = TapRoute.idempotencyKey(request);
         if (id.isPresent()) {
@@ -137,13 +137,13 @@ final class WriteRoutes {
      */
     private Predicate<String> follows(Request request, boolean asserted) {
         if (asserted) {
-            services.credentials().requireScope(request, PostPolicy.WRITE_SCOPE);
+            services.credentials().requireScope(request, Caller.POSTS_SCOPE);
         }
         return author -> asserted
                 || request.caller().scopes().contains(FOLLOWER_SCOPE + author)
                 || (!author.isEmpty()
-                        && likes.relations()
-                                .isFollower(likes.reader(), request.caller().user(), author));
+                        && shared.relations()
+                                .isFollower(shared.reader(), request.caller().user(), author));
     }
 
     /** Derives the id from the idempotency key and the time of the first attempt, which is the record's version. */
@@ -181,7 +181,7 @@ final class WriteRoutes {
     private void addIfAbsent(
             NewComment newComment, String id, Optional<IdempotencyRecord> idempotencyRecord, Responder responder) {
         Discussion discussion = newComment.discussion();
-        if (new CommentIndex(likes.reader()::rowsOf).contains(id)) {
+        if (new CommentIndex(shared.reader()::rowsOf).contains(id)) {
             CommentRow first = discussion.find(id).orElseThrow(WriteRoutes::idTaken);
             // The first attempt may not be durable yet. This no-op write completes once it is.
             write(newComment, RegisterUpdate.change(first.key(), (old, stamp) -> Optional.empty()), responder);
@@ -235,7 +235,7 @@ final class WriteRoutes {
 
     private void write(NewComment newComment, RegisterUpdate write, Responder responder) {
         Discussion discussion = newComment.discussion();
-        likes.writer().writeNow(newComment.request(), responder, List.of(write), result -> {
+        shared.writer().writeNow(newComment.request(), responder, List.of(write), result -> {
             // The register is absent if the id's time is below the purge horizon.
             CommentRow row = CommentRow.of(write.key(), result.register()).orElseThrow(WriteRoutes::idTimeOutOfRange);
             if (row.status() != CommentStatus.DELETED && !discussion.isWrittenByViewer(row)) {
@@ -271,7 +271,7 @@ final class WriteRoutes {
     /** {@code PATCH /v1/posts/{post}/comments/{id}}. */
     void edit(Request request, Responder responder) {
         String user = services.credentials().requireAccount(request);
-        Discussion discussion = CommentRequests.discussion(likes, request, user);
+        Discussion discussion = CommentRequests.discussion(shared, request, user);
         String id = CommentRequests.id(request);
         EditBody body = JsonBody.read(request.body(), EditBody.class);
         String text = CommentText.commentText(TEXT, body.text());
@@ -283,7 +283,7 @@ final class WriteRoutes {
             Draft draft = draft(discussion, row.key(), row.comment().replyTo(), text, author -> true);
             admission.admitText(request, draft, responder, status -> {
                 List<RegisterUpdate> writes = List.of(new CommentWrites(discussion).edit(row, text, status));
-                likes.writer().writeNow(request, responder, writes, result -> {
+                shared.writer().writeNow(request, responder, writes, result -> {
                     CommentRow edited = CommentRequests.requireChanged(row, result);
                     events.count(CommentEvent.EDITED);
                     services.respondFromDisk(
@@ -318,10 +318,10 @@ final class WriteRoutes {
      */
     void like(Request request, Responder responder) {
         Discussion discussion = CommentRequests.discussion(
-                likes, request, services.credentials().requireUser(request));
+                shared, request, services.credentials().requireUser(request));
         String id = CommentRequests.id(request);
         boolean like = request.method().equals(HttpMethod.PUT);
-        Runnable tap = new TapRoute(likes, like).prepare(request, responder, Subject.likesOfComment(id));
+        Runnable tap = new TapRoute(shared, like).prepare(request, responder, Subject.likesOfComment(id));
         if (!like) {
             tap.run();
             return;

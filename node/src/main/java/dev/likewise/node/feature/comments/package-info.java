@@ -4,7 +4,7 @@
  *
  * <pre>
  * write   WriteRoutes -> CommentAdmission (policy, hidden words, filter hook) -> RegisterWriter
- * read    PageRoutes -> Rankings (first page only) -> Discussion -> LikeReader
+ * read    PageRoutes -> Rankings (first page only) -> Discussion -> RegisterReader
  * </pre>
  *
  * <p>This package never logs the text of a comment and has no metrics per user.

@@ -1,5 +1,10 @@
 package dev.likewise.node.feature.likes;
 
+import dev.likewise.node.service.TapAges;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.IdempotencyKeys;
+import dev.likewise.node.service.Admission;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.ErrorCode;
@@ -9,8 +14,8 @@ import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.WriteWindow;
-import dev.likewise.node.feature.likes.TapCounters.TapStatus;
-import dev.likewise.node.feature.likes.TapCounters.Via;
+import dev.likewise.node.service.TapCounters.TapStatus;
+import dev.likewise.node.service.TapCounters.Via;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Problems;
@@ -51,13 +56,13 @@ final class BatchRoute implements Route {
 
     private static final int RETRY_SECONDS = 1;
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final AtomicInteger running = new AtomicInteger();
 
-    BatchRoute(LikeServices likes) {
-        this.likes = likes;
-        this.services = likes.services();
+    BatchRoute(SharedServices shared) {
+        this.shared = shared;
+        this.services = shared.services();
     }
 
     @Override
@@ -134,7 +139,7 @@ final class BatchRoute implements Route {
         /** The registers with a line that another request is executing. Their other lines cannot be ordered yet. */
         private final Set<RegisterKey> inFlightElsewhere = new HashSet<>();
 
-        private final TapAges ages = likes.ages().frozen();
+        private final TapAges ages = shared.ages().frozen();
         private final Set<Map.Entry<String, IdempotencyKey>> usedKeys = new HashSet<>();
         private final List<Runnable> claims = new ArrayList<>();
 
@@ -202,7 +207,7 @@ final class BatchRoute implements Route {
             TapRequest.Age age = ages.age(line.ageMillis(), line.tappedAt(), arrival);
             Optional<IdempotencyKey> key = line.key().map(text -> IdempotencyKeys.parse("key", text));
             return new TapRequest(RegisterKey.like(post, user), like, false, null, age, key)
-                    .withReaction(likes.reactions().parseKind(line.reaction(), like));
+                    .withReaction(shared.reactions().parseKind(line.reaction(), like));
         }
 
         /** Claims the line's idempotency key, and adds the line unless it repeats another or is rejected. */
@@ -218,14 +223,14 @@ final class BatchRoute implements Route {
                 reject(line, IdempotencyKeys.keyReused("key"));
                 return;
             }
-            Optional<Runnable> claim = likes.keys().tryClaim(tap);
+            Optional<Runnable> claim = shared.keys().tryClaim(tap);
             if (claim.isEmpty()) {
                 reject(line, IdempotencyKeys.keyInFlight("key"));
                 inFlightElsewhere.add(tap.key());
                 return;
             }
             claims.add(claim.get());
-            Optional<IdempotencyRecord> original = likes.keys().find(tap);
+            Optional<IdempotencyRecord> original = shared.keys().find(tap);
             if (original.isEmpty()) {
                 lines.add(line);
             } else if (original.get().fingerprint() == tap.fingerprint()) {
@@ -263,7 +268,7 @@ final class BatchRoute implements Route {
             Line line = first;
             while (line != null
                     && line.originalOutcome() != null
-                    && !likes.executor().confirmsReplays()) {
+                    && !shared.executor().confirmsReplays()) {
                 accept(line, TapStatus.REPLAYED, line.originalOutcome(), Durability.NODE);
                 line = successor(line, line.originalOutcome());
             }
@@ -291,7 +296,7 @@ final class BatchRoute implements Route {
         private PendingWrite pending(Line line) {
             PendingWrite write = PendingWrite.of(line.tap());
             if (line.originalOutcome() == null) {
-                write.withIdempotencyRecord(result -> likes.executor().idempotencyRecord(line.tap(), result));
+                write.withIdempotencyRecord(result -> shared.executor().idempotencyRecord(line.tap(), result));
             } else {
                 write.asBarrier();
             }
@@ -326,7 +331,7 @@ final class BatchRoute implements Route {
         }
 
         private void count(Line line, TapStatus outcome) {
-            likes.counters().count(Via.BATCH, line.tap().like(), outcome);
+            shared.counters().count(Via.BATCH, line.tap().like(), outcome);
         }
 
         private void accept(Line line, TapStatus status, TapOutcome outcome, Durability durability) {
@@ -364,7 +369,7 @@ final class BatchRoute implements Route {
                     }
                 });
                 release();
-                responder.respond(Response.of(HttpResponseStatus.OK, LikeResponses.TAP, json()));
+                responder.respond(Response.of(HttpResponseStatus.OK, Responses.TAP, json()));
             });
         }
 

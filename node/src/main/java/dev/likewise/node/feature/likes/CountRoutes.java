@@ -1,5 +1,10 @@
 package dev.likewise.node.feature.likes;
 
+import dev.likewise.node.service.SessionToken;
+import dev.likewise.node.service.PostExtra;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.RegisterReader;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
@@ -47,7 +52,7 @@ final class CountRoutes {
 
     private static final String WITH = "with";
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final List<PostExtra> allExtras;
     private final List<String> extraNames;
@@ -58,9 +63,9 @@ final class CountRoutes {
 
     private record LookupBody(@JsonProperty(required = true) List<String> posts, Optional<List<String>> follows) {}
 
-    CountRoutes(LikeServices likes, List<PostExtra> extras) {
-        this.likes = likes;
-        this.services = likes.services();
+    CountRoutes(SharedServices shared, List<PostExtra> extras) {
+        this.shared = shared;
+        this.services = shared.services();
         this.allExtras = extras;
         this.extraNames = extras.stream().map(PostExtra::name).toList();
     }
@@ -85,22 +90,22 @@ final class CountRoutes {
     }
 
     /** Runs a read and responds with its result. Only a read without extras is attempted on the event loop. */
-    private void read(Responder responder, List<PostExtra> with, Function<LikeReader, Response> read) {
+    private void read(Responder responder, List<PostExtra> with, Function<RegisterReader, Response> read) {
         if (with.isEmpty()) {
-            likes.reader().run(responder, reader -> responder.respond(read.apply(reader)));
+            shared.reader().run(responder, reader -> responder.respond(read.apply(reader)));
         } else {
-            likes.reader().respondCold(responder, read);
+            shared.reader().respondCold(responder, read);
         }
     }
 
-    private static void prefetch(LikeReader reader, List<String> posts, String user, List<PostExtra> with) {
+    private static void prefetch(RegisterReader reader, List<String> posts, String user, List<PostExtra> with) {
         reader.prefetch(posts, Relation.LIKE, Relation.HIDES_COUNT);
         with.forEach(extra -> extra.prefetch(reader, posts, user));
     }
 
     /** Reads the requested extras. Must be called before reading whether the counts are hidden. */
     private static List<PostExtra.Appender> readExtras(
-            LikeReader reader, List<PostExtra> with, List<String> posts, String user, Session session, Client client) {
+            RegisterReader reader, List<PostExtra> with, List<String> posts, String user, Session session, Client client) {
         return with.isEmpty()
                 ? List.of()
                 : with.stream()
@@ -109,7 +114,7 @@ final class CountRoutes {
     }
 
     private Response readCount(
-            LikeReader reader,
+            RegisterReader reader,
             Freshness freshness,
             Request request,
             Subject post,
@@ -125,36 +130,36 @@ final class CountRoutes {
         boolean hidden = reader.isHidden(post.id(), user);
 
         JsonBytes json = new JsonBytes(TYPICAL_BYTES + post.id().length());
-        LikeResponses.count(json.raw(POST).string(post.id()).raw(','), like.count(entries), hidden);
+        Responses.count(json.raw(POST).string(post.id()).raw(','), like.count(entries), hidden);
         for (PostExtra.Appender extra : extras) {
             extra.prepare(new boolean[] {hidden});
             extra.append(json, 0, hidden);
         }
         if (user != null) {
-            return LikeResponses.forUser(
-                    LikeResponses.liked(appendFreshness(json, freshness), like).raw('}'), user, session);
+            return Responses.forUser(
+                    Responses.liked(appendFreshness(json, freshness), like).raw('}'), user, session);
         }
         // The ETag excludes as_of, so that converged regions return the same tag.
         String tag = EntityTag.of(json.hash(freshness.behind().hashCode()));
         appendFreshness(json, freshness).raw('}');
         Response response = EntityTag.matches(request, tag)
-                ? Response.empty(HttpResponseStatus.NOT_MODIFIED, LikeResponses.NOT_MODIFIED)
-                : Response.of(HttpResponseStatus.OK, LikeResponses.anonymous(freshness), json);
+                ? Response.empty(HttpResponseStatus.NOT_MODIFIED, Responses.NOT_MODIFIED)
+                : Response.of(HttpResponseStatus.OK, Responses.anonymous(freshness), json);
         return response.with(EntityTag.HEADER, tag);
     }
 
     /** {@code GET /v1/likes?posts=…}: the counts of a page of posts. */
     void page(Request request, Responder responder) {
-        respondPage(request, responder, Optional.empty(), request.query().ids(POSTS_FIELD, LikesFeature.POSTS_MAX));
+        respondPage(request, responder, Optional.empty(), request.query().ids(POSTS_FIELD, RegisterReader.POSTS_MAX));
     }
 
     /** {@code POST /v1/likes:lookup}: like {@link #page}, for ids that do not fit into a query string. */
     void lookup(Request request, Responder responder) {
         LookupBody body = JsonBody.read(request.body(), LookupBody.class);
-        List<String> posts = JsonBody.checkedIds(POSTS_FIELD, body.posts(), LikesFeature.POSTS_MAX);
+        List<String> posts = JsonBody.checkedIds(POSTS_FIELD, body.posts(), RegisterReader.POSTS_MAX);
         if (posts.isEmpty()) {
             throw ServiceException.field(
-                    POSTS_FIELD, "posts: empty (expected: 1 to " + LikesFeature.POSTS_MAX + " ids)");
+                    POSTS_FIELD, "posts: empty (expected: 1 to " + RegisterReader.POSTS_MAX + " ids)");
         }
         respondPage(
                 request, responder, body.follows(), posts.stream().distinct().toList());
@@ -177,7 +182,7 @@ final class CountRoutes {
     }
 
     private Response readPage(
-            LikeReader reader,
+            RegisterReader reader,
             Freshness freshness,
             List<String> posts,
             String user,
@@ -196,10 +201,10 @@ final class CountRoutes {
         for (int i = 0; i < entries.length; i++) {
             appendMemberName(json, posts, i).raw('{');
             if (user == null) {
-                LikeResponses.count(json, entries[i].count(), hidden[i]);
+                Responses.count(json, entries[i].count(), hidden[i]);
             } else {
-                LikeResponses.count(json, ownLikes.get(i).count(entries[i]), hidden[i]);
-                LikeResponses.liked(json, ownLikes.get(i));
+                Responses.count(json, ownLikes.get(i).count(entries[i]), hidden[i]);
+                Responses.liked(json, ownLikes.get(i));
             }
             for (int extra = 0; extra < extras.size(); extra++) {
                 extras.get(extra).append(json, i, hidden[i]);
@@ -208,13 +213,13 @@ final class CountRoutes {
         }
         appendFreshness(json.raw('}'), freshness).raw('}');
         return user == null
-                ? Response.of(HttpResponseStatus.OK, LikeResponses.anonymous(freshness), json)
-                : LikeResponses.forUser(json, user, session);
+                ? Response.of(HttpResponseStatus.OK, Responses.anonymous(freshness), json)
+                : Responses.forUser(json, user, session);
     }
 
     /** Loads everything that a feed shows of these posts, and their authors, into memory. Blocks. */
     void warm(List<String> posts) {
-        LikeReader reader = likes.reader();
+        RegisterReader reader = shared.reader();
         Freshness freshness = services.view().freshness();
         reader.runBlocking(from -> readPage(from, freshness, posts, null, Session.EMPTY, allExtras, Client.TRUSTED));
         posts.forEach(reader::author);
@@ -222,16 +227,16 @@ final class CountRoutes {
 
     /** {@code GET /v1/me/liked?posts=…}: which of the given posts the user likes. */
     void liked(Request request, Responder responder) {
-        List<String> posts = request.query().ids(POSTS_FIELD, LikesFeature.POSTS_MAX);
+        List<String> posts = request.query().ids(POSTS_FIELD, RegisterReader.POSTS_MAX);
         String user = services.credentials().requireUser(request);
         Session session = SessionToken.of(request, user);
-        likes.reader().respondCold(responder, reader -> {
+        shared.reader().respondCold(responder, reader -> {
             List<SessionOverlay> ownLikes = reader.likes(posts, user, session);
             JsonBytes json = new JsonBytes(TYPICAL_BYTES).raw(LIKED);
             for (int i = 0; i < posts.size(); i++) {
                 appendMemberName(json, posts, i).bool(ownLikes.get(i).liked());
             }
-            return LikeResponses.forUser(json.raw('}').raw('}'), user, session);
+            return Responses.forUser(json.raw('}').raw('}'), user, session);
         });
     }
 
@@ -240,25 +245,25 @@ final class CountRoutes {
         String post = request.pathId("post");
         String user = services.credentials().requireUser(request);
         Session session = SessionToken.of(request, user);
-        likes.reader().respondCold(responder, reader -> readMyLike(reader, post, user, session));
+        shared.reader().respondCold(responder, reader -> readMyLike(reader, post, user, session));
     }
 
-    private static Response readMyLike(LikeReader reader, String post, String user, Session session) {
+    private static Response readMyLike(RegisterReader reader, String post, String user, Session session) {
         RegisterKey key = RegisterKey.like(post, user);
         LwwRegister register = reader.register(key);
         SessionOverlay like = SessionOverlay.of(register, session.tapOn(post));
         if (!like.liked()) {
             throw new HttpException(ErrorCode.NOT_FOUND, "the user does not like this post")
-                    .withHeader(LikeResponses.SESSION, SessionToken.encode(user, session));
+                    .withHeader(Responses.SESSION, SessionToken.encode(user, session));
         }
         long count = like.count(reader.counterEntries(key.subject()));
-        JsonBytes json = LikeResponses.subjectAndUser(new JsonBytes(TYPICAL_BYTES).raw('{'), key);
-        LikeResponses.count(LikeResponses.liked(json, true).raw(','), count, reader.isHidden(post, user));
+        JsonBytes json = Responses.subjectAndUser(new JsonBytes(TYPICAL_BYTES).raw('{'), key);
+        Responses.count(Responses.liked(json, true).raw(','), count, reader.isHidden(post, user));
         // A like that exists only in the session has no version on this node yet.
         if (!like.bySession()) {
-            LikeResponses.version(json, register.stamp());
+            Responses.version(json, register.stamp());
         }
-        return LikeResponses.forUser(json.raw('}'), user, session);
+        return Responses.forUser(json.raw('}'), user, session);
     }
 
     private static JsonBytes appendMemberName(JsonBytes json, List<String> names, int index) {
@@ -271,7 +276,7 @@ final class CountRoutes {
         if (encoded.freshness() != freshness) {
             encoded = new FreshnessJson(
                     freshness,
-                    LikeResponses.freshness(new JsonBytes(TYPICAL_BYTES), freshness)
+                    Responses.freshness(new JsonBytes(TYPICAL_BYTES), freshness)
                             .toString());
             lastFreshness = encoded;
         }

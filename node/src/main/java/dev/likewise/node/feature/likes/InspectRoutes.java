@@ -1,5 +1,8 @@
 package dev.likewise.node.feature.likes;
 
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.RegisterReader;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
@@ -37,7 +40,7 @@ import java.util.TreeSet;
 final class InspectRoutes {
     private static final String SCOPE = "inspect";
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final ServerView view;
 
@@ -74,9 +77,9 @@ final class InspectRoutes {
 
     private record RegionView(String region, Set<String> http, String state, Collection<String> neverSeen) {}
 
-    InspectRoutes(LikeServices likes) {
-        this.likes = likes;
-        this.services = likes.services();
+    InspectRoutes(SharedServices shared) {
+        this.shared = shared;
+        this.services = shared.services();
         this.view = services.view();
     }
 
@@ -90,14 +93,14 @@ final class InspectRoutes {
         String viewer = request.caller().user();
         // Read the lag and the positions first. Otherwise they could cover taps that the counter entries lack.
         Map<String, Long> lagMillis = new TreeMap<>(view.freshness().lagMillis());
-        likes.reader()
+        shared.reader()
                 .respondCold(
                         responder,
                         reader ->
-                                LikeResponses.ok(LikeResponses.NO_STORE, readVector(reader, post, viewer, lagMillis)));
+                                Responses.ok(Responses.NO_STORE, readVector(reader, post, viewer, lagMillis)));
     }
 
-    private VectorView readVector(LikeReader reader, Subject post, String viewer, Map<String, Long> lagMillis) {
+    private VectorView readVector(RegisterReader reader, Subject post, String viewer, Map<String, Long> lagMillis) {
         boolean joining = view.isJoining();
         Map<String, String> applied = view.applied(post, reader.reads());
         if (reader.isHidden(post.id(), viewer)) {
@@ -152,11 +155,11 @@ final class InspectRoutes {
                 request.pathId("post"), Query.checkedAccountOrVisitor("user", request.pathText("user")));
         services.writes().requireInThisCell(key);
         services.credentials().requireScope(request, SCOPE);
-        likes.reader()
-                .respondCold(responder, reader -> LikeResponses.ok(LikeResponses.NO_STORE, readRegister(reader, key)));
+        shared.reader()
+                .respondCold(responder, reader -> Responses.ok(Responses.NO_STORE, readRegister(reader, key)));
     }
 
-    private static RegisterView readRegister(LikeReader reader, RegisterKey key) {
+    private static RegisterView readRegister(RegisterReader reader, RegisterKey key) {
         LwwRegister register = reader.register(key);
         Optional<Stamp> stamp = register.isNever() ? Optional.empty() : Optional.of(register.stamp());
         return new RegisterView(
@@ -185,7 +188,7 @@ final class InspectRoutes {
         addresses()
                 .forEach((region, http) -> regions.add(new RegionView(
                         region, http, isUp(region, self, peers) ? "up" : "down", view.neverSeen(region))));
-        responder.respond(LikeResponses.ok(LikeResponses.RARELY_CHANGING, new RegionList(self, regions)));
+        responder.respond(Responses.ok(Responses.RARELY_CHANGING, new RegionList(self, regions)));
     }
 
     private Map<String, Set<String>> addresses() {

@@ -1,5 +1,10 @@
 package dev.likewise.node.feature.likes;
 
+import dev.likewise.node.service.TapRoute;
+import dev.likewise.node.service.PostExtra;
+import dev.likewise.node.service.LikerSample;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Responses;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Media;
@@ -14,10 +19,7 @@ import java.util.stream.Stream;
 
 /** The routing table for likes, reactions and their settings. */
 public final class LikesFeature implements Feature {
-    /** The maximum number of posts in one request. */
-    public static final int POSTS_MAX = 200;
-
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final ReactionsExtra reactions;
     private final CountRoutes counts;
@@ -31,42 +33,42 @@ public final class LikesFeature implements Feature {
      * @param warmNodes warms the nodes that hold the data; may block
      */
     public LikesFeature(
-            LikeServices likes,
+            SharedServices shared,
             List<PostExtra> extras,
             LikerSample sample,
             Function<WarmRoute.WarmRequest, WarmRoute.Warmed> warmNodes) {
-        this.likes = likes;
-        this.services = likes.services();
-        reactions = new ReactionsExtra(likes);
+        this.shared = shared;
+        this.services = shared.services();
+        reactions = new ReactionsExtra(shared);
         counts = new CountRoutes(
-                likes,
+                shared,
                 Stream.concat(Stream.of(reactions, sample), extras.stream()).toList());
-        batches = new BatchRoute(likes);
-        settings = new SettingsRoutes(likes);
-        lists = new ListRoutes(likes, sample);
+        batches = new BatchRoute(shared);
+        settings = new SettingsRoutes(shared);
+        lists = new ListRoutes(shared, sample);
         warm = new WarmRoute(services, counts, warmNodes);
     }
 
     /** Returns the routes in the order of the documentation. */
     @Override
     public List<RouteSpec> routes() {
-        InspectRoutes inspect = new InspectRoutes(likes);
+        InspectRoutes inspect = new InspectRoutes(shared);
 
         return List.of(
-                TapRoute.spec(HttpMethod.POST, "/v1/posts/{post}/likes", likes),
-                TapRoute.spec(HttpMethod.DELETE, "/v1/posts/{post}/likes", likes),
-                services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/likes", likes.onHomeNode(counts::count))),
-                services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/likers", likes.onHomeNode(lists::likers))),
-                services.afterInitialSync(RouteSpec.get("/v1/likes", likes.onHomeNode(counts::page))),
-                services.afterInitialSync(RouteSpec.query("/v1/likes:lookup", likes.onHomeNode(counts::lookup))),
+                TapRoute.spec(HttpMethod.POST, "/v1/posts/{post}/likes", shared),
+                TapRoute.spec(HttpMethod.DELETE, "/v1/posts/{post}/likes", shared),
+                services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/likes", shared.onHomeNode(counts::count))),
+                services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/likers", shared.onHomeNode(lists::likers))),
+                services.afterInitialSync(RouteSpec.get("/v1/likes", shared.onHomeNode(counts::page))),
+                services.afterInitialSync(RouteSpec.query("/v1/likes:lookup", shared.onHomeNode(counts::lookup))),
                 RouteSpec.changeWithLines(HttpMethod.POST, "/v1/likes:batch", batches),
-                services.afterInitialSync(RouteSpec.get("/v1/me/liked", likes.onHomeNode(counts::liked))),
-                services.afterInitialSync(RouteSpec.get("/v1/me/likes", likes.onHomeNode(lists::myLikes))),
-                TapRoute.spec(HttpMethod.PUT, "/v1/me/likes", likes),
-                TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes", likes),
-                services.afterInitialSync(RouteSpec.get("/v1/me/likes/{post}", likes.onHomeNode(counts::myLike))),
-                TapRoute.spec(HttpMethod.PUT, "/v1/me/likes/{post}", likes),
-                TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes/{post}", likes),
+                services.afterInitialSync(RouteSpec.get("/v1/me/liked", shared.onHomeNode(counts::liked))),
+                services.afterInitialSync(RouteSpec.get("/v1/me/likes", shared.onHomeNode(lists::myLikes))),
+                TapRoute.spec(HttpMethod.PUT, "/v1/me/likes", shared),
+                TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes", shared),
+                services.afterInitialSync(RouteSpec.get("/v1/me/likes/{post}", shared.onHomeNode(counts::myLike))),
+                TapRoute.spec(HttpMethod.PUT, "/v1/me/likes/{post}", shared),
+                TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes/{post}", shared),
                 RouteSpec.get("/v1/reactions", reactions::reactionNames).exemptFromPrivateReads(),
                 RouteSpec.get("/v1/posts/{post}/vector", inspect::vector),
                 RouteSpec.get("/v1/posts/{post}/likers/{user}", inspect::register),
@@ -81,21 +83,12 @@ public final class LikesFeature implements Feature {
     }
 
     private static void ping(Request request, Responder responder) {
-        responder.respond(LikeResponses.noContent());
+        responder.respond(Responses.noContent());
     }
 
-    public LikeServices likes() {
-        return likes;
-    }
 
-    @Override
-    public void writeMetrics(MetricWriter out) {
-        likes.counters().writeMetrics(out);
-        likes.admission().writeMetrics(out);
-    }
 
-    @Override
-    public void close() {
-        likes.admission().filter().close();
-    }
+
+
+
 }

@@ -1,11 +1,17 @@
 package dev.likewise.node.feature.likes;
 
+import dev.likewise.node.service.SessionToken;
+import dev.likewise.node.service.Pages;
+import dev.likewise.node.service.LikerSample;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
-import dev.likewise.node.feature.likes.Pages.Page;
-import dev.likewise.node.feature.likes.Pages.UserEntry;
+import dev.likewise.node.service.Pages.Page;
+import dev.likewise.node.service.Pages.UserEntry;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -17,7 +23,7 @@ import java.util.function.Function;
 /** The routes that list the likers of a post and the likes of a user. */
 final class ListRoutes {
     private final Services services;
-    private final LikeReader reader;
+    private final RegisterReader reader;
     private final Pages pages;
     private final LikerSample sample;
 
@@ -27,9 +33,9 @@ final class ListRoutes {
 
     private record LikesPage(List<PostEntry> likes, Optional<String> nextCursor) {}
 
-    ListRoutes(LikeServices likes, LikerSample sample) {
-        this.services = likes.services();
-        this.reader = likes.reader();
+    ListRoutes(SharedServices shared, LikerSample sample) {
+        this.services = shared.services();
+        this.reader = shared.reader();
         this.pages = new Pages(services);
         this.sample = sample;
     }
@@ -37,13 +43,13 @@ final class ListRoutes {
     /** {@code GET /v1/posts/{post}/likers}: the likers of a post, ordered by user id and excluding visitors. */
     void likers(Request request, Responder responder) {
         Subject post = Subject.post(request.pathId("post"));
-        Function<LikeReader, Page<UserEntry>> read = pages.usersOf(request, post);
+        Function<RegisterReader, Page<UserEntry>> read = pages.usersOf(request, post);
         pages.requireVisible(request);
         reader.respondCold(responder, from -> {
             Page<UserEntry> page = from.isHidden(post, request.caller().user())
                     ? new Page<>(sample.ofHiddenCount(from, request, post.id()), Optional.empty())
                     : read.apply(from);
-            return LikeResponses.ok(LikeResponses.PRIVATE, new LikersPage(page.entries(), page.nextCursor()));
+            return Responses.ok(Responses.PRIVATE, new LikersPage(page.entries(), page.nextCursor()));
         });
     }
 
@@ -55,12 +61,12 @@ final class ListRoutes {
         }
         String user = services.credentials().requireUser(request);
         Session session = SessionToken.of(request, user);
-        Function<LikeReader, Page<PostEntry>> read =
+        Function<RegisterReader, Page<PostEntry>> read =
                 pages.subjectsOf(request, Relation.LIKE, user, session, PostEntry::new);
         reader.respondCold(responder, from -> {
             Page<PostEntry> page = read.apply(from);
-            return LikeResponses.ok(LikeResponses.PRIVATE, new LikesPage(page.entries(), page.nextCursor()))
-                    .with(LikeResponses.SESSION, SessionToken.encode(user, session));
+            return Responses.ok(Responses.PRIVATE, new LikesPage(page.entries(), page.nextCursor()))
+                    .with(Responses.SESSION, SessionToken.encode(user, session));
         });
     }
 }

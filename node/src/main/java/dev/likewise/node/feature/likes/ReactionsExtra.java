@@ -1,5 +1,10 @@
 package dev.likewise.node.feature.likes;
 
+import dev.likewise.node.service.Reactions;
+import dev.likewise.node.service.PostExtra;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.server.Request;
@@ -13,13 +18,13 @@ final class ReactionsExtra implements PostExtra {
 
     private record ReactionNames(List<String> reactions) {}
 
-    ReactionsExtra(LikeServices likes) {
-        this.reactions = likes.reactions();
+    ReactionsExtra(SharedServices shared) {
+        this.reactions = shared.reactions();
     }
 
     /** {@code GET /v1/reactions}: the names of the configured reactions. */
     void reactionNames(Request request, Responder responder) {
-        responder.respond(LikeResponses.ok(LikeResponses.RARELY_CHANGING, new ReactionNames(reactions.names())));
+        responder.respond(Responses.ok(Responses.RARELY_CHANGING, new ReactionNames(reactions.names())));
     }
 
     @Override
@@ -28,7 +33,7 @@ final class ReactionsExtra implements PostExtra {
     }
 
     @Override
-    public Appender read(LikeReader reader, List<String> posts, String user, Session session, Client client) {
+    public Appender read(RegisterReader reader, List<String> posts, String user, Session session, Client client) {
         return (json, index, hidden) -> {
             String post = posts.get(index);
             Reactions.ReactionTally tally = reactions.read(reader, post, user, session);

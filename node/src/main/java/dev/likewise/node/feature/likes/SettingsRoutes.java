@@ -1,12 +1,16 @@
 package dev.likewise.node.feature.likes;
 
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.http.server.Caller;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.feature.likes.RegisterWriter.RegisterUpdate;
+import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.KeyedLock;
@@ -26,7 +30,7 @@ import java.util.Optional;
  */
 final class SettingsRoutes {
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final KeyedLock<String> locks = new KeyedLock<>();
 
@@ -43,14 +47,14 @@ final class SettingsRoutes {
     private record UserSettingsBody(
             @JsonProperty(required = true) boolean hideCounts) {}
 
-    SettingsRoutes(LikeServices likes) {
-        this.likes = likes;
-        this.services = likes.services();
+    SettingsRoutes(SharedServices shared) {
+        this.shared = shared;
+        this.services = shared.services();
     }
 
     void getPostSettings(Request request, Responder responder) {
         String post = request.pathId("post");
-        likes.reader()
+        shared.reader()
                 .respondCold(
                         responder,
                         reader -> postResponse(post, reader.author(post), isSet(reader, RegisterKey.hideCount(post))));
@@ -58,7 +62,7 @@ final class SettingsRoutes {
 
     void putPostSettings(Request request, Responder responder) {
         String post = request.pathId("post");
-        services.credentials().requireScope(request, PostPolicy.WRITE_SCOPE);
+        services.credentials().requireScope(request, Caller.POSTS_SCOPE);
         PostSettingsBody body = JsonBody.read(request.body(), PostSettingsBody.class);
         Optional<String> author = body.author().map(id -> Query.checkedId("author", id));
         boolean hide = body.hideCount();
@@ -75,7 +79,7 @@ final class SettingsRoutes {
      * highest stamp if a later write fails. May block.
      */
     private List<RegisterUpdate> postChanges(String post, Optional<String> author, boolean hide) {
-        List<PresentElement> previousAuthors = likes.reader().authorRegisters(post);
+        List<PresentElement> previousAuthors = shared.reader().authorRegisters(post);
         Subject authors = new Subject(Relation.AUTHOR, post);
         List<RegisterUpdate> changes = new ArrayList<>();
         author.ifPresent(id -> changes.add(RegisterUpdate.set(new RegisterKey(authors, id), true)));
@@ -93,12 +97,12 @@ final class SettingsRoutes {
     }
 
     private static Response postResponse(String post, Optional<String> author, boolean hide) {
-        return LikeResponses.ok(LikeResponses.PRIVATE, new PostSettings(post, author, hide));
+        return Responses.ok(Responses.PRIVATE, new PostSettings(post, author, hide));
     }
 
     void getUserSettings(Request request, Responder responder) {
         String user = services.credentials().requireUser(request);
-        likes.reader()
+        shared.reader()
                 .respondCold(responder, reader -> userResponse(user, isSet(reader, RegisterKey.hideAllCounts(user))));
     }
 
@@ -110,14 +114,14 @@ final class SettingsRoutes {
     }
 
     private static Response userResponse(String user, boolean hide) {
-        return LikeResponses.ok(LikeResponses.PRIVATE, new UserSettings(user, hide));
+        return Responses.ok(Responses.PRIVATE, new UserSettings(user, hide));
     }
 
-    private static boolean isSet(LikeReader reader, RegisterKey flag) {
+    private static boolean isSet(RegisterReader reader, RegisterKey flag) {
         return reader.register(flag).present();
     }
 
     private void write(Request request, List<RegisterUpdate> changes, Responder responder, Response done) {
-        likes.writer().write(request, responder, changes, result -> responder.respond(done));
+        shared.writer().write(request, responder, changes, result -> responder.respond(done));
     }
 }

@@ -1,5 +1,7 @@
 package dev.likewise.node.feature.likes;
 
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.http.server.Caller;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.host.Services;
@@ -64,12 +66,12 @@ public final class WarmRoute implements Route {
     /** Runs as bulk work, so that no read waits while the comments of many posts are ranked. */
     @Override
     public void handle(Request request, Responder responder) {
-        services.credentials().requireScope(request, PostPolicy.WRITE_SCOPE);
+        services.credentials().requireScope(request, Caller.POSTS_SCOPE);
         WarmRequest warmRequest = JsonBody.read(request.body(), WarmRequest.class);
         services.pool().runBulk(responder, () -> {
             Warmed warmed = nodes.apply(warmRequest);
             counts.warm(warmRequest.posts());
-            responder.respond(LikeResponses.ok(LikeResponses.PRIVATE, warmed));
+            responder.respond(Responses.ok(Responses.PRIVATE, warmed));
         });
     }
 }

@@ -3,7 +3,7 @@ package dev.likewise.node.feature.live;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.budget.Budget.Lease;
 import dev.likewise.node.budget.Rejection;
-import dev.likewise.node.feature.likes.LikeReader;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.feature.live.LiveHub.Cohort;
 import dev.likewise.node.feature.live.LiveHub.LiveTopic;
 import dev.likewise.node.http.server.Request;
@@ -23,7 +23,7 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 final class LiveClient {
     private final LiveHub hub;
-    private final LikeReader reader;
+    private final RegisterReader reader;
     private final ScheduledExecutorService loop;
     private final Cohort cohort;
     private final Request request;
@@ -89,7 +89,7 @@ final class LiveClient {
      */
     LiveClient(LiveHub hub, Request request, Sink out, Protocol protocol) {
         this.hub = hub;
-        this.reader = hub.likes().reader();
+        this.reader = hub.shared().reader();
         this.loop = out.loop();
         this.request = request;
         this.lease = hub.subscriptions().lease(request.chargedTo(), () -> loop.execute(protocol::evicted));
@@ -231,7 +231,7 @@ final class LiveClient {
      * Returns whether the last count sent is still current. Repeating a stale one would make it jump back after a tap.
      */
     private boolean isLastSentCurrent(Subscription subscription) {
-        LiveCount now = LiveCount.inMemory(hub.likes(), subscription.topic.subject(), subscription.with);
+        LiveCount now = LiveCount.inMemory(hub.shared(), subscription.topic.subject(), subscription.with);
         return now == null || subscription.matchesLastSent(now);
     }
 

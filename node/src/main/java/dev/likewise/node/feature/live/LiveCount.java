@@ -4,11 +4,11 @@ import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikeResponses;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.Reactions;
-import dev.likewise.node.feature.likes.Reactions.ReactionTally;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Reactions;
+import dev.likewise.node.service.Reactions.ReactionTally;
 import dev.likewise.node.http.server.JsonBytes;
 import java.util.List;
 import java.util.Map;
@@ -75,32 +75,32 @@ final class LiveCount {
     }
 
     /** Reads the current count with the given extras. */
-    static LiveCount read(LikeServices likes, LikeReader reader, Subject subject, Set<String> with) {
+    static LiveCount read(SharedServices shared, RegisterReader reader, Subject subject, Set<String> with) {
         long count = reader.counterEntries(subject).count();
         String post = subject.id();
         long comments = with.contains(COMMENTS)
                 ? reader.counterEntries(Subject.comments(post)).count(CommentStatus.VISIBLE.kind())
                 : 0;
-        Reactions names = likes.reactions();
+        Reactions names = shared.reactions();
         ReactionTally reactions =
                 with.contains(REACTIONS) ? names.read(reader, post, null, Session.EMPTY) : NO_REACTIONS;
         return new LiveCount(names, subject, count, reader.isHidden(subject, null), with, comments, reactions);
     }
 
     /** Like {@link #read}, for several subjects, whose values a gateway fetches together. */
-    static List<LiveCount> readAll(LikeServices likes, LikeReader reader, List<Subject> subjects, Set<String> with) {
+    static List<LiveCount> readAll(SharedServices shared, RegisterReader reader, List<Subject> subjects, Set<String> with) {
         reader.prefetch(subjects);
         if (with.contains(COMMENTS)) {
             reader.prefetch(subjects.stream().map(Subject::id).toList(), Relation.COMMENT);
         }
         return subjects.stream()
-                .map(subject -> read(likes, reader, subject, with))
+                .map(subject -> read(shared, reader, subject, with))
                 .toList();
     }
 
     /** Like {@link #read}, but returns {@code null} if that would need the disk. Never blocks. */
-    static LiveCount inMemory(LikeServices likes, Subject subject, Set<String> with) {
-        return likes.reader().inMemory(memory -> read(likes, memory, subject, with));
+    static LiveCount inMemory(SharedServices shared, Subject subject, Set<String> with) {
+        return shared.reader().inMemory(memory -> read(shared, memory, subject, with));
     }
 
     /** Returns this count with only the given extras, or {@code null} if it was read without one of them. */
@@ -133,7 +133,7 @@ final class LiveCount {
     byte[] event() {
         if (event == null) {
             JsonBytes text = new JsonBytes(TYPICAL_BYTES + subject.id().length());
-            LikeResponses.subject(text.raw(ID).number(count).raw(EVENT), subject)
+            Responses.subject(text.raw(ID).number(count).raw(EVENT), subject)
                     .raw(',');
             event = appendNumbers(text).raw(EVENT_END).toBytes();
         }
@@ -150,16 +150,16 @@ final class LiveCount {
 
     /** Returns the WebSocket message for a user whose own like has changed. */
     byte[] message(boolean liked) {
-        return LikeResponses.liked(json(), liked).raw('}').toBytes();
+        return Responses.liked(json(), liked).raw('}').toBytes();
     }
 
     private JsonBytes json() {
         JsonBytes text = new JsonBytes(TYPICAL_BYTES + subject.id().length());
-        return appendNumbers(LikeResponses.subject(text.raw(MESSAGE), subject).raw(','));
+        return appendNumbers(Responses.subject(text.raw(MESSAGE), subject).raw(','));
     }
 
     private JsonBytes appendNumbers(JsonBytes text) {
-        LikeResponses.count(text, count);
+        Responses.count(text, count);
         if (with.contains(COMMENTS)) {
             text.raw(COMMENT_COUNT).number(comments);
         }
@@ -188,7 +188,7 @@ final class LiveCount {
     }
 
     private static boolean sameDisplay(long a, long b) {
-        return a == b || LikeResponses.display(a).equals(LikeResponses.display(b));
+        return a == b || Responses.display(a).equals(Responses.display(b));
     }
 
     /** Returns whether {@link #read} uses this relation for the given extras. */

@@ -1,12 +1,12 @@
 package dev.likewise.node.feature.live;
 
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.LikesFeature;
-import dev.likewise.node.feature.likes.Relations;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Relations;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.HeaderBlock;
@@ -44,9 +44,9 @@ public final class LiveFeature implements Feature {
     private final LiveHub hub;
     private final Services services;
 
-    public LiveFeature(LikeServices likes) {
-        this.services = likes.services();
-        this.hub = new LiveHub(likes, services.settings().live());
+    public LiveFeature(SharedServices shared) {
+        this.services = shared.services();
+        this.hub = new LiveHub(shared, services.settings().live());
         ClientMessage.warmUp();
     }
 
@@ -74,7 +74,7 @@ public final class LiveFeature implements Feature {
     public List<RouteSpec> routes() {
         Route onePost = (request, responder) -> stream(request, responder, List.of(request.pathId("post")));
         Route manyPosts = (request, responder) ->
-                stream(request, responder, request.query().ids("posts", LikesFeature.POSTS_MAX));
+                stream(request, responder, request.query().ids("posts", RegisterReader.POSTS_MAX));
         return Stream.of(
                         RouteSpec.get("/v1/posts/{post}/likes/stream", Media.EVENTS, onePost),
                         RouteSpec.get("/v1/likes/stream", Media.EVENTS, manyPosts),
@@ -86,7 +86,7 @@ public final class LiveFeature implements Feature {
     }
 
     private void streamTarget(Request request, Responder responder) {
-        Relation relation = hub.likes().relations().requireLive(request.pathText(Relations.FIELD));
+        Relation relation = hub.shared().relations().requireLive(request.pathText(Relations.FIELD));
         stream(request, responder, List.of(new Subject(relation, request.pathId("target"))), Set.of());
     }
 
@@ -100,8 +100,8 @@ public final class LiveFeature implements Feature {
 
     private void stream(Request request, Responder responder, List<Subject> subjects, Set<String> with) {
         ServiceException.throwIfPresent(hub.subscriptions().check(request.chargedTo(), subjects.size()));
-        hub.likes().reader().run(responder, reader -> {
-            List<LiveCount> first = LiveCount.readAll(hub.likes(), reader, subjects, with);
+        hub.shared().reader().run(responder, reader -> {
+            List<LiveCount> first = LiveCount.readAll(hub.shared(), reader, subjects, with);
             responder.respond(Response.stream(EVENTS, new EventStream(hub, request, first)));
         });
     }

@@ -9,7 +9,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings.LiveSettings;
-import dev.likewise.node.feature.likes.LikeServices;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.ClientGroup;
 import dev.likewise.node.work.Worker;
@@ -59,7 +59,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     /** A post with more watchers is always pushed in slots, because one burst to all of them would delay taps. */
     private static final int IMMEDIATE_PUSH_WATCHERS_MAX = 1_000;
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final LiveSettings settings;
     private final LiveCounters counters;
@@ -91,9 +91,9 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     private record OwnLike(LiveSocket socket, LiveTopic topic, boolean liked) {}
 
     /** Creates a hub, which ticks only while it has clients. */
-    public LiveHub(LikeServices likes, LiveSettings settings) {
-        this.likes = likes;
-        this.services = likes.services();
+    public LiveHub(SharedServices shared, LiveSettings settings) {
+        this.shared = shared;
+        this.services = shared.services();
         this.ticker = services.supervisor().worker("live");
         this.settings = settings;
         this.counters = new LiveCounters();
@@ -118,7 +118,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
                 topics.get(relation == Relation.LIKE || relation.isNamed() ? subject : Subject.post(subject.id())),
                 relation);
         if (relation == Relation.HIDES_COUNT) {
-            likes.relations().publicSubjectsOf(subject.id()).forEach(hidden -> changed(topics.get(hidden), relation));
+            shared.relations().publicSubjectsOf(subject.id()).forEach(hidden -> changed(topics.get(hidden), relation));
         }
     }
 
@@ -167,8 +167,8 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         return first;
     }
 
-    LikeServices likes() {
-        return likes;
+    SharedServices shared() {
+        return shared;
     }
 
     Services services() {
@@ -206,7 +206,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     void enter(String user, LiveSocket socket) {
         sockets.compute(user, (id, existing) -> {
             if (existing == null) {
-                likes.reader().follow(Watched.USER, id, true);
+                shared.reader().follow(Watched.USER, id, true);
             }
             Set<LiveSocket> own = existing == null ? ConcurrentHashMap.newKeySet() : existing;
             own.add(socket);
@@ -220,7 +220,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
             if (!own.remove(socket) || !own.isEmpty()) {
                 return own;
             }
-            likes.reader().follow(Watched.USER, id, false);
+            shared.reader().follow(Watched.USER, id, false);
             return null;
         });
     }
@@ -231,7 +231,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     LiveTopic watch(Subject subject, Set<String> with, Cohort cohort, LiveClient client) {
         LiveTopic topic = topics.compute(subject, (id, existing) -> {
             if (existing == null) {
-                likes.reader().follow(id, true);
+                shared.reader().follow(id, true);
             }
             LiveTopic current = existing == null ? new LiveTopic(id) : existing;
             current.watchers.incrementAndGet();
@@ -250,7 +250,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
             if (existing.watchers.decrementAndGet() > 0) {
                 return existing;
             }
-            likes.reader().follow(id, false);
+            shared.reader().follow(id, false);
             return null;
         });
     }
@@ -305,7 +305,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     /** Reads a topic's count. Returns false if the read failed. */
     private boolean refresh(LiveTopic topic) {
         try {
-            topic.update(LiveCount.read(likes, likes.reader(), topic.subject(), topic.with));
+            topic.update(LiveCount.read(shared, shared.reader(), topic.subject(), topic.with));
             return true;
         } catch (StoreException | ServiceException e) {
             LOG.debug("Could not read the count of {}; retrying on the next tick", topic.subject(), e);

@@ -10,14 +10,14 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.budget.Client;
-import dev.likewise.node.feature.likes.IdempotencyKeys;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.SessionToken;
-import dev.likewise.node.feature.likes.TapCallback;
-import dev.likewise.node.feature.likes.TapCounters;
-import dev.likewise.node.feature.likes.TapCounters.Via;
-import dev.likewise.node.feature.likes.TapResponse;
-import dev.likewise.node.feature.likes.TapService;
+import dev.likewise.node.service.IdempotencyKeys;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.SessionToken;
+import dev.likewise.node.service.TapCallback;
+import dev.likewise.node.service.TapCounters;
+import dev.likewise.node.service.TapCounters.Via;
+import dev.likewise.node.service.TapResponse;
+import dev.likewise.node.service.TapService;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.limit.RateLimits;
@@ -60,7 +60,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
 
     private final LiveHub hub;
     private final Services services;
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final RateLimits rates;
     private final Credentials credentials;
     /** The request that opened the socket. It holds the current caller. */
@@ -94,7 +94,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         this.hub = hub;
         this.services = hub.services();
         this.rates = services.rates();
-        this.likes = hub.likes();
+        this.shared = hub.shared();
         this.credentials = services.credentials();
         this.request = request;
         this.anonymous = anonymous && request.caller().user() == null;
@@ -228,7 +228,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         }
         String field = named ? "targets" : "posts";
         List<String> ids = JsonBody.require(field, named ? targets : postIds);
-        Relation relation = name.map(likes.relations()::requireLive).orElse(Relation.LIKE);
+        Relation relation = name.map(shared.relations()::requireLive).orElse(Relation.LIKE);
         return JsonBody.checkedIds(field, ids, postsMax()).stream()
                 .map(id -> new Subject(relation, id))
                 .toList();
@@ -307,7 +307,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         ServiceException.throwIfPresent(client.reserve((int) added));
         List<Subject> unread = new ArrayList<>();
         for (Subject subject : subjects) {
-            LiveCount known = LiveCount.inMemory(likes, subject, with);
+            LiveCount known = LiveCount.inMemory(shared, subject, with);
             client.watch(subject, byDisplay, with, known);
             if (known == null) {
                 unread.add(subject);
@@ -316,8 +316,8 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         socket.flush();
         if (!unread.isEmpty()) {
             // If too many reads are waiting or this one fails, the next tick delivers these counts.
-            likes.reader()
-                    .offer(chargedTo(), socket.loop(), reader -> LiveCount.readAll(likes, reader, unread, with))
+            shared.reader()
+                    .offer(chargedTo(), socket.loop(), reader -> LiveCount.readAll(shared, reader, unread, with))
                     .ifPresent(read -> read.whenCompleteAsync(this::onInitialCounts, socket.loop()));
         }
     }
@@ -332,13 +332,13 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     }
 
     private Age age(long ageMillis, Optional<Long> tappedAt) {
-        return likes.ages().age(ageMillis, tappedAt, new Age(0, socket.readAfter(), System.nanoTime()));
+        return shared.ages().age(ageMillis, tappedAt, new Age(0, socket.readAfter(), System.nanoTime()));
     }
 
     private void tap(String post, String id, boolean like, Optional<String> reactionName, Age age) {
         String user = credentials.requireUser(request);
         Query.checkedId("post", post);
-        int reaction = likes.reactions().parseKind(reactionName, like);
+        int reaction = shared.reactions().parseKind(reactionName, like);
         tapsInFlight++;
         updateReading();
         TapOrder order = orders.computeIfAbsent(post, unused -> new TapOrder());
@@ -354,7 +354,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
                 TapRequest tap = new TapRequest(
                                 RegisterKey.like(post, user), like, false, session.tapOn(post), age, key)
                         .withReaction(reaction);
-                likes.taps().submit(request, order.begin(tap), callback);
+                shared.taps().submit(request, order.begin(tap), callback);
             });
         });
     }
@@ -506,10 +506,10 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         @Override
         public void complete(TapResponse response) {
             executor().execute(() -> {
-                likes.counters().count(Via.SOCKET, like, response.status());
+                shared.counters().count(Via.SOCKET, like, response.status());
                 order.completed(response.outcome());
                 session = response.addTo(session);
-                sendBatched(SocketMessages.ack(id, response, likes.reactions(), SessionToken.encode(user(), session)));
+                sendBatched(SocketMessages.ack(id, response, shared.reactions(), SessionToken.encode(user(), session)));
                 finish();
             });
         }
@@ -517,7 +517,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         @Override
         public void refuse(ServiceException problem) {
             executor().execute(() -> {
-                likes.counters().count(Via.SOCKET, like, TapCounters.TapStatus.of(problem));
+                shared.counters().count(Via.SOCKET, like, TapCounters.TapStatus.of(problem));
                 LiveSocket.this.refuse(problem, id);
                 finish();
             });

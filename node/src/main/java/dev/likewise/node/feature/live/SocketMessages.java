@@ -7,9 +7,9 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ServerView;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.ApiSettings.LiveSettings;
-import dev.likewise.node.feature.likes.LikeResponses;
-import dev.likewise.node.feature.likes.Reactions;
-import dev.likewise.node.feature.likes.TapResponse;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.Reactions;
+import dev.likewise.node.service.TapResponse;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.json.Json;
@@ -68,9 +68,9 @@ final class SocketMessages {
      */
     static byte[] hidden(Subject subject, Boolean liked) {
         JsonBytes json = new JsonBytes(TYPICAL_BYTES);
-        LikeResponses.subject(json.raw(COUNT), subject).raw(HIDDEN);
+        Responses.subject(json.raw(COUNT), subject).raw(HIDDEN);
         if (liked != null) {
-            LikeResponses.liked(json, liked);
+            Responses.liked(json, liked);
         }
         return json.raw('}').toBytes();
     }
@@ -83,7 +83,7 @@ final class SocketMessages {
     static byte[] ack(String id, TapResponse response, Reactions reactions, String session) {
         JsonBytes json = new JsonBytes(TYPICAL_BYTES + SESSION_BYTES);
         json.raw(ACK).string(id).raw(',');
-        LikeResponses.tap(json, response, reactions);
+        Responses.tap(json, response, reactions);
         if (response.replayed()) {
             json.raw(REPLAYED);
         }

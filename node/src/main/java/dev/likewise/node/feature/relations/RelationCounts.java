@@ -10,13 +10,12 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.config.RelationDeclaration;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikeResponses;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.LikesFeature;
-import dev.likewise.node.feature.likes.PostExtra;
-import dev.likewise.node.feature.likes.Relations;
-import dev.likewise.node.feature.likes.SessionToken;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.PostExtra;
+import dev.likewise.node.service.Relations;
+import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -32,7 +31,7 @@ import java.util.function.ObjIntConsumer;
 final class RelationCounts implements PostExtra {
     private static final int TYPICAL_BYTES = 128;
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Relations relations;
     private final List<Relation> ofPosts;
 
@@ -44,15 +43,15 @@ final class RelationCounts implements PostExtra {
      */
     private record State(Optional<SessionOverlay> own, OptionalLong count) {
         JsonBytes appendTo(JsonBytes json, boolean hidden) {
-            LikeResponses.count(json, count.orElse(0), hidden || count.isEmpty());
-            own.ifPresent(entry -> LikeResponses.active(json, entry));
+            Responses.count(json, count.orElse(0), hidden || count.isEmpty());
+            own.ifPresent(entry -> Responses.active(json, entry));
             return json;
         }
     }
 
-    RelationCounts(LikeServices likes) {
-        this.likes = likes;
-        this.relations = likes.relations();
+    RelationCounts(SharedServices shared) {
+        this.shared = shared;
+        this.relations = shared.relations();
         this.ofPosts = relations.declarations().stream()
                 .map(RelationDeclaration::relation)
                 .filter(relation -> relation.subject() == IdType.POST)
@@ -68,14 +67,14 @@ final class RelationCounts implements PostExtra {
                 request,
                 responder,
                 (json, states) -> states.accept(
-                        LikeResponses.subject(json, new Subject(relation, target))
+                        Responses.subject(json, new Subject(relation, target))
                                 .raw(','),
                         0));
     }
 
     /** {@code GET /v1/relations/{relation}?targets=…}. */
     void ofTargets(Relation relation, Request request, Responder responder) {
-        List<String> targets = request.query().ids("targets", LikesFeature.POSTS_MAX);
+        List<String> targets = request.query().ids("targets", RegisterReader.POSTS_MAX);
         respond(relation, targets, request, responder, (json, states) -> {
             json.plain("\"targets\":{");
             for (int i = 0; i < targets.size(); i++) {
@@ -98,8 +97,8 @@ final class RelationCounts implements PostExtra {
         boolean counted = relations.hasPublicCount(relation) || request.caller().has(Relations.READ_SCOPE);
         List<Subject> subjects =
                 targets.stream().map(target -> new Subject(relation, target)).toList();
-        Freshness freshness = likes.services().view().freshness();
-        likes.reader().respondCold(responder, reader -> {
+        Freshness freshness = shared.services().view().freshness();
+        shared.reader().respondCold(responder, reader -> {
             reader.prefetch(counted ? subjects : List.of());
             reader.prefetchRegisters(targets, user, relation);
             List<State> states = subjects.stream()
@@ -108,15 +107,15 @@ final class RelationCounts implements PostExtra {
             JsonBytes json = new JsonBytes(TYPICAL_BYTES * targets.size()).raw('{');
             body.accept(
                     json, (out, i) -> states.get(i).appendTo(out, counted && reader.isHidden(subjects.get(i), user)));
-            LikeResponses.freshness(json, freshness).raw('}');
+            Responses.freshness(json, freshness).raw('}');
             return user == null
-                    ? Response.of(HttpResponseStatus.OK, LikeResponses.anonymous(freshness), json)
-                    : LikeResponses.forUser(json, user, session);
+                    ? Response.of(HttpResponseStatus.OK, Responses.anonymous(freshness), json)
+                    : Responses.forUser(json, user, session);
         });
     }
 
     /** Reads the register before the counter, so that users cannot miss their own write in the count. */
-    private static State state(LikeReader reader, Subject subject, String user, Session session, boolean counted) {
+    private static State state(RegisterReader reader, Subject subject, String user, Session session, boolean counted) {
         LwwRegister register = user == null ? LwwRegister.NEVER : reader.register(new RegisterKey(subject, user));
         SessionOverlay own = SessionOverlay.of(register, session.tapOn(subject));
         return new State(
@@ -134,7 +133,7 @@ final class RelationCounts implements PostExtra {
     }
 
     @Override
-    public void prefetch(LikeReader reader, List<String> posts, String user) {
+    public void prefetch(RegisterReader reader, List<String> posts, String user) {
         for (Relation relation : ofPosts) {
             if (relations.hasPublicCount(relation)) {
                 reader.prefetch(posts, relation);
@@ -145,7 +144,7 @@ final class RelationCounts implements PostExtra {
 
     /** A feed page is meant for end users, so it never has a private count, whatever the caller's scopes. */
     @Override
-    public Appender read(LikeReader reader, List<String> posts, String user, Session session, Client client) {
+    public Appender read(RegisterReader reader, List<String> posts, String user, Session session, Client client) {
         List<List<State>> states = posts.stream()
                 .map(post -> ofPosts.stream()
                         .map(relation -> state(

@@ -3,14 +3,14 @@ package dev.likewise.node.feature.relations;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikeResponses;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.Pages;
-import dev.likewise.node.feature.likes.Pages.Page;
-import dev.likewise.node.feature.likes.Pages.UserEntry;
-import dev.likewise.node.feature.likes.Relations;
-import dev.likewise.node.feature.likes.SessionToken;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Pages;
+import dev.likewise.node.service.Pages.Page;
+import dev.likewise.node.service.Pages.UserEntry;
+import dev.likewise.node.service.Relations;
+import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.Request;
@@ -29,7 +29,7 @@ final class RelationLists {
     private static final String ACTOR = "actor";
 
     private final Services services;
-    private final LikeReader reader;
+    private final RegisterReader reader;
     private final Relations relations;
     private final Pages pages;
 
@@ -44,10 +44,10 @@ final class RelationLists {
 
     private record HiddenCount(boolean hidden) {}
 
-    RelationLists(LikeServices likes) {
-        this.services = likes.services();
-        this.reader = likes.reader();
-        this.relations = likes.relations();
+    RelationLists(SharedServices shared) {
+        this.services = shared.services();
+        this.reader = shared.reader();
+        this.relations = shared.relations();
         this.pages = new Pages(services);
     }
 
@@ -56,12 +56,12 @@ final class RelationLists {
      */
     void users(Relation relation, Request request, Responder responder) {
         Subject subject = new Subject(relation, request.pathId(RelationsFeature.TARGET));
-        Function<LikeReader, Page<UserEntry>> read = pages.usersOf(request, subject);
+        Function<RegisterReader, Page<UserEntry>> read = pages.usersOf(request, subject);
         requireListAccess(relation, request);
         reader.respondCold(responder, from -> {
             Page<UserEntry> page = read.apply(from);
-            return LikeResponses.ok(
-                    LikeResponses.PRIVATE,
+            return Responses.ok(
+                    Responses.PRIVATE,
                     from.isHiddenByAuthor(subject, request.caller().user())
                             ? new UsersPage(List.of(), Optional.empty(), true)
                             : new UsersPage(page.entries(), page.nextCursor(), false));
@@ -76,11 +76,11 @@ final class RelationLists {
             requireListAccess(relation, request);
         }
         Session session = own ? SessionToken.of(request, actor) : Session.EMPTY;
-        Function<LikeReader, Page<TargetEntry>> read =
+        Function<RegisterReader, Page<TargetEntry>> read =
                 pages.subjectsOf(request, relation, actor, session, TargetEntry::new);
         reader.respondCold(responder, from -> {
             Page<TargetEntry> page = read.apply(from);
-            return LikeResponses.ok(LikeResponses.PRIVATE, new TargetsPage(page.entries(), page.nextCursor()));
+            return Responses.ok(Responses.PRIVATE, new TargetsPage(page.entries(), page.nextCursor()));
         });
     }
 
@@ -93,14 +93,14 @@ final class RelationLists {
                 || request.caller().has(Relations.READ_SCOPE);
         reader.respondCold(
                 responder,
-                from -> LikeResponses.ok(
-                        LikeResponses.PRIVATE,
+                from -> Responses.ok(
+                        Responses.PRIVATE,
                         allowed && !from.hidesAllCounts(viewer)
                                 ? count(from, relation, actor)
                                 : new HiddenCount(true)));
     }
 
-    private static TargetCount count(LikeReader from, Relation relation, String actor) {
+    private static TargetCount count(RegisterReader from, Relation relation, String actor) {
         Optional<ElementRow> after = Optional.empty();
         for (int counted = 0; counted < COUNTED_MAX; counted += Cursor.LIMIT_MAX) {
             List<ElementRow> rows = from.rowsOf(actor, relation, after, Cursor.LIMIT_MAX + 1);

@@ -3,11 +3,11 @@ package dev.likewise.node.feature.relations;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.feature.likes.LikeResponses;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.PostExtra;
-import dev.likewise.node.feature.likes.Relations;
-import dev.likewise.node.feature.likes.TapRoute;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.PostExtra;
+import dev.likewise.node.service.Relations;
+import dev.likewise.node.service.TapRoute;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -21,16 +21,16 @@ import java.util.Set;
 public final class RelationsFeature implements Feature {
     static final String TARGET = "target";
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final RelationCounts counts;
 
     private record Declaration(String name, String target, boolean publicCount, boolean publicList) {}
 
     private record Declarations(List<Declaration> relations) {}
 
-    public RelationsFeature(LikeServices likes) {
-        this.likes = likes;
-        this.counts = new RelationCounts(likes);
+    public RelationsFeature(SharedServices shared) {
+        this.shared = shared;
+        this.counts = new RelationCounts(shared);
     }
 
     /** Returns the provider of {@code with=relations}. */
@@ -41,7 +41,7 @@ public final class RelationsFeature implements Feature {
     /** Returns the routes in the order of the documentation. */
     @Override
     public List<RouteSpec> routes() {
-        RelationLists lists = new RelationLists(likes);
+        RelationLists lists = new RelationLists(shared);
         return List.of(
                 RouteSpec.get("/v1/relations", this::declarations).exemptFromPrivateReads(),
                 write(HttpMethod.PUT),
@@ -61,16 +61,16 @@ public final class RelationsFeature implements Feature {
 
     private Route resolving(RelationRoute route) {
         return (request, responder) ->
-                route.handle(likes.relations().require(request.pathText(Relations.FIELD)), request, responder);
+                route.handle(shared.relations().require(request.pathText(Relations.FIELD)), request, responder);
     }
 
     private RouteSpec read(String template, RelationRoute route) {
-        return likes.services().afterInitialSync(RouteSpec.get(template, likes.onHomeNode(resolving(route))));
+        return shared.services().afterInitialSync(RouteSpec.get(template, shared.onHomeNode(resolving(route))));
     }
 
     private RouteSpec write(HttpMethod method) {
         boolean adds = method.equals(HttpMethod.PUT);
-        TapRoute taps = new TapRoute(likes, adds);
+        TapRoute taps = new TapRoute(shared, adds);
         RouteSpec spec = RouteSpec.change(
                 method, "/v1/me/relations/{relation}/{target}", resolving((relation, request, responder) -> {
                     request.query().requireOnly(Set.of("user"), "PUT adds the target, and DELETE removes it");
@@ -83,13 +83,13 @@ public final class RelationsFeature implements Feature {
                     taps.prepare(request, responder, new Subject(relation, target))
                             .run();
                 }));
-        return likes.services().afterInitialSync(spec);
+        return shared.services().afterInitialSync(spec);
     }
 
     private void declarations(Request request, Responder responder) {
-        List<Declaration> all = likes.relations().declarations().stream()
+        List<Declaration> all = shared.relations().declarations().stream()
                 .map(each -> new Declaration(each.name(), each.target(), each.publicCount(), each.publicList()))
                 .toList();
-        responder.respond(LikeResponses.ok(LikeResponses.RARELY_CHANGING, new Declarations(all)));
+        responder.respond(Responses.ok(Responses.RARELY_CHANGING, new Declarations(all)));
     }
 }

@@ -9,7 +9,7 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.gateway.CellResponses;
 import dev.likewise.node.cells.gateway.Cells;
 import dev.likewise.node.cells.gateway.FetchedValues;
-import dev.likewise.node.feature.likes.LikeReader;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
 import dev.likewise.replication.proto.SampleLikers;
@@ -41,7 +41,7 @@ public final class GatewaySample implements SampleExtra.SampleSource {
     }
 
     @Override
-    public List<Optional<List<Liker>>> samples(LikeReader reader, SampleQuery query, Client client) {
+    public List<Optional<List<Liker>>> samples(RegisterReader reader, SampleQuery query, Client client) {
         long bytesPerRank = (long) query.getPostsCount() * LIKER_BYTES;
         long bytesPerCell =
                 bytesPerRank * Sampler.candidatesMax(query) + query.getFollows().length();

@@ -7,7 +7,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads.CountWatch;
-import dev.likewise.node.feature.likes.LikeReader;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.telemetry.CacheCounters;
 import dev.likewise.node.telemetry.MetricWriter;
@@ -66,7 +66,7 @@ final class LikerCache implements CountWatch, AutoCloseable {
         }
     }
 
-    private final LikeReader reader;
+    private final RegisterReader reader;
     private final Optional<Relation> followRelation;
     private final long bytesMax;
     private final int slotsMax;
@@ -82,7 +82,7 @@ final class LikerCache implements CountWatch, AutoCloseable {
     private volatile Cache<String, PostLikers> posts;
     private volatile Cache<String, Viewer> viewers;
 
-    LikerCache(LikeReader reader, Optional<Relation> followRelation, long bytesMax, Worker worker) {
+    LikerCache(RegisterReader reader, Optional<Relation> followRelation, long bytesMax, Worker worker) {
         this.reader = reader;
         this.followRelation = followRelation;
         this.bytesMax = bytesMax;

@@ -4,11 +4,11 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.config.AuthSettings.LikersVisibility;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.LikerSample;
-import dev.likewise.node.feature.likes.Pages.UserEntry;
-import dev.likewise.node.feature.likes.PostExtra;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.LikerSample;
+import dev.likewise.node.service.Pages.UserEntry;
+import dev.likewise.node.service.PostExtra;
 import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.JsonBody;
@@ -33,24 +33,24 @@ public final class SampleExtra implements LikerSample {
     private static final byte[] REACTION = JsonBytes.ascii(",\"reaction\":");
     private static final byte[] FOLLOWED = JsonBytes.ascii(",\"followed\":true");
 
-    /** Executes queries, as part of a read in the sense of {@link LikeReader#runCold}. */
+    /** Executes queries, as part of a read in the sense of {@link RegisterReader#runCold}. */
     public interface SampleSource {
         /** Returns the result of {@link Sampler#choose} for each post. */
-        List<Optional<List<Liker>>> samples(LikeReader reader, SampleQuery query, Client client);
+        List<Optional<List<Liker>>> samples(RegisterReader reader, SampleQuery query, Client client);
     }
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final SampleSource source;
 
     /** The viewer and the follows of one request. */
     private final SampleQuery viewer;
 
-    public SampleExtra(LikeServices likes, SampleSource source) {
-        this(likes, source, SampleQuery.newBuilder().setFollows("").build());
+    public SampleExtra(SharedServices shared, SampleSource source) {
+        this(shared, source, SampleQuery.newBuilder().setFollows("").build());
     }
 
-    private SampleExtra(LikeServices likes, SampleSource source, SampleQuery viewer) {
-        this.likes = likes;
+    private SampleExtra(SharedServices shared, SampleSource source, SampleQuery viewer) {
+        this.shared = shared;
         this.source = source;
         this.viewer = viewer;
     }
@@ -86,10 +86,10 @@ public final class SampleExtra implements LikerSample {
      * of a request can name anybody at no cost, which would let an end user add up a hidden count.
      */
     private SampleExtra forCaller(Caller caller, Optional<List<String>> follows) {
-        LikersVisibility visibility = likes.services().settings().auth().likersVisibility();
+        LikersVisibility visibility = shared.services().settings().auth().likersVisibility();
         boolean hasScope = caller.has(LikersVisibility.SCOPE_NAME);
         if (visibility == LikersVisibility.SCOPE && !hasScope) {
-            return new SampleExtra(likes, (reader, query, client) -> nobody(query));
+            return new SampleExtra(shared, (reader, query, client) -> nobody(query));
         }
         String user = Objects.requireNonNullElse(caller.user(), "");
         boolean mayList = hasScope
@@ -99,14 +99,14 @@ public final class SampleExtra implements LikerSample {
                 SampleQuery.newBuilder().setViewer(user).setFollowsApplyToHidden(hasScope || follows.isEmpty());
         if (mayList && follows.isPresent()) {
             query.setFollows(Follows.encode(follows.get()));
-        } else if (!mayList || user.isEmpty() || likes.relations().follows().isEmpty()) {
+        } else if (!mayList || user.isEmpty() || shared.relations().follows().isEmpty()) {
             query.setFollows("");
         }
-        return new SampleExtra(likes, source, query.build());
+        return new SampleExtra(shared, source, query.build());
     }
 
     @Override
-    public Appender read(LikeReader reader, List<String> posts, String user, Session session, Client client) {
+    public Appender read(RegisterReader reader, List<String> posts, String user, Session session, Client client) {
         return new Appender() {
             private List<List<Liker>> samples;
 
@@ -123,7 +123,7 @@ public final class SampleExtra implements LikerSample {
     }
 
     @Override
-    public List<UserEntry> ofHiddenCount(LikeReader reader, Request request, String post) {
+    public List<UserEntry> ofHiddenCount(RegisterReader reader, Request request, String post) {
         return forCaller(request.caller(), Optional.of(List.of()))
                 .samples(reader, List.of(post), new boolean[] {true}, request.chargedTo())
                 .get(0)
@@ -134,7 +134,7 @@ public final class SampleExtra implements LikerSample {
     }
 
     /** Few candidates are blocked, so only the posts that have such a candidate pay for an exhaustive query. */
-    private List<List<Liker>> samples(LikeReader reader, List<String> posts, boolean[] hidden, Client client) {
+    private List<List<Liker>> samples(RegisterReader reader, List<String> posts, boolean[] hidden, Client client) {
         SampleQuery.Builder query = viewer.toBuilder().addAllPosts(posts);
         for (boolean isHidden : hidden) {
             query.addHidden(isHidden);
@@ -160,7 +160,7 @@ public final class SampleExtra implements LikerSample {
         for (int i = 0; i < sample.size(); i++) {
             Liker liker = sample.get(i);
             (i == 0 ? json : json.raw(',')).raw(USER).string(liker.user());
-            json.raw(REACTION).string(likes.reactions().name(liker.kind()));
+            json.raw(REACTION).string(shared.reactions().name(liker.kind()));
             (liker.isFollowed() ? json.raw(FOLLOWED) : json).raw('}');
         }
         json.raw(']');

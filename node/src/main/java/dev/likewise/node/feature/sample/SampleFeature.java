@@ -7,8 +7,8 @@ import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.link.InternalRoutes;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikeServices;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.HeaderBlock;
@@ -35,23 +35,23 @@ public final class SampleFeature implements Feature, SampleExtra.SampleSource {
 
     private static final HeaderBlock PROTOBUF = HeaderBlock.of("Content-Type", "application/x-protobuf");
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final OwnCell cell;
     private final LikerCache cache;
 
-    public SampleFeature(LikeServices likes, OwnCell cell) {
-        this.likes = likes;
+    public SampleFeature(SharedServices shared, OwnCell cell) {
+        this.shared = shared;
         this.cell = cell;
-        Services services = likes.services();
+        Services services = shared.services();
         cache = new LikerCache(
-                likes.reader(),
-                likes.relations().follows(),
+                shared.reader(),
+                shared.relations().follows(),
                 services.settings().memory().samples(),
                 services.supervisor().worker("sample-scans"));
     }
 
     @Override
-    public List<Optional<List<Liker>>> samples(LikeReader reader, SampleQuery query, Client client) {
+    public List<Optional<List<Liker>>> samples(RegisterReader reader, SampleQuery query, Client client) {
         Sampler sampler = new Sampler(cache, reader, cell.range(), query, follows(query));
         List<Optional<List<Liker>>> samples = IntStream.range(0, query.getPostsCount())
                 .mapToObj(sampler::choose)
@@ -71,7 +71,7 @@ public final class SampleFeature implements Feature, SampleExtra.SampleSource {
 
     private SampleReply candidatesReply(SampleQuery query) {
         String follows = follows(query);
-        Sampler sampler = new Sampler(cache, likes.reader(), cell.range(), query, follows);
+        Sampler sampler = new Sampler(cache, shared.reader(), cell.range(), query, follows);
         SampleReply.Builder reply = SampleReply.newBuilder().setFollows(query.hasFollows() ? "" : follows);
         for (int i = 0; i < query.getPostsCount(); i++) {
             reply.addPosts(toMessage(sampler.candidates(i)));
@@ -81,7 +81,7 @@ public final class SampleFeature implements Feature, SampleExtra.SampleSource {
 
     private SampleReply samplesReply(SampleQuery query) {
         SampleReply.Builder reply = SampleReply.newBuilder();
-        for (Optional<List<Liker>> sample : samples(likes.reader(), query, Client.TRUSTED)) {
+        for (Optional<List<Liker>> sample : samples(shared.reader(), query, Client.TRUSTED)) {
             reply.addPosts(toMessage(sample.orElse(List.of())).setNeedsMore(sample.isEmpty()));
         }
         return reply.build();
@@ -96,7 +96,7 @@ public final class SampleFeature implements Feature, SampleExtra.SampleSource {
     private RouteSpec route(String path, Function<SampleQuery, SampleReply> reply) {
         return RouteSpec.get(
                 path,
-                (request, responder) -> likes.services()
+                (request, responder) -> shared.services()
                         .respondFromDisk(
                                 responder,
                                 () -> Response.of(

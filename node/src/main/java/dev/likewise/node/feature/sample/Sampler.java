@@ -4,8 +4,8 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
-import dev.likewise.node.feature.likes.Blocks;
-import dev.likewise.node.feature.likes.LikeReader;
+import dev.likewise.node.service.Blocks;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.replication.proto.SampleQuery;
 import dev.likewise.replication.proto.SampleReply;
@@ -25,7 +25,7 @@ final class Sampler {
     static final int FUTILE_LOOKUPS_MAX = 16;
 
     private final LikerCache cache;
-    private final LikeReader reader;
+    private final RegisterReader reader;
     private final SampleQuery query;
     private final int candidatesMax;
 
@@ -36,7 +36,7 @@ final class Sampler {
     private final Follows follows;
 
     /** @param range the users of this cell; during a split, the store also has outdated likes of others */
-    Sampler(LikerCache cache, LikeReader reader, UserRange range, SampleQuery query, String allFollows) {
+    Sampler(LikerCache cache, RegisterReader reader, UserRange range, SampleQuery query, String allFollows) {
         this.cache = cache;
         this.reader = reader;
         this.query = query;

@@ -17,7 +17,7 @@ import dev.likewise.crdt.ReportedText;
 import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.comments.CommentText;
 import dev.likewise.node.feature.comments.HiddenWords;
-import dev.likewise.node.feature.likes.PostPolicy;
+import dev.likewise.node.feature.comments.PostPolicy;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.json.Json;
 import java.nio.charset.StandardCharsets;

@@ -10,7 +10,7 @@ import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Writes;
-import dev.likewise.node.feature.likes.Relations;
+import dev.likewise.node.service.Relations;
 import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.Query;

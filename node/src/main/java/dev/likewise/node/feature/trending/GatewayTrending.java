@@ -3,7 +3,7 @@ package dev.likewise.node.feature.trending;
 import dev.likewise.node.cells.gateway.CellResponses;
 import dev.likewise.node.cells.gateway.Cells;
 import dev.likewise.node.cells.gateway.FetchedValues;
-import dev.likewise.node.feature.likes.LikeServices;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.feature.trending.HotPosts.Trend;
 import dev.likewise.node.feature.trending.HotPosts.Trends;
 import dev.likewise.node.host.Feature;
@@ -22,23 +22,23 @@ public final class GatewayTrending implements Feature {
     private static final Duration TRENDS_AGE_MAX = Duration.ofSeconds(1);
 
     private final Cells cells;
-    private final LikeServices likes;
+    private final SharedServices shared;
 
     /** Cached, so that requests within {@link #TRENDS_AGE_MAX} share one call to the cells. */
     private CompletableFuture<Trends> trends;
 
     private long trendsNanos;
 
-    public GatewayTrending(Cells cells, LikeServices likes) {
+    public GatewayTrending(Cells cells, SharedServices shared) {
         this.cells = cells;
-        this.likes = likes;
+        this.shared = shared;
     }
 
     @Override
     public List<RouteSpec> routes() {
         // All reads share the trends, so none is charged for their memory.
         return List.of(TrendingRoute.spec(
-                likes, reader -> FetchedValues.of(reader.reads()).await(this, 0, shared -> 0, this::trends)));
+                shared, reader -> FetchedValues.of(reader.reads()).await(this, 0, any -> 0, this::trends)));
     }
 
     @Override

@@ -1,14 +1,14 @@
 package dev.likewise.node.feature.trending;
 
 import dev.likewise.node.cells.link.InternalRoutes;
-import dev.likewise.node.feature.likes.LikeServices;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.telemetry.MetricWriter;
 import java.util.List;
 
 /** Trending posts on a node. */
-public record TrendingFeature(LikeServices likes, HotPosts hot) implements Feature {
+public record TrendingFeature(SharedServices shared, HotPosts hot) implements Feature {
     /** The internal route that returns the trending posts, including those with hidden counts. */
     static final String TRENDS = InternalRoutes.path("trends");
 
@@ -16,17 +16,17 @@ public record TrendingFeature(LikeServices likes, HotPosts hot) implements Featu
 
     @Override
     public List<RouteSpec> routes() {
-        return List.of(likes.services().afterInitialSync(TrendingRoute.spec(likes, reader -> hot.trends())));
+        return List.of(shared.services().afterInitialSync(TrendingRoute.spec(shared, reader -> hot.trends())));
     }
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        return List.of(TrendingRoute.forOperators(likes, hot));
+        return List.of(TrendingRoute.forOperators(shared, hot));
     }
 
     @Override
     public List<RouteSpec> gatewayRoutes() {
-        return List.of(InternalRoutes.route(TRENDS, likes.services(), request -> hot.trends()));
+        return List.of(InternalRoutes.route(TRENDS, shared.services(), request -> hot.trends()));
     }
 
     /** An empty rank is exported as zero, so that its graph has no gaps. */

@@ -5,9 +5,9 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.node.api.NodeView.Freshness;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikeResponses;
-import dev.likewise.node.feature.likes.LikeServices;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.feature.trending.HotPosts.Trend;
 import dev.likewise.node.feature.trending.HotPosts.Trends;
 import dev.likewise.node.host.Services;
@@ -43,14 +43,14 @@ public final class TrendingRoute implements Route {
         OPERATORS
     }
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final Readers readers;
-    private final Function<LikeReader, Trends> source;
+    private final Function<RegisterReader, Trends> source;
 
-    private TrendingRoute(LikeServices likes, Readers readers, Function<LikeReader, Trends> source) {
-        this.likes = likes;
-        this.services = likes.services();
+    private TrendingRoute(SharedServices shared, Readers readers, Function<RegisterReader, Trends> source) {
+        this.shared = shared;
+        this.services = shared.services();
         this.readers = readers;
         this.source = source;
     }
@@ -58,20 +58,20 @@ public final class TrendingRoute implements Route {
     /**
      * Returns the routing table entry for the public port.
      *
-     * @param source a read in the sense of {@link LikeReader#runCold}
+     * @param source a read in the sense of {@link RegisterReader#runCold}
      */
-    public static RouteSpec spec(LikeServices likes, Function<LikeReader, Trends> source) {
+    public static RouteSpec spec(SharedServices shared, Function<RegisterReader, Trends> source) {
         Readers readers =
-                likes.services().settings().viewers().isTrendingPublic() ? Readers.EVERYONE : Readers.WITH_SCOPE;
-        return RouteSpec.get(PATH, new TrendingRoute(likes, readers, source));
+                shared.services().settings().viewers().isTrendingPublic() ? Readers.EVERYONE : Readers.WITH_SCOPE;
+        return RouteSpec.get(PATH, new TrendingRoute(shared, readers, source));
     }
 
     /**
      * Returns the routing table entry for the admin port. It does not read the store, so it works during the initial
      * sync.
      */
-    public static RouteSpec forOperators(LikeServices likes, HotPosts hot) {
-        return RouteSpec.get(PATH, new TrendingRoute(likes, Readers.OPERATORS, reader -> hot.trends()));
+    public static RouteSpec forOperators(SharedServices shared, HotPosts hot) {
+        return RouteSpec.get(PATH, new TrendingRoute(shared, Readers.OPERATORS, reader -> hot.trends()));
     }
 
     @Override
@@ -83,13 +83,13 @@ public final class TrendingRoute implements Route {
         Freshness freshness = services.view().freshness();
         if (readers == Readers.OPERATORS) {
             // Served from memory, because operators need this most when the read threads are overloaded.
-            responder.respond(response(likes.reader(), freshness, request, limit));
+            responder.respond(response(shared.reader(), freshness, request, limit));
         } else {
-            likes.reader().respondCold(responder, reader -> response(reader, freshness, request, limit));
+            shared.reader().respondCold(responder, reader -> response(reader, freshness, request, limit));
         }
     }
 
-    private Response response(LikeReader reader, Freshness freshness, Request request, int limit) {
+    private Response response(RegisterReader reader, Freshness freshness, Request request, int limit) {
         Trends trends = source.apply(reader);
         List<Trend> visible =
                 readers == Readers.OPERATORS ? trends.byTaps(limit) : visible(reader, trends.byLikes(), limit);
@@ -100,13 +100,13 @@ public final class TrendingRoute implements Route {
                 trends.complete(),
                 freshness.asOf(),
                 List.copyOf(freshness.behind()));
-        return Response.of(HttpResponseStatus.OK, LikeResponses.PRIVATE, Json.bytes(body));
+        return Response.of(HttpResponseStatus.OK, Responses.PRIVATE, Json.bytes(body));
     }
 
     /**
      * Omits posts with hidden counts. Reads their flags in batches, because each read on a gateway is a remote call.
      */
-    private static List<Trend> visible(LikeReader reader, List<Trend> all, int limit) {
+    private static List<Trend> visible(RegisterReader reader, List<Trend> all, int limit) {
         List<Trend> visible = new ArrayList<>();
         for (int from = 0; from < all.size() && visible.size() < limit; from += limit) {
             List<Trend> batch = all.subList(from, Math.min(all.size(), from + limit));

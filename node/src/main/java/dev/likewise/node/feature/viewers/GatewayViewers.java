@@ -10,8 +10,8 @@ import dev.likewise.node.cells.gateway.CellResponses;
 import dev.likewise.node.cells.gateway.Cells;
 import dev.likewise.node.cells.gateway.FetchedValues;
 import dev.likewise.node.cells.link.InternalRoutes.ByPost;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.PostExtra;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.PostExtra;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.limit.RateLimits;
@@ -65,7 +65,7 @@ public final class GatewayViewers implements Feature, Route, PostExtra {
     }
 
     @Override
-    public Appender read(LikeReader reader, List<String> posts, String user, Session session, Client client) {
+    public Appender read(RegisterReader reader, List<String> posts, String user, Session session, Client client) {
         int cellCount = Math.max(1, cells.map().cells().size());
         int batchSize = Math.max(1, SKETCHES_PER_FETCH / cellCount);
         long[] viewers = new long[posts.size()];

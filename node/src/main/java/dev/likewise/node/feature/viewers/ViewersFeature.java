@@ -8,11 +8,10 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.config.ViewerSettings;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikeResponses;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.LikesFeature;
-import dev.likewise.node.feature.likes.PostExtra;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.PostExtra;
 import dev.likewise.node.feature.viewers.ViewBuffer.View;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
@@ -48,16 +47,16 @@ public final class ViewersFeature implements Feature, PostExtra {
 
     private static final int LINES_MAX = 10_000;
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final ViewCounters counters = new ViewCounters();
     private final ObjIntConsumer<String> userLimit;
     private final StoredSketches stored;
     private final ViewBuffer buffer;
 
-    public ViewersFeature(LikeServices likes, NodeView view) {
-        this.likes = likes;
-        this.services = likes.services();
+    public ViewersFeature(SharedServices shared, NodeView view) {
+        this.shared = shared;
+        this.services = shared.services();
         ViewerSettings settings = services.settings().viewers();
 
         this.userLimit = services.rates().perMinute("views of this user", settings.userPerMinute());
@@ -94,7 +93,7 @@ public final class ViewersFeature implements Feature, PostExtra {
 
     /** Views that are still buffered in memory are not included. */
     @Override
-    public Appender read(LikeReader reader, List<String> posts, String user, Session session, Client client) {
+    public Appender read(RegisterReader reader, List<String> posts, String user, Session session, Client client) {
         return appender(
                 posts.stream().mapToLong(post -> stored.union(post).estimate()).toArray());
     }
@@ -184,14 +183,14 @@ public final class ViewersFeature implements Feature, PostExtra {
             List<String> distinct = posts.stream().distinct().toList();
             record FilterRequest(String type, List<String> posts, String user) {}
             FilterRequest payload = new FilterRequest("views", distinct, user);
-            likes.admission().admitPosts(request, distinct, payload, requester, admitted);
+            shared.admission().admitPosts(request, distinct, payload, requester, admitted);
         }
 
         private List<View> parse(Request request) {
             boolean backEnd = request.caller().has(VIEWS_SCOPE);
             List<View> views = new ArrayList<>();
             int number = 0;
-            for (byte[] line : JsonBody.lines(request.body(), backEnd ? LINES_MAX : LikesFeature.POSTS_MAX)) {
+            for (byte[] line : JsonBody.lines(request.body(), backEnd ? LINES_MAX : RegisterReader.POSTS_MAX)) {
                 number++;
                 if (line.length > 0) {
                     views.add(view(request, number, line));
@@ -204,7 +203,7 @@ public final class ViewersFeature implements Feature, PostExtra {
             // A back end's request that a gateway has forwarded still carries the back end's address.
             buffer.add(request.caller().has(VIEWS_SCOPE) ? Client.TRUSTED : request.chargedTo(), views);
             return Response.of(
-                    HttpResponseStatus.ACCEPTED, LikeResponses.PRIVATE, Json.bytes(new ViewsResponse(views.size())));
+                    HttpResponseStatus.ACCEPTED, Responses.PRIVATE, Json.bytes(new ViewsResponse(views.size())));
         }
 
         private View view(Request request, int number, byte[] line) {

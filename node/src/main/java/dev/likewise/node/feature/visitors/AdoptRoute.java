@@ -14,11 +14,11 @@ import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.config.RelationDeclaration;
-import dev.likewise.node.feature.likes.Admission;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikeResponses;
-import dev.likewise.node.feature.likes.LikeServices;
-import dev.likewise.node.feature.likes.SessionToken;
+import dev.likewise.node.service.Admission;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.server.JsonBody;
@@ -70,19 +70,19 @@ final class AdoptRoute implements Route {
     /** The maximum concurrent admissions per request, because all users share a small number of filter hook calls. */
     private static final int ADMISSIONS_MAX = 8;
 
-    private final LikeServices likes;
+    private final SharedServices shared;
     private final Services services;
     private final EnumCounters<VisitorEvent> events;
-    private final LikeReader reader;
+    private final RegisterReader reader;
     private final KeyedLock<String> visitors = new KeyedLock<>();
 
     private record AdoptBody(String visitorToken, Optional<String> visitorSession, List<String> posts) {}
 
-    AdoptRoute(LikeServices likes, EnumCounters<VisitorEvent> events) {
-        this.likes = likes;
-        this.services = likes.services();
+    AdoptRoute(SharedServices shared, EnumCounters<VisitorEvent> events) {
+        this.shared = shared;
+        this.services = shared.services();
         this.events = events;
-        this.reader = likes.reader();
+        this.reader = shared.reader();
     }
 
     @Override
@@ -194,7 +194,7 @@ final class AdoptRoute implements Route {
         }
 
         private void planMoves(List<String> listedPosts) {
-            Stream<Relation> named = likes.relations().declarations().stream().map(RelationDeclaration::relation);
+            Stream<Relation> named = shared.relations().declarations().stream().map(RelationDeclaration::relation);
             List<ElementRow> rows = Stream.concat(Relation.all().stream(), named)
                     .filter(relation -> relation.isAdoptable() && !relation.isFlag())
                     .flatMap(relation -> reader.rowsOf(visitor, relation, Optional.empty(), ROWS_MAX + 1).stream())
@@ -271,8 +271,8 @@ final class AdoptRoute implements Route {
             Runnable admitted = () -> loop.execute(this::finishOne);
             verdict.guard(
                     isLike(move.removal().key())
-                            ? () -> likes.admission().admitTap(request, move.asTap(), verdict, admitted)
-                            : () -> likes.admission()
+                            ? () -> shared.admission().admitTap(request, move.asTap(), verdict, admitted)
+                            : () -> shared.admission()
                                     .admitAdopted(move.copy().orElseThrow().key(), verdict, admitted));
         }
 
@@ -329,8 +329,8 @@ final class AdoptRoute implements Route {
                 events.count(VisitorEvent.ADOPTED);
             }
             byte[] body = Json.bytes(new AdoptResponse(adopted, more));
-            responder.respond(Response.of(HttpResponseStatus.OK, LikeResponses.TAP, body)
-                    .with(LikeResponses.SESSION, SessionToken.encode(account, session)));
+            responder.respond(Response.of(HttpResponseStatus.OK, Responses.TAP, body)
+                    .with(Responses.SESSION, SessionToken.encode(account, session)));
         }
 
         /** A copy keeps its original time, as an imported register does, so any newer register supersedes it. */

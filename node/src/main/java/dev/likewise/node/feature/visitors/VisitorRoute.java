@@ -3,7 +3,7 @@ package dev.likewise.node.feature.visitors;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.RateSettings;
-import dev.likewise.node.feature.likes.LikeResponses;
+import dev.likewise.node.service.Responses;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.limit.RateLimits;
@@ -56,7 +56,7 @@ final class VisitorRoute implements Route {
         events.count(isRenewal ? VisitorEvent.RENEWED : VisitorEvent.NEW);
         responder.respond(Response.of(
                 isRenewal ? HttpResponseStatus.OK : HttpResponseStatus.CREATED,
-                LikeResponses.TAP,
+                Responses.TAP,
                 Json.bytes(new TokenResponse(issued.token(), issued.expiresAt()))));
     }
 

@@ -1,6 +1,6 @@
 package dev.likewise.node.feature.visitors;
 
-import dev.likewise.node.feature.likes.LikeServices;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.RouteSpec;
@@ -14,12 +14,12 @@ public final class VisitorsFeature implements Feature {
     private final EnumCounters<VisitorEvent> events = new EnumCounters<>(VisitorEvent.class);
     private final List<RouteSpec> routes;
 
-    public VisitorsFeature(LikeServices likes) {
-        Services services = likes.services();
+    public VisitorsFeature(SharedServices shared) {
+        Services services = shared.services();
         routes = List.of(
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/visitors", new VisitorRoute(services, events)),
                 services.afterInitialSync(
-                        RouteSpec.changeWithBody(HttpMethod.POST, "/v1/me/adopt", new AdoptRoute(likes, events))));
+                        RouteSpec.changeWithBody(HttpMethod.POST, "/v1/me/adopt", new AdoptRoute(shared, events))));
     }
 
     @Override

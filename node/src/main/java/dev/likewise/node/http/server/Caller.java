@@ -27,6 +27,9 @@ public record Caller(
     /** The scope with which a back end acts on behalf of any user. */
     public static final String ACT_SCOPE = "users:act";
 
+    /** The scope that lets the application act on behalf of any post's author. */
+    public static final String POSTS_SCOPE = "posts:write";
+
     /** The permissions never expire. */
     public static final long NO_EXPIRY = Long.MAX_VALUE;
 

@@ -1,5 +1,6 @@
 package dev.likewise.node.cells.gateway;
 
+import dev.likewise.node.service.SharedServices;
 import static dev.likewise.node.cells.gateway.Client.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,8 +15,7 @@ import dev.likewise.node.budget.Resource;
 import dev.likewise.node.cells.link.GatewayCounters;
 import dev.likewise.node.cells.link.GatewayLinks;
 import dev.likewise.node.config.GatewayConfig;
-import dev.likewise.node.feature.likes.LikeReader;
-import dev.likewise.node.feature.likes.LikesFeature;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.http.TestJson;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.testkit.Slow;
@@ -283,7 +283,7 @@ class ColdPagesTest {
     @Test
     void largestPageFitsIntoAShareOfTheBudgetAndALargerReadIsRejected() {
         Gateway gateway = cells.gateway(config().with("memory-budget", "8MiB").with("rate-address", "1000000"));
-        LikeReader reader = gateway.http().feature(LikesFeature.class).likes().reader();
+        RegisterReader reader = gateway.http().feature(SharedServices.class).reader();
         var address = dev.likewise.node.budget.Client.of(InetAddress.getLoopbackAddress());
 
         assertThat(reader.offer(

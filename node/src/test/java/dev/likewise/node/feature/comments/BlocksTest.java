@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.feature.comments.Site.Response;
 import dev.likewise.node.feature.comments.Site.UserClient;
-import dev.likewise.node.feature.likes.Relations;
+import dev.likewise.node.service.Relations;
 import dev.likewise.testkit.Slow;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,71 @@
+package dev.likewise.node.service;
+
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Decides which users a viewer does not see in a subject: those whom the viewer or the subject's owner has blocked.
+ * Viewers always see themselves, so that the result does not tell them who has blocked them (ADR 0053).
+ *
+ * <p>An instance serves one read, and may block as its {@link RegisterReader} does.
+ */
+public final class Blocks {
+    private final RegisterReader reader;
+    private final String viewer;
+    private final List<String> blockers;
+
+    /** @param viewer {@code null} for an anonymous read */
+    public Blocks(RegisterReader reader, Optional<String> owner, String viewer) {
+        this.reader = reader;
+        this.viewer = viewer;
+        this.blockers = Stream.concat(owner.stream(), Stream.ofNullable(viewer))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the blocks that apply to the users in a subject, whose owner follows from the schema. */
+    static Blocks in(RegisterReader reader, Subject subject, String viewer) {
+        Optional<String> owner = switch (subject.relation().subject()) {
+            case POST -> reader.author(subject.id());
+            case USER -> Optional.of(subject.id());
+            case COMMENT_ID, SINGLETON, OPAQUE ->
+                throw new IllegalStateException("invariant broken: no route may list "
+                        + subject.relation().label());
+        };
+        return new Blocks(reader, owner, viewer);
+    }
+
+    /** Returns whether one user has blocked another. */
+    public static boolean exists(RegisterReader reader, String blocker, String user) {
+        return reader.register(new RegisterKey(new Subject(Relation.BLOCKS, blocker), user))
+                .present();
+    }
+
+    /** Returns whether a user is hidden from the viewer. */
+    public boolean hides(String user) {
+        return !user.equals(viewer) && blockers.stream().anyMatch(blocker -> exists(reader, blocker, user));
+    }
+
+    /** Removes the rows whose user {@link #hides} would hide, from at most 1,001 rows. */
+    <T> List<T> visible(List<T> rows, Function<T, String> userOf) {
+        List<String> others =
+                rows.stream().map(userOf).filter(user -> !user.equals(viewer)).toList();
+        if (others.isEmpty()) {
+            return rows;
+        }
+        Set<String> hidden = new HashSet<>();
+        for (String blocker : blockers) {
+            reader.reads()
+                    .elementsAmong(new Subject(Relation.BLOCKS, blocker), others)
+                    .forEach(blocked -> hidden.add(blocked.element()));
+        }
+        return rows.stream().filter(row -> !hidden.contains(userOf.apply(row))).toList();
+    }
+}

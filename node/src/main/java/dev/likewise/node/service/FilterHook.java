@@ -1,0 +1,269 @@
+package dev.likewise.node.service;
+
+import dev.likewise.common.ConnectionFailure;
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.Requester;
+import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Rejection;
+import dev.likewise.node.config.CommentSettings;
+import dev.likewise.node.json.Json;
+import dev.likewise.node.telemetry.EnumCounters;
+import dev.likewise.node.work.Supervisor;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The client of the filter hook, an operator's service that returns a verdict on a comment or a like.
+ *
+ * <p>Calls are asynchronous and their number is bounded, so a service that hangs delays only the requests that need a
+ * verdict, each by at most {@code filter-timeout}. Thread-safe; never blocks.
+ */
+public final class FilterHook implements AutoCloseable {
+    /** The maximum size of a response body. A larger response counts as no verdict. */
+    static final int BODY_BYTES_MAX = 64 << 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(FilterHook.class);
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** The decision of the filter service. */
+    public enum FilterVerdict {
+        PASS,
+        HOLD,
+        REFUSE;
+
+        private static FilterVerdict of(String name) {
+            return valueOf(name.toUpperCase(Locale.ROOT));
+        }
+    }
+
+    private final CommentSettings settings;
+    private final long timeoutMillis;
+    private final EnumCounters<FilterOutcome> counters;
+    private final Budget calls;
+    private final AtomicLong warnedAt = new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
+
+    /** Starts its threads on the first call. */
+    private final ExecutorService threads;
+
+    /** The client and the request template are {@code null} unless {@code filter-url} is set. */
+    private final HttpClient client;
+
+    private final HttpRequest.Builder template;
+
+    /**
+     * @param timeoutMillis how long a call waits for its verdict
+     * @param calls limits the number of calls in flight
+     * @throws IOException if the token file is unreadable or malformed
+     */
+    public FilterHook(
+            CommentSettings settings,
+            long timeoutMillis,
+            Budget calls,
+            EnumCounters<FilterOutcome> counters,
+            Supervisor supervisor)
+            throws IOException {
+        this.threads = supervisor.elasticPool("filter-hook");
+        this.settings = settings;
+        this.timeoutMillis = timeoutMillis;
+        this.calls = calls;
+        this.counters = counters;
+        if (settings.filterUrl().isEmpty()) {
+            client = null;
+            template = null;
+            return;
+        }
+        template = HttpRequest.newBuilder(URI.create(settings.filterUrl().get()))
+                .header("Content-Type", "application/json");
+        if (settings.filterTokenFile().isPresent()) {
+            template.header(
+                    "Authorization", authorization(settings.filterTokenFile().get()));
+        }
+        client = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(Duration.ofMillis(timeoutMillis))
+                .executor(threads)
+                .build();
+    }
+
+    /**
+     * Validates the token file, so that a misconfiguration is reported before anything starts. Blocks.
+     *
+     * @throws IOException if a token file is configured but unreadable or malformed
+     */
+    public static void validateTokenFile(CommentSettings settings) throws IOException {
+        if (settings.filterTokenFile().isPresent()) {
+            authorization(settings.filterTokenFile().get());
+        }
+    }
+
+    /**
+     * Returns the {@code Authorization} value. A bare token is sent as a bearer token, and a line with a scheme, such
+     * as {@code Basic dXNlcjpwYXNz}, is sent unchanged.
+     */
+    private static String authorization(Path file) throws IOException {
+        String token = Files.isReadable(file) && Files.isRegularFile(file)
+                ? Files.readString(file).strip()
+                : "";
+        if (!token.matches("([A-Za-z]{1,20} )?[!-~]{1,1024}")) {
+            throw new IOException("filter-token-file: '" + file
+                    + "' (expected: a readable file with one line of 1 to 1024 printable characters without spaces,"
+                    + " optionally after a scheme such as Basic)");
+        }
+        return token.contains(" ") ? token : "Bearer " + token;
+    }
+
+    /** Returns whether taps need a verdict. */
+    boolean checksTaps() {
+        return client != null && !settings.filterTaps().equals("off");
+    }
+
+    /**
+     * Requests a verdict on a like, a share, a save or views.
+     *
+     * @param passed runs on the requester's executor if the action passes; otherwise the requester receives an error
+     */
+    void checkTap(Record payload, Requester requester, Runnable passed) {
+        requestVerdict(payload, FilterVerdict.of(settings.filterTaps()), requester, verdict -> {
+            if (verdict == FilterVerdict.HOLD) {
+                throw new ServiceException(ErrorCode.HELD_BY_FILTER, "the filter is holding this for review");
+            }
+            passed.run();
+        });
+    }
+
+    /**
+     * Requests a verdict on a comment. Without {@code filter-url}, every comment passes immediately, on the calling
+     * thread.
+     *
+     * @param onVerdict receives {@code PASS} or {@code HOLD} and must not block; on {@code REFUSE}, the requester receives
+     *     an error instead
+     */
+    public void checkComment(Record payload, Requester requester, Consumer<FilterVerdict> onVerdict) {
+        if (client == null) {
+            onVerdict.accept(FilterVerdict.PASS);
+        } else {
+            requestVerdict(payload, FilterVerdict.of(settings.filterOnTimeout()), requester, onVerdict);
+        }
+    }
+
+    private void requestVerdict(
+            Record payload, FilterVerdict onTimeout, Requester requester, Consumer<FilterVerdict> onVerdict) {
+        call(requester.chargedTo(), Json.bytes(payload))
+                .thenAccept(response -> requester
+                        .executor()
+                        .execute(() -> requester.guard(() -> {
+                            counters.count(response.map(verdict -> FilterOutcome.valueOf(verdict.name()))
+                                    .orElse(FilterOutcome.TIMEOUT));
+                            FilterVerdict verdict = response.orElse(onTimeout);
+                            if (verdict == FilterVerdict.REFUSE) {
+                                throw response.isPresent()
+                                        ? new ServiceException(
+                                                ErrorCode.REFUSED_BY_FILTER, "the site's filter rejected this")
+                                        : new ServiceException(
+                                                        ErrorCode.OVERLOADED,
+                                                        "the site's filter did not respond in time")
+                                                .retryAfter(1);
+                            }
+                            onVerdict.accept(verdict);
+                        })));
+    }
+
+    /**
+     * Calls the service. The future never fails; its result is empty if no verdict arrives in time or too many calls
+     * are in flight.
+     *
+     * @throws ServiceException 429 if the caller exceeds its share of the calls, because a client must not be able to
+     *     force the timeout verdict on its own request
+     */
+    CompletableFuture<Optional<FilterVerdict>> call(Client caller, byte[] payload) {
+        Budget.Lease lease = calls.lease(caller);
+        Optional<Rejection> rejection = lease.grow(1);
+        ServiceException.throwIfPresent(rejection.filter(reason -> reason.cause() == Rejection.RejectionCause.SHARE));
+        if (rejection.isPresent()) {
+            warn(calls.used() + " calls are in flight");
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        HttpRequest request = template.copy()
+                .POST(HttpRequest.BodyPublishers.ofByteArray(payload))
+                .build();
+        CompletableFuture<byte[]> body = new CompletableFuture<>();
+        CompletableFuture<?> call = client.sendAsync(request, head -> collect(head.statusCode(), body));
+        call.whenComplete((response, failure) ->
+                body.completeExceptionally(failure == null ? new IOException("no response") : failure));
+        // HttpClient's timeout covers only the headers, so a stalled body needs this one.
+        return body.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS).handle((response, failure) -> {
+            lease.release();
+            if (failure != null) {
+                // Cancel only on failure, because cancelling closes a connection that could be reused.
+                call.cancel(true);
+                warn(ConnectionFailure.of(failure).reason());
+                return Optional.empty();
+            }
+            return parseVerdict(response);
+        });
+    }
+
+    /**
+     * Returns a subscriber that completes {@code body}, or fails it as soon as the status or size rules out a verdict.
+     */
+    private static HttpResponse.BodySubscriber<Void> collect(int status, CompletableFuture<byte[]> body) {
+        if (status != 200) {
+            body.completeExceptionally(new IOException("status " + status));
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        return HttpResponse.BodySubscribers.ofByteArrayConsumer(chunk -> {
+            if (chunk.isEmpty()) {
+                body.complete(bytes.toByteArray());
+            } else if (bytes.size() + chunk.get().length > BODY_BYTES_MAX) {
+                body.completeExceptionally(new IOException("a body of more than " + BODY_BYTES_MAX + " bytes"));
+            } else {
+                bytes.writeBytes(chunk.get());
+            }
+        });
+    }
+
+    private Optional<FilterVerdict> parseVerdict(byte[] body) {
+        try {
+            record FilterResponse(String verdict) {}
+            return Optional.of(
+                    FilterVerdict.of(Json.read(body, FilterResponse.class).verdict()));
+        } catch (RuntimeException notAVerdict) {
+            // The response may quote the comment, so it must not be logged.
+            warn("a body without \"verdict\": \"pass\", \"hold\" or \"refuse\"");
+        }
+        return Optional.empty();
+    }
+
+    private void warn(String reason) {
+        long last = warnedAt.get();
+        long now = System.nanoTime();
+        if (now - last >= WARNING_INTERVAL_NANOS && warnedAt.compareAndSet(last, now)) {
+            LOG.warn(
+                    "filter-url returned no verdict ({}); falling back to filter-on-timeout or filter-taps. Check the filter service",
+                    reason);
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,151 @@
+package dev.likewise.node.service;
+
+import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.api.IdempotencyRecords;
+import dev.likewise.node.api.ReadRunner;
+import dev.likewise.node.api.Siblings;
+import dev.likewise.node.cells.gateway.RemoteWrites;
+import dev.likewise.node.cells.gateway.ResumableReads;
+import dev.likewise.node.cells.link.GatewayWrites;
+import dev.likewise.node.host.Feature;
+import dev.likewise.node.host.Services;
+import dev.likewise.node.http.server.Route;
+import java.io.IOException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * The services with which all features read and write registers. This is the one place that chooses
+ * between the local and the remote {@link TapExecutor} and {@link ReadRunner}. Thread-safe.
+ */
+public final class SharedServices implements Feature {
+    private final Services services;
+    private final RegisterReader reader;
+    private final Reactions reactions;
+    private final Relations relations;
+    private final Admission admission;
+    private final IdempotencyKeys keys;
+    private final TapExecutor executor;
+    private final TapService taps;
+    private final RegisterWriter writer;
+    private final TapAges ages;
+    private final TapCounters counters = new TapCounters();
+
+    private SharedServices(
+            Services services,
+            IdempotencyRecords records,
+            ReadRunner readRunner,
+            Function<SharedServices, TapExecutor> executors)
+            throws IOException {
+        this.services = services;
+        reader = new RegisterReader(
+                services.reads(), readRunner, services.supervisor().unreadableRows());
+        reactions = new Reactions(services.settings().comments().reactionNames());
+        relations = new Relations(services.settings().relations());
+        admission = new Admission(services, reader, reactions, relations);
+        keys = new IdempotencyKeys(records, services.nanos());
+        executor = executors.apply(this);
+        taps = new TapService(services.writes(), admission, executor);
+        writer = new RegisterWriter(services.writes(), admission);
+        ages = new TapAges(services.view(), services.clock());
+    }
+
+    /**
+     * The services of a node, and the two endpoints through which other processes send taps to it.
+     *
+     * @param siblings serves the other nodes of the region
+     * @param gateways serves the gateways
+     */
+    public record OnNode(SharedServices shared, Feature siblings, GatewayWrites gateways) {}
+
+    /**
+     * Creates the services of a node.
+     *
+     * @param partialCounts whether the counter in a tap's result may differ from the total, which must then be read
+     * @throws IOException if the token file of the filter hook cannot be used
+     */
+    public static OnNode onNode(
+            Services services, IdempotencyRecords records, Siblings siblings, BooleanSupplier partialCounts)
+            throws IOException {
+        SharedServices shared = new SharedServices(
+                services,
+                records,
+                new LocalReadRunner(services.reads(), services.pool()),
+                parts -> new LocalTapExecutor(
+                        services, siblings, partialCounts, parts.keys, parts.reader, parts.reactions));
+        LocalTapExecutor local = (LocalTapExecutor) shared.executor;
+        return new OnNode(
+                shared, new SiblingForwarding(services, siblings, local), new TapsFromGateways(services, local));
+    }
+
+    /** Creates the services of a gateway. Throws as {@link #onNode} does. */
+    public static SharedServices onGateway(
+            Services services, IdempotencyRecords records, ResumableReads reads, RemoteWrites cells)
+            throws IOException {
+        return new SharedServices(
+                services,
+                records,
+                reads,
+                parts -> new RemoteTapExecutor(cells, parts.keys, parts.reader, parts.reactions));
+    }
+
+    public Services services() {
+        return services;
+    }
+
+    public RegisterReader reader() {
+        return reader;
+    }
+
+    public Reactions reactions() {
+        return reactions;
+    }
+
+    public Relations relations() {
+        return relations;
+    }
+
+    public Admission admission() {
+        return admission;
+    }
+
+    public TapService taps() {
+        return taps;
+    }
+
+    public RegisterWriter writer() {
+        return writer;
+    }
+
+    public TapAges ages() {
+        return ages;
+    }
+
+    public TapCounters counters() {
+        return counters;
+    }
+
+    /** Wraps a read of the caller's own data, so that it runs in their cell and sees their writes. */
+    public Route onHomeNode(Route read) {
+        return services.forOwnUsers(executor.withReadYourWrites(read));
+    }
+
+    public IdempotencyKeys keys() {
+        return keys;
+    }
+
+    public TapExecutor executor() {
+        return executor;
+    }
+
+    @Override
+    public void writeMetrics(MetricWriter out) {
+counters.writeMetrics(out);
+admission.writeMetrics(out);
+    }
+
+@Override
+public void close() {
+admission.filter().close();
+}
+}

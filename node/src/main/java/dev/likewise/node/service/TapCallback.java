@@ -1,0 +1,59 @@
+package dev.likewise.node.service;
+
+import dev.likewise.node.api.Requester;
+import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.budget.Client;
+import java.util.concurrent.Executor;
+
+/** Receives the result of one tap. Exactly one of {@link #complete}, {@link #fenced} and {@link #refuse} is called. */
+public interface TapCallback extends Requester {
+    /** Returns the name of the field or header that carries the idempotency key, for error messages. */
+    String keyName();
+
+    /** Called when the tap is durable. */
+    void complete(TapResponse response);
+
+    /** Called if the tap could not be stamped within its fence, which happens only to a tap forwarded by a sibling. */
+    default void fenced() {
+        throw new IllegalStateException("invariant broken: a tap without an upper fence was fenced");
+    }
+
+    /** Returns a callback that runs {@code release} before it responds, so that the client's next tap finds its key free. */
+    default TapCallback releasing(Runnable release) {
+        TapCallback delegate = this;
+        return new TapCallback() {
+            @Override
+            public Client chargedTo() {
+                return delegate.chargedTo();
+            }
+
+            @Override
+            public Executor executor() {
+                return delegate.executor();
+            }
+
+            @Override
+            public String keyName() {
+                return delegate.keyName();
+            }
+
+            @Override
+            public void complete(TapResponse response) {
+                release.run();
+                delegate.complete(response);
+            }
+
+            @Override
+            public void fenced() {
+                release.run();
+                delegate.fenced();
+            }
+
+            @Override
+            public void refuse(ServiceException problem) {
+                release.run();
+                delegate.refuse(problem);
+            }
+        };
+    }
+}

@@ -1,0 +1,90 @@
+package dev.likewise.node.service;
+
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.node.api.PendingWrite;
+import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.api.WriteErrors;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.cells.link.ForwardedTaps;
+import dev.likewise.node.cells.link.GatewayWrites;
+import dev.likewise.node.host.Services;
+import dev.likewise.node.http.server.Query;
+import dev.likewise.replication.proto.CallReply;
+import dev.likewise.replication.proto.ForwardFrame;
+import dev.likewise.replication.proto.WriteCall;
+import dev.likewise.replication.region.Durability;
+import dev.likewise.replication.replica.Fence;
+import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.wire.CellFrames;
+import java.util.Map;
+import java.util.concurrent.Executor;
+
+/** Executes the taps and writes that gateways send to this node. It is the counterpart of {@link RemoteTapExecutor}. */
+record TapsFromGateways(Services services, LocalTapExecutor taps) implements GatewayWrites {
+    @Override
+    public void tap(ForwardFrame call, Fence fence, ReplyChannel gateway) {
+        String user = Query.checkedInternalId("user", call.getUser());
+        services.rates().countUser(user);
+        taps.execute(
+                ForwardedTaps.decode(user, call.getTap(), 0, fence),
+                new GatewayCallback(call.getTap().getKeyName(), gateway));
+    }
+
+    @Override
+    public void write(WriteCall call, Fence fence, ReplyChannel gateway) {
+        TapRequest tap = ForwardedTaps.decode(CellFrames.key(call.getKey()), call.getTap(), 0, fence);
+        services.writes()
+                .submitBulk(pending(call, tap)
+                        .onCompletion(
+                                gateway.executor(),
+                                (result, durability) -> gateway.reply(CallReply.newBuilder()
+                                        .setResultKind(result.kind().name())
+                                        .addRegisters(CellFrames.bytes(result.register()))
+                                        .addRegisters(CellFrames.bytes(result.before()))
+                                        .setInRegion(durability == Durability.REGION)),
+                                reason -> gateway.refuse(WriteErrors.outcomeUnknown(reason))));
+    }
+
+    private PendingWrite pending(WriteCall call, TapRequest tap) {
+        if (call.hasDate()) {
+            return PendingWrite.of(new Input.BackdatedWrite(
+                    tap.key(),
+                    tap.like() ? 1 : 0,
+                    new HybridTimestamp(call.getDate()),
+                    Math.max(0, tap.reaction()),
+                    Body.NONE));
+        }
+        return call.getBarrier()
+                ? PendingWrite.of(tap).asBarrier()
+                : PendingWrite.of(tap).withIdempotencyRecord(result -> taps.idempotencyRecord(tap, result));
+    }
+
+    @Override
+    public Map<String, String> admissionRules() {
+        return Admission.sharedSettings(services.settings());
+    }
+
+    private record GatewayCallback(String keyName, ReplyChannel gateway) implements TapCallback {
+        @Override
+        public Client chargedTo() {
+            return gateway.chargedTo();
+        }
+
+        @Override
+        public Executor executor() {
+            return gateway.executor();
+        }
+
+        @Override
+        public void complete(TapResponse response) {
+            gateway.reply(CallReply.newBuilder().setResponse(response.toForward()));
+        }
+
+        @Override
+        public void refuse(ServiceException problem) {
+            gateway.refuse(problem);
+        }
+    }
+}

@@ -328,8 +328,8 @@
                 <include>dev/likewise/node/browser/**</include>
                 <include>dev/likewise/node/TestCluster*</include>
                 <include>dev/likewise/node/TestCells*</include>
-                <include>dev/likewise/node/http/RawClient*</include>
-                <include>dev/likewise/node/http/TestCertificate*</include>
+                <include>dev/likewise/node/testing/RawClient*</include>
+                <include>dev/likewise/node/testing/TestCertificate*</include>
                 <include>dev/likewise/node/http/auth/TestTokens*</include>
                 <include>dev/likewise/node/redis/RedisSocket*</include>
                 <include>dev/likewise/node/runtime/store/Tampering*</include>

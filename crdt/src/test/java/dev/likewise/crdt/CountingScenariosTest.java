@@ -87,7 +87,6 @@ class CountingScenariosTest {
         assertThat(ap.counterEntries(POST).raw()).isZero();
     }
 
-    /** Case 12 of the known faults, with the taps in one region. */
     @Test
     void likeUnlikeLikeCountsOnceInAnyDeliveryOrder() {
         List<Consumer<ModelReplica>> deltas = new ArrayList<>();
@@ -100,7 +99,6 @@ class CountingScenariosTest {
         assertThat(us.counterEntries(POST).count()).isEqualTo(1);
     }
 
-    /** Case 12 of the known faults, with each tap in another region. */
     @Test
     void likeUnlikeLikeAcrossRegionsCountsOnceInAnyDeliveryOrder() {
         List<Consumer<ModelReplica>> deltas = new ArrayList<>();
@@ -117,7 +115,6 @@ class CountingScenariosTest {
         assertThatEveryOrderEndsLike(ap, deltas);
     }
 
-    /** Case 8 of the known faults. */
     @Test
     void deltasAndWholeStatesGiveTheSameAfterARemove() {
         us.tap(KEY, true, ++clock);

@@ -9,18 +9,18 @@ import dev.likewise.node.security.TestAuthority;
 import java.nio.file.Path;
 
 /** Provides a scrape of a two-node cluster that has done enough work to export every metric. */
-final class ExposedMetrics {
+public final class ExposedMetrics {
     /** Shared by all tests, because generating certificates takes seconds. */
     private static Scrape exposed;
 
     private ExposedMetrics() {}
 
     /** Enables gossip TLS. The settings are passed in a file because each would be rejected on its own. */
-    static NodeConfig withGossipTls(NodeConfig config, TestAuthority authority, Path dir) {
+    public static NodeConfig withGossipTls(NodeConfig config, TestAuthority authority, Path dir) {
         return withGossipTls(config, authority, authority.issue("spiffe://test/" + config.region()), dir);
     }
 
-    static NodeConfig withGossipTls(NodeConfig config, TestAuthority authority, TestAuthority.Issued own, Path dir) {
+    public static NodeConfig withGossipTls(NodeConfig config, TestAuthority authority, TestAuthority.Issued own, Path dir) {
         String settings = "gossip-tls-cert-file=%s\ngossip-tls-key-file=%s\ngossip-tls-ca-file=%s\n"
                 .formatted(
                         TestAuthority.write(dir.resolve(config.region() + ".pem"), own.certificate()),
@@ -33,7 +33,7 @@ final class ExposedMetrics {
     }
 
     /** Returns a scrape of one node. Only its names and labels are meaningful, not its values. */
-    static synchronized Scrape in(Path dir) throws Exception {
+    public static synchronized Scrape in(Path dir) throws Exception {
         if (exposed == null) {
             exposed = scrape(dir);
         }

@@ -17,22 +17,22 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** A cluster of two regions for tests of metrics. */
-final class MeasuredCluster implements AutoCloseable {
+public final class MeasuredCluster implements AutoCloseable {
     private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final TestCluster cluster;
-    final Node us;
-    final Node eu;
+    public final Node us;
+    public final Node eu;
 
-    MeasuredCluster(Path dir) {
+    public MeasuredCluster(Path dir) {
         this(dir, config -> config);
     }
 
     /**
      * @param customize adds settings to each node's configuration
      */
-    MeasuredCluster(Path dir, UnaryOperator<NodeConfig> customize) {
+    public MeasuredCluster(Path dir, UnaryOperator<NodeConfig> customize) {
         cluster = new TestCluster(dir);
         us = cluster.start(customize.apply(cluster.config("us").with("bootstrap", "true")));
         eu = cluster.start(customize.apply(cluster.config("eu").with("bootstrap", "true")));
@@ -46,12 +46,12 @@ final class MeasuredCluster implements AutoCloseable {
                         .hasSize(1));
     }
 
-    static Scrape scrape(Node node) {
+    public static Scrape scrape(Node node) {
         return Scrape.of(node.adminAddress());
     }
 
     /** Scrapes the node until the assertions pass. */
-    static void awaitIn(Node node, Consumer<Scrape> assertions) {
+    public static void awaitIn(Node node, Consumer<Scrape> assertions) {
         await().untilAsserted(() -> assertions.accept(scrape(node)));
     }
 
@@ -60,7 +60,7 @@ final class MeasuredCluster implements AutoCloseable {
      *
      * @param headers alternating names and values
      */
-    HttpResponse<String> call(Node node, String method, String path, String user, String body, String... headers)
+    public HttpResponse<String> call(Node node, String method, String path, String user, String body, String... headers)
             throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + node.httpAddress().getPort() + path);
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
@@ -72,16 +72,16 @@ final class MeasuredCluster implements AutoCloseable {
         return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    HttpResponse<String> tap(Node node, String method, String post, String user, String... headers)
+    public HttpResponse<String> tap(Node node, String method, String post, String user, String... headers)
             throws IOException, InterruptedException {
         return call(node, method, "/v1/posts/" + post + "/likes", user, "", headers);
     }
 
-    void partition() {
+    public void partition() {
         us.faults().orElseThrow().putLinkFault("eu", PARTITION);
     }
 
-    void heal() {
+    public void heal() {
         us.faults().orElseThrow().healLink("eu");
     }
 

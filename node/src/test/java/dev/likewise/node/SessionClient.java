@@ -8,7 +8,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 
 /** One user's client, which carries its session from node to node. */
-final class SessionClient {
+public final class SessionClient {
     private static final String SESSION = "Likewise-Session";
 
     private final HttpClient http =
@@ -16,24 +16,24 @@ final class SessionClient {
     private final String user;
     private String session = "";
 
-    SessionClient(String user) {
+    public SessionClient(String user) {
         this.user = user;
     }
 
     /** Discards the session, as a reinstalled client would. */
-    void clearSession() {
+    public void clearSession() {
         session = "";
     }
 
-    HttpResponse<String> like(Node node, String post, String... headers) throws IOException, InterruptedException {
+    public HttpResponse<String> like(Node node, String post, String... headers) throws IOException, InterruptedException {
         return call(node, "POST", "/v1/posts/" + post + "/likes", headers);
     }
 
-    HttpResponse<String> unlike(Node node, String post, String... headers) throws IOException, InterruptedException {
+    public HttpResponse<String> unlike(Node node, String post, String... headers) throws IOException, InterruptedException {
         return call(node, "DELETE", "/v1/posts/" + post + "/likes", headers);
     }
 
-    HttpResponse<String> get(Node node, String path) throws IOException, InterruptedException {
+    public HttpResponse<String> get(Node node, String path) throws IOException, InterruptedException {
         return call(node, "GET", path);
     }
 

@@ -7,7 +7,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Reads.CountWatch;
-import dev.likewise.node.http.RawClient;
+import dev.likewise.node.testing.RawClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -27,7 +27,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** Case 16 of the known faults: duplicates, differences in values only, even numbers of losses. */
+/** What a weak digest would miss: duplicates, differences in values only, even numbers of losses. */
 class DigestScanTest {
     private static List<ByteString> digest(NavigableMap<RegisterKey, StoredRegister> registers, int rows) {
         TestReplica replica = TestReplica.of("a");

@@ -3,9 +3,9 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.node.http.RawClient;
-import dev.likewise.node.http.RawClient.ReceivedResponse;
-import dev.likewise.node.http.TestCertificate;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RawClient.ReceivedResponse;
+import dev.likewise.node.testing.TestCertificate;
 import dev.likewise.node.http.auth.DevelopmentToken;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.testkit.LenientSettings;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.TestCells;
-import dev.likewise.node.http.TestJson;
+import dev.likewise.node.testing.TestJson;
 import dev.likewise.testkit.Waits;
 import java.net.InetSocketAddress;
 import java.net.URI;

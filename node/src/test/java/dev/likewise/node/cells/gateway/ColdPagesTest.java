@@ -16,7 +16,7 @@ import dev.likewise.node.cells.link.GatewayCounters;
 import dev.likewise.node.cells.link.GatewayLinks;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.service.RegisterReader;
-import dev.likewise.node.http.TestJson;
+import dev.likewise.node.testing.TestJson;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.testkit.Slow;
 import java.net.InetAddress;

@@ -18,7 +18,7 @@ import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.feature.changes.ChangesFeature;
 import dev.likewise.node.feature.changes.FeedCursor;
 import dev.likewise.node.feature.changes.GatewayChanges;
-import dev.likewise.node.http.TestJson;
+import dev.likewise.node.testing.TestJson;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.ForwardedRead;

@@ -12,7 +12,7 @@ import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.feature.likes.GatewayWarming;
-import dev.likewise.node.http.TestJson;
+import dev.likewise.node.testing.TestJson;
 import dev.likewise.node.json.Json;
 import dev.likewise.testkit.Slow;
 import java.net.http.HttpResponse;

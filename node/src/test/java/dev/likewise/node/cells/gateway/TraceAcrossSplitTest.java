@@ -12,7 +12,7 @@ import dev.likewise.node.TestCluster;
 import dev.likewise.node.cells.gateway.Bounds.Sample;
 import dev.likewise.node.cells.gateway.Bounds.Tap;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.http.TestJson;
+import dev.likewise.node.testing.TestJson;
 import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;

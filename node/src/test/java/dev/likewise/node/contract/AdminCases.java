@@ -1,0 +1,369 @@
+package dev.likewise.node.contract;
+
+import dev.likewise.node.testing.TestNodes;
+import dev.likewise.node.testing.TestAudits;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.NodeFixtures;
+import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.FakeAudits;
+import dev.likewise.crdt.ClusterMember;
+import dev.likewise.crdt.Ids;
+import dev.likewise.node.api.Audits;
+import dev.likewise.node.api.BackdatedWrites;
+import dev.likewise.node.api.Backups.BackupException;
+import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.feature.transfer.DumpLine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Success cases and route-specific failures of the admin port. */
+final class AdminCases {
+    private static final String AUDITS = "/v1/admin/audits/";
+    private static final String IMPORT = "/v1/admin/import";
+    private static final String EXPORT = "/v1/export";
+    private static final String LINK = "/v1/admin/links/{peer}";
+
+    private AdminCases() {}
+
+    static Stream<ApiCase> all() {
+        return Stream.of(
+                        reads(),
+                        cells(),
+                        retirements(),
+                        splits(),
+                        backups(),
+                        transfers(),
+                        erasures(),
+                        audits(),
+                        faults())
+                .flatMap(List::stream);
+    }
+
+    private static ApiCase getCase(String path) {
+        return ApiCase.of("a read", "GET", path, path);
+    }
+
+    private static List<ApiCase> reads() {
+        ApiCase trending = ApiCase.of("tap rates", "GET", "/v1/trending", "/v1/trending")
+                .onAdminPort()
+                .on(TestNodes::withTokens);
+        return List.of(
+                getCase("/healthz"),
+                ApiCase.of("a read", "GET", "/readyz", "/readyz?for=reads"),
+                getCase("/readyz")
+                        .named("a probe while the node is stopping")
+                        .after(running -> running.node.notReadable = Optional.of("the node is stopping"))
+                        .gives(503),
+                ApiCase.of("a probe for writes while the disk is full", "GET", "/readyz", "/readyz?for=writes")
+                        .after(running -> running.node.notReady = Optional.of("the disk is full"))
+                        .gives(503),
+                getCase("/v1/admin/status")
+                        .after(running -> running.audits.summary = FakeAudits.drift(2, "2026-01-31T09:30:00Z")),
+                getCase("/v1/admin/status").named("a read at a new node"),
+                getCase("/metrics"),
+                getCase("/metrics")
+                        .named("a scrape in OpenMetrics format")
+                        .with("Accept", "application/openmetrics-text; version=1.0.0"),
+                trending,
+                trending.named("tap rates during the initial sync").after(running -> running.node.joining = true),
+                trending.named("tap rates with a limit above the maximum")
+                        .to("/v1/trending?limit=101")
+                        .refusedFor("limit"),
+                trending.named("tap rates without the admin token")
+                        .on(TestNodes::withAdminToken)
+                        .refused(401, "unauthorized"),
+                getCase("/v1/admin/peers"),
+                getCase("/v1/admin/health"),
+                getCase("/v1/admin/stats"),
+                getCase("/v1/admin/members"),
+                getCase("/v1/admin/state"),
+                getCase("/v1/admin/state")
+                        .named("digests during the initial sync")
+                        .after(NodeFixtures::joining),
+                getCase("/v1/admin/gateway")
+                        .named("a gateway's WebSocket upgrade")
+                        .with("Upgrade", "websocket")
+                        .with("Connection", "Upgrade")
+                        .with("Sec-WebSocket-Version", "13")
+                        .with("Sec-WebSocket-Key", "dGhlIHNhbXBsZSBub25jZQ==")
+                        .gives(101),
+                getCase("/v1/admin/gateway")
+                        .named("a request without an upgrade")
+                        .refused(426, "upgrade-required"),
+                getCase("/v1/admin/config"));
+    }
+
+    private static List<ApiCase> cells() {
+        ApiCase urls = ApiCase.of("new URLs", "PUT", "/v1/admin/cells/{cell}/urls", "/v1/admin/cells/main/urls")
+                .sendingJson("{\"urls\":[\"http://main-eu:7080\"]}")
+                .after(NodeFixtures::twoCells);
+        return List.of(
+                getCase("/v1/admin/cells").after(NodeFixtures::twoCells),
+                getCase("/v1/admin/status").named("the status of a cell").after(NodeFixtures::twoCells),
+                urls,
+                urls.named("a URL with a path")
+                        .sendingJson("{\"urls\":[\"http://a/b\"]}")
+                        .refusedFor("urls"),
+                urls.named("a TLS URL with an underscore")
+                        .sendingJson("{\"urls\":[\"https://main_eu:7080\"]}")
+                        .refusedFor("urls"),
+                urls.named("URLs of another cell")
+                        .to("/v1/admin/cells/other/urls")
+                        .refused(409, "conflict"));
+    }
+
+    private static List<ApiCase> retirements() {
+        ApiCase retire = ApiCase.of("a retirement", "POST", "/v1/admin/retire", "/v1/admin/retire")
+                .sendingJson("{\"replica\":\"eu/eu-1/0bb\"}");
+        ApiCase join = ApiCase.of("a join", "POST", "/v1/admin/join", "/v1/admin/join")
+                .sendingJson("{\"cluster_id\":\"5f0c2a9e41d7b863\",\"force\":true,\"dry_run\":true}");
+        ApiCase loss = ApiCase.of("an accepted loss", "POST", "/v1/admin/accept-loss", "/v1/admin/accept-loss")
+                .sendingJson("{\"force\":true,\"dry_run\":true}");
+        return List.of(
+                loss.gives(202),
+                loss.named("an avoidable loss").sendingJson("{}").refused(409, "conflict"),
+                loss.named("a loss during a shutdown")
+                        .after(running -> running.retirements.failure = "the node is shutting down")
+                        .refused(503, "not-writable"),
+                join.gives(202),
+                join.named("a join of an unknown cluster")
+                        .sendingJson("{\"cluster_id\":\"0000000000000000\"}")
+                        .refused(409, "conflict"),
+                join.named("a join during a shutdown")
+                        .after(running -> running.retirements.failure = "the node is shutting down")
+                        .refused(503, "not-writable"),
+                retire.after(running -> running.retirements.knownBy = Set.of(FakeNode.SELF)),
+                retire.named("a retirement that no other member has confirmed")
+                        .after(running -> running.retirements.safe = false)
+                        .gives(202),
+                retire.named("a retirement of an unknown replica")
+                        .sendingJson("{\"replica\":\"eu\"}")
+                        .refused(404, "not-found"),
+                retire.named("a retirement of the node itself")
+                        .sendingJson("{\"replica\":\"us/us-1/0aa\"}")
+                        .refused(409, "retire-elsewhere"),
+                retire.named("a retirement by a retired node")
+                        .after(running -> running.node.members =
+                                running.node.members.with(FakeNode.SELF, ClusterMember.UNKNOWN.asRetired()))
+                        .refused(409, "retire-elsewhere"),
+                retire.named("a retirement that cannot be written")
+                        .after(running -> running.retirements.failure = "the disk is full")
+                        .refused(503, "not-writable"));
+    }
+
+    private static List<ApiCase> splits() {
+        ApiCase split = ApiCase.of("a split", "POST", "/v1/admin/cells:split", "/v1/admin/cells:split")
+                .sendingJson("{\"into\":\"b\",\"urls\":[\"http://b-eu:7080\"]}");
+        ApiCase abort = ApiCase.of("an abort", "POST", "/v1/admin/cells:abort", "/v1/admin/cells:abort")
+                .sendingJson("{}");
+        ApiCase recover = ApiCase.of("a recovery", "POST", "/v1/admin/cells:recover", "/v1/admin/cells:recover")
+                .sendingJson("{\"reveal_hidden\":false,\"allow_empty\":true}");
+        List<ApiCase> all = new ArrayList<>(List.of(
+                recover,
+                recover.named("a recovery with an unexpected field")
+                        .sendingJson("{\"cell\":\"b\"}")
+                        .refusedFor("cell"),
+                getCase("/v1/admin/split"),
+                split,
+                abort,
+                split.named("a split to a TLS URL with an underscore")
+                        .sendingJson("{\"into\":\"b\",\"urls\":[\"https://b_eu:7080\"]}")
+                        .refusedFor("urls"),
+                split.named("a split without URLs")
+                        .sendingJson("{\"into\":\"b\",\"urls\":[]}")
+                        .refusedFor("urls"),
+                abort.named("an abort with an unexpected field")
+                        .sendingJson("{\"into\":\"b\"}")
+                        .refusedFor("into")));
+        for (ApiCase request : List.of(split, abort, recover)) {
+            all.add(request.named("a request that conflicts with the state of the cell")
+                    .after(running -> running.splits.failure = new IllegalStateException("the halves are apart"))
+                    .refused(409, "split-refused"));
+            all.add(request.named("a request that cannot be written")
+                    .after(running ->
+                            running.splits.failure = new BackdatedWrites.NotWrittenException("the disk is full"))
+                    .refused(503, "not-writable"));
+        }
+        return all;
+    }
+
+    private static List<ApiCase> backups() {
+        ApiCase backup = ApiCase.of("a backup", "POST", "/v1/admin/backup", "/v1/admin/backup")
+                .sendingJson("{\"name\":\"us-2026-01-31\"}");
+        return List.of(
+                backup,
+                backup.named("a backup name with path traversal")
+                        .sendingJson("{\"name\":\"../us\"}")
+                        .refusedFor("name"),
+                failing(backup, BackupException.Reason.RUNNING).refused(409, "backup-running"),
+                failing(backup, BackupException.Reason.REFUSED).refused(409, "backup-refused"),
+                failing(backup, BackupException.Reason.FAILED).refused(503, "backup-failed"));
+    }
+
+    private static List<ApiCase> transfers() {
+        String lines = """
+                {"post":"p1","user":"u1","date_us":1500000000000000}
+                {"post":"p1","user":"u3","reaction_kind":1,"date_us":1500000000000000}
+                {"post":"p1","base_count":40,"date_us":1500000000000000}
+                {"post":"p1","user":"u2","record_type":"author","date_us":1500000000000000}
+                {"post":"p1","user":"u2","record_type":"comment","date_us":1500000000000000,\
+                "record_key":"015b5a3c-7e21-7a40-8c55-0d1f6b2e9a11","record_value":"{\\"text\\":\\"hi\\"}"}
+                """;
+        Consumer<RunningNode> imported = running -> {
+            try {
+                BackdatedWrites.write(
+                        running.node,
+                        DumpLine.decode(Ids.utf8(lines)).stream()
+                                .map(DumpLine::toWrite)
+                                .toList());
+            } catch (InterruptedException e) {
+                throw new AssertionError(e);
+            }
+        };
+        ApiCase in = ApiCase.of("an import", "POST", IMPORT, IMPORT + "?dry_run=false&dumped_us=1600000000000000")
+                .sending("application/x-ndjson", lines);
+        ApiCase out = ApiCase.of("an export by an operator", "GET", EXPORT, EXPORT + "?of=everything")
+                .onAdminPort()
+                .on(TestNodes::withTokens)
+                .after(imported);
+        return List.of(
+                in,
+                in.named("an import with an invalid dry_run")
+                        .to(IMPORT + "?dry_run=1")
+                        .refusedFor("dry_run"),
+                in.named("an import for the reserved user")
+                        .sending("application/x-ndjson", "{\"post\":\"p1\",\"user\":\"\\uDBFF\\uDFFF\",\"date_us\":1}")
+                        .refused(400, "bad-request"),
+                in.named("an import during the initial sync")
+                        .after(running -> running.node.joining = true)
+                        .refused(503, "not-readable"),
+                in.named("an import while the node is busy with taps")
+                        .after(running -> running.node.busy = true)
+                        .refused(503, "overloaded"),
+                in.named("an import that cannot be written")
+                        .after(running -> running.node.failing = true)
+                        .refused(503, "outcome-unknown"),
+                out,
+                out.named("an export without the admin token")
+                        .on(TestNodes::withAdminToken)
+                        .refused(401, "unauthorized"),
+                out.named("a cross-origin export")
+                        .with("Origin", "https://evil.example")
+                        .refused(403, "foreign-request"),
+                out.named("an export during the initial sync")
+                        .after(running -> running.node.joining = true)
+                        .refused(503, "not-readable"),
+                ApiCase.of("a vector with a base count", "GET", "/v1/posts/{post}/vector", "/v1/posts/p1/vector")
+                        .after(imported));
+    }
+
+    private static List<ApiCase> erasures() {
+        ApiCase request = ApiCase.of("an erasure request", "POST", "/v1/admin/erasures", "/v1/admin/erasures")
+                .sendingJson("{\"users\":[\"u1\"],\"posts\":[\"p1\"]}");
+        ApiCase audit = ApiCase.of(
+                        "an audit of an erasure proof", "POST", "/v1/admin/erasures:audit", "/v1/admin/erasures:audit")
+                .sendingJson("{\"proofs\":[\"user-" + "0".repeat(32) + "\"],\"scrub\":true}");
+        return List.of(
+                request,
+                request.named("a dry run of an erasure request").sendingJson("{\"users\":[\"u1\"],\"dry_run\":true}"),
+                request.named("an erasure request with the range of its cell")
+                        .sendingJson("{\"users\":[\"u1\"],\"range_from\":0,\"range_to\":4294967296}"),
+                request.named("an erasure request that needs another cell")
+                        .after(NodeFixtures::twoCells)
+                        .refused(421, "misdirected"),
+                request.named("an erasure request without users or posts")
+                        .sendingJson("{}")
+                        .refusedFor("users"),
+                request.named("a request that cannot be written")
+                        .after(running -> running.erasures.failure = "the disk is full")
+                        .refused(503, "not-writable"),
+                audit,
+                audit.named("an audit of a malformed proof")
+                        .sendingJson("{\"proofs\":[\"u1\"]}")
+                        .refusedFor("proofs"),
+                audit.named("an audit while another one runs")
+                        .after(running -> running.erasures.failure = "another audit is running")
+                        .refused(503, "not-readable"));
+    }
+
+    private static ApiCase failing(ApiCase backup, BackupException.Reason reason) {
+        return backup.named("a backup that fails with " + reason)
+                .after(running -> running.backups.failure = new BackupException(reason, "for a reason"));
+    }
+
+    private static List<ApiCase> audits() {
+        ApiCase start = ApiCase.of("an audit", "POST", "/v1/admin/audit", "/v1/admin/audit")
+                .sendingJson("{\"posts\":[\"p1\"],\"accept_loss\":true}")
+                .after(running -> running.audits.report = TestAudits.running(true, "p1"))
+                .gives(202);
+        ApiCase get = ApiCase.of(
+                        "an audit report with every kind of finding", "GET", AUDITS + "{audit}", AUDITS + "k3-1")
+                .after(running -> running.audits.report = TestAudits.done());
+        return List.of(
+                start,
+                start.named("an audit while another one runs")
+                        .after(running -> running.audits.started = new Audits.Started(false, "k3-7"))
+                        .refused(409, "audit-running"),
+                get,
+                get.named("an unknown audit").to(AUDITS + "k3-9").refused(404, "not-found"));
+    }
+
+    private static List<ApiCase> faults() {
+        LinkFault fault = new LinkFault(LinkFault.Direction.IN, true, 1, 2, 0.5, 3, 4);
+        ApiCase link = ApiCase.of("a link fault", "GET", LINK, "/v1/admin/links/eu")
+                .after(running -> running.faults.putLinkFault("eu", fault));
+        ApiCase put = link.by("PUT")
+                .sendingJson(
+                        "{\"direction\":\"out\",\"state\":\"partitioned\",\"delay_ms\":1,\"jitter_ms\":2,\"loss\":0.5,"
+                                + "\"bytes_per_second\":3,\"for_ms\":4}");
+        ApiCase heal = link.by("DELETE").with("Content-Type", "application/json");
+        ApiCase clock = ApiCase.of("the clock fault", "GET", "/v1/admin/clock", "/v1/admin/clock");
+        ApiCase disk = ApiCase.of("the disk fault", "GET", "/v1/admin/disk", "/v1/admin/disk");
+        ApiCase putDisk = disk.by("PUT").sendingJson("{\"fsync_delay_ms\":250,\"fail\":true}");
+        ApiCase soundDisk = disk.by("DELETE").with("Content-Type", "application/json");
+        ApiCase links = ApiCase.of("all links", "GET", "/v1/admin/links", "/v1/admin/links");
+        return List.of(
+                links.after(running -> running.faults.putLinkFault("eu", fault)),
+                link,
+                put,
+                put.named("an empty fault").sendingJson("{}"),
+                heal,
+                clock,
+                clock.by("PUT").sendingJson("{\"offset_ms\":-250}"),
+                disk,
+                putDisk,
+                putDisk.named("an fsync delay above the maximum")
+                        .sendingJson("{\"fsync_delay_ms\":5001}")
+                        .refusedFor("fsync_delay_ms"),
+                soundDisk,
+                toMars(link),
+                toMars(put),
+                toMars(heal),
+                without(links),
+                without(link),
+                without(put),
+                without(heal),
+                without(clock),
+                without(disk),
+                without(putDisk),
+                without(soundDisk),
+                without(clock.by("PUT").sendingJson("{\"offset_ms\":-250}")));
+    }
+
+    private static ApiCase toMars(ApiCase link) {
+        return link.named("a link to an unknown peer")
+                .to("/v1/admin/links/mars")
+                .refused(404, "not-found");
+    }
+
+    /** Sends the request to a node that is not in chaos mode. */
+    private static ApiCase without(ApiCase fault) {
+        return fault.named("a fault outside chaos mode")
+                .on(TestNodes::withoutChaos)
+                .refused(404, "not-found");
+    }
+}

@@ -1,0 +1,66 @@
+package dev.likewise.node.host;
+
+import dev.likewise.node.testing.TestSettings;
+import dev.likewise.node.testing.FakeNode;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.crdt.CounterEntry;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Reads.CountWatch;
+import dev.likewise.node.api.WriteErrors;
+import dev.likewise.node.api.WriteSubmitter;
+import dev.likewise.node.http.server.RouteSpec;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class FeatureHostTest {
+    private final FakeNode node = new FakeNode();
+    private final List<Subject> changes = new ArrayList<>();
+
+    /** Otherwise a client that subscribes as soon as a port opens could miss a change. */
+    @Test
+    void featuresWatchCountsBeforeAnyPortOpens() throws IOException {
+        Backend backend = new Backend(
+                node,
+                node,
+                new WriteSubmitter(node, WriteErrors::overloaded),
+                Observability.none(),
+                Clock.systemUTC(),
+                System::nanoTime);
+
+        FeatureHost.start(TestSettings.usual(), backend, services -> List.of(new WatchingFeature()))
+                .close();
+
+        assertThat(changes).containsExactly(Subject.post("early"));
+    }
+
+    private final class WatchingFeature implements Feature, CountWatch {
+        /** The host calls this just before it opens the first port. */
+        @Override
+        public List<RouteSpec> adminRoutes() {
+            node.setEntry("early", new CounterEntry(1, 0));
+            return List.of();
+        }
+
+        @Override
+        public Optional<CountWatch> countWatch() {
+            return Optional.of(this);
+        }
+
+        @Override
+        public void changed(Subject subject) {
+            changes.add(subject);
+        }
+
+        @Override
+        public void changed(RegisterKey key, boolean present) {}
+
+        @Override
+        public void changedAll() {}
+    }
+}

@@ -1,0 +1,82 @@
+package dev.likewise.node.http.auth;
+
+import dev.likewise.node.testing.TestNodes;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.RawClient;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.node.config.NodeConfig;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Under {@code auth none}, the public port refuses cross-site requests and DNS rebinding. */
+class ForeignPageTest {
+    private static final String LIKE = "POST /v1/posts/p/likes?user=ann";
+
+    private static RunningNode start(String setting, String value) {
+        return new RunningNode(NodeConfig.of("c", "us", "us-1", Path.of("unused"))
+                .with("http", "127.0.0.1:0")
+                .with("admin", "127.0.0.1:0")
+                .with(setting, value)
+                .api());
+    }
+
+    /** @param headers separated by bars */
+    private static int status(RunningNode node, String request, String headers) {
+        try (RawClient client = node.raw()) {
+            client.send(request + " HTTP/1.1\r\n" + headers.replace("|", "\r\n") + "\r\n\r\n");
+            return client.response().status();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Host: localhost:8080, 201",
+        "Host: [0:0:0:0:0:0:0:1]:8080, 201",
+        "Host: 127.0.0.1:8080|Origin: http://127.0.0.1:8080, 201",
+        "Host: 127.0.0.1:8080|Origin: https://app.example, 201",
+        "Host: 127.0.0.1:8080|Origin: http://localhost:5173|Sec-Fetch-Site: same-origin, 201",
+        "Host: 127.0.0.1:8080|Origin: http://localhost:5173|Sec-Fetch-Site: same-site, 403",
+        "Host: 127.0.0.1:8080|Origin: https://evil.example, 403",
+        "Host: 127.0.0.1:8080|Origin: null, 403",
+        "Host: evil.example:8080|Origin: http://evil.example:8080|Sec-Fetch-Site: same-origin, 403",
+        "Host: localhost.evil.example, 403"
+    })
+    void likeCountsOnlyFromAnAllowedPageAndALoopbackHost(String headers, int expected) {
+        try (RunningNode node = start("cors-origins", "https://App.Example:443/")) {
+            assertThat(status(node, LIKE, headers)).isEqualTo(expected);
+            assertThat(status(node, "GET /v1/me/likes/p?user=ann", "Host: localhost"))
+                    .isEqualTo(expected == 201 ? 200 : 404);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GET /v1/changes", "GET /v1/export", "DELETE /v1/posts/p/comments/c?user=ann"})
+    void foreignHostIsRefusedEvenIfEveryOriginIsAllowed(String request) {
+        try (RunningNode node = start("cors-origins", "*")) {
+            assertThat(status(node, request, "Host: evil.example")).isEqualTo(403);
+        }
+    }
+
+    @Test
+    void insecureAcceptsAnyHostButNoForeignOrigin() {
+        try (RunningNode node = start("insecure", "true")) {
+            assertThat(status(node, LIKE, "Host: likewise:8080|Origin: https://evil.example"))
+                    .isEqualTo(403);
+            assertThat(status(node, LIKE, "Host: likewise:8080|Origin: http://likewise:8080"))
+                    .isEqualTo(201);
+        }
+    }
+
+    @Test
+    void portWithTokensAcceptsAnyHost() {
+        try (RunningNode node = TestNodes.withTokens()) {
+            assertThat(status(
+                            node, LIKE, "Host: likes.example|Authorization: Bearer " + TestTokens.longLived("ann", "")))
+                    .isEqualTo(201);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package dev.likewise.node.http.server;
+
+import dev.likewise.node.testing.TestSettings;
+import dev.likewise.node.testing.TestNodes;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.RawSocket;
+import dev.likewise.node.testing.RawClient;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.node.config.Limits;
+import dev.likewise.node.config.NodeConfig;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+public class CorsTest {
+    private static final String APP = "https://app.example";
+
+    private static RunningNode allowing(String... origins) {
+        return new RunningNode(TestSettings.with(Limits.DEFAULT, TestSettings.TIMEOUTS, List.of(origins)));
+    }
+
+    @Test
+    void originsAreDeniedUnlessConfigured() {
+        try (RunningNode running = allowing();
+                RawClient client = running.raw()) {
+            RawClient.ReceivedResponse response =
+                    client.request("GET", "/v1/regions", "Origin: " + APP).response();
+
+            assertThat(response.status()).isEqualTo(403);
+            assertThat(response.headers()).doesNotContainKeys("access-control-allow-origin", "vary");
+        }
+    }
+
+    @Test
+    void allowedOriginCanReadResponsesAndProblems() {
+        try (RunningNode running = allowing(APP);
+                RawClient client = running.raw()) {
+            for (String target : List.of("/v1/regions", "/nothing")) {
+                RawClient.ReceivedResponse response =
+                        client.request("GET", target, "Origin: " + APP).response();
+                assertThat(response.header("access-control-allow-origin")).isEqualTo(APP);
+                assertThat(response.header("access-control-expose-headers"))
+                        .contains("Date", "Likewise-Session", "ETag", "Retry-After");
+                assertThat(response.header("vary")).isEqualTo("Origin");
+            }
+            RawClient.ReceivedResponse foreign = client.request("GET", "/v1/regions", "Origin: https://evil.example")
+                    .response();
+            assertThat(foreign.header("access-control-allow-origin")).isNull();
+            assertThat(foreign.header("vary")).isEqualTo("Origin");
+        }
+    }
+
+    @Test
+    void allowedOriginPassesPreflight() {
+        try (RunningNode running = allowing(APP);
+                RawClient client = running.raw()) {
+            RawClient.ReceivedResponse preflight = client.request(
+                            "OPTIONS",
+                            "/v1/posts/p/likes",
+                            "Origin: " + APP,
+                            "Access-Control-Request-Method: POST",
+                            "Access-Control-Request-Headers: x-user-id")
+                    .response();
+
+            assertThat(preflight.status()).isEqualTo(204);
+            assertThat(preflight.header("access-control-allow-origin")).isEqualTo(APP);
+            assertThat(preflight.header("access-control-allow-methods")).contains("POST", "DELETE");
+            assertThat(preflight.header("access-control-allow-headers"))
+                    .contains("X-User-Id", "Likewise-Session", "Likewise-Tap-Time");
+        }
+    }
+
+    @Test
+    void wildcardAllowsEveryOrigin() {
+        try (RunningNode running = allowing("*");
+                RawClient client = running.raw()) {
+            RawClient.ReceivedResponse response =
+                    client.request("GET", "/v1/ping", "Origin: " + APP).response();
+
+            assertThat(response.header("access-control-allow-origin")).isEqualTo("*");
+            assertThat(response.headers()).doesNotContainKey("vary");
+
+            // A cache may serve a page the response that it stored for a request without Origin.
+            RawClient.ReceivedResponse toNobody =
+                    client.request("GET", "/v1/ping").response();
+            assertThat(toNobody.header("access-control-allow-origin")).isEqualTo("*");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://localhost:3000,true",
+        "http://127.0.0.1:5173,true",
+        "http://[::1],true",
+        "https://localhost,true",
+        "capacitor://localhost,true",
+        "http://localhost.evil.example,false",
+        "http://evil.example:3000,false",
+        "http://127.0.0.1.evil.example,false",
+        "\u00e9://localhost,false",
+        "null,false"
+    })
+    void localOriginsCanBeAllowedAsAGroup(String origin, boolean allowed) {
+        try (RunningNode running = allowing("localhost");
+                RawClient client = running.raw()) {
+            RawClient.ReceivedResponse response =
+                    client.request("GET", "/v1/regions", "Origin: " + origin).response();
+
+            assertThat(response.header("access-control-allow-origin")).isEqualTo(allowed ? origin : null);
+            assertThat(response.header("vary")).isEqualTo("Origin");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"capacitor://localhost", "app://.", "safari-web-extension://3F2504E0-4F89"})
+    void appOriginCanCreateAVisitorAndOpenASocket(String origin) {
+        NodeConfig config = NodeConfig.of("c", "us", "us-1", Path.of("unused"))
+                .with(Map.of(
+                        "http",
+                        "127.0.0.1:0",
+                        "admin",
+                        "127.0.0.1:0",
+                        "auth",
+                        "visitor",
+                        "visitor-key-file",
+                        TestNodes.VISITOR_KEY.toString(),
+                        "cors-origins",
+                        origin));
+        try (RunningNode running = new RunningNode(config.api())) {
+            RawClient.ReceivedResponse visitor = from(origin, running, "POST", "/v1/visitors");
+            assertThat(visitor.status()).isEqualTo(201);
+            assertThat(visitor.header("access-control-allow-origin")).isEqualTo(origin);
+            assertThat(from(origin, running, "GET", "/v1/live", RawSocket.HANDSHAKE)
+                            .status())
+                    .isEqualTo(101);
+
+            String otherScheme = "x" + origin;
+            assertThat(from(otherScheme, running, "POST", "/v1/visitors").status())
+                    .isEqualTo(403);
+            assertThat(from(otherScheme, running, "GET", "/v1/live", RawSocket.HANDSHAKE)
+                            .status())
+                    .isEqualTo(403);
+        }
+    }
+
+    private static RawClient.ReceivedResponse from(
+            String origin, RunningNode running, String method, String target, String... headers) {
+        String[] all = Stream.concat(Stream.of(headers), Stream.of("Origin: " + origin, "Sec-Fetch-Site: cross-site"))
+                .toArray(String[]::new);
+        try (RawClient client = running.raw()) {
+            return client.request(method, target, all).response();
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package dev.likewise.node.ops.health;
+
+import dev.likewise.node.TestCluster;
+import dev.likewise.node.Node;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.withinPercentage;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.node.api.Backups.BackupName;
+import dev.likewise.node.api.Faults.DiskFault;
+import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.browser.Browser;
+import dev.likewise.node.prometheus.Scrape;
+import dev.likewise.node.security.TestAuthority;
+import dev.likewise.node.telemetry.Health;
+import dev.likewise.node.telemetry.Health.Danger;
+import dev.likewise.node.telemetry.Health.HealthIssue;
+import dev.likewise.node.telemetry.Health.Level;
+import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.testkit.Slow;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** Injects failures into real nodes, and checks the health that another node reports. */
+@Slow
+class ClusterHealthTest {
+    private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
+    private static final String TOKEN = "a-token-of-the-admin-port";
+
+    @RegisterExtension
+    static final Browser browser = new Browser();
+
+    @TempDir
+    Path dir;
+
+    @Test
+    void nodeReportsTheIssuesOfItsPeers() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us =
+                    cluster.start(cluster.config("us").with("bootstrap", "true").with("link-timeout", "5s"));
+            Node eu = cluster.start(cluster.config("eu"));
+            Node ap =
+                    cluster.start(cluster.config("ap").with("bootstrap", "true").with("link-timeout", "5s"));
+            assertThat(awaitAlerts(us).headline()).isEqualTo("Healthy");
+
+            Files.writeString(dir.resolve("monday"), "a file is in the way");
+            assertThatThrownBy(() -> backUp(eu, "monday")).hasMessageContaining("is not a directory");
+            Health failed = awaitAlerts(us, "LikewiseBackupFailed");
+            assertThat(failed.headline()).isEqualTo("the last backup of eu/eu-1 failed");
+            assertThat(failed.danger()).isEqualTo(Danger.AT_RISK);
+            assertThat(failed.nodes().get(0).node())
+                    .as("unhealthy nodes are listed first")
+                    .isEqualTo("eu/eu-1");
+            assertThat(failed.issues().get(0).detail()).contains("is not a directory");
+            assertThat(commands(failed)).last().asString().endsWith("--yes --admin " + admin(eu));
+            assertThat(Scrape.of(eu.adminAddress()).sum("likewise_backup_failed"))
+                    .isEqualTo(1);
+            backUp(eu, "tuesday");
+
+            eu.faults().orElseThrow().putDiskFault(new DiskFault(0, true));
+            assertThatThrownBy(() -> TestCluster.likes(eu, 0, 1)).hasMessageContaining("the store");
+            assertThat(awaitAlerts(us, "LikewiseNotWritable").headline()).isEqualTo("eu/eu-1 is not accepting writes");
+            assertThat(Scrape.get(eu.adminAddress(), "/readyz?for=writes").statusCode())
+                    .isEqualTo(503);
+            assertThat(Scrape.get(eu.adminAddress(), "/readyz").statusCode()).isEqualTo(200);
+            eu.faults().orElseThrow().putDiskFault(DiskFault.NONE);
+
+            us.faults().orElseThrow().putLinkFault("ap/ap-1", PARTITION);
+            Health partitioned = awaitAlerts(us, "LikewiseLinkDown");
+            assertThat(partitioned.headline()).isEqualTo("us/us-1 has no link to ap/ap-1");
+            assertThat(partitioned.issues().get(0).detail()).contains("as_of cannot advance on either node");
+            await().until(() -> us.view().freshness().behind().contains("ap"));
+            assertThat(commands(partitioned))
+                    .containsExactly(
+                            "likewise cluster peers --admin " + admin(us), "likewise status --admin " + admin(ap));
+            assertThat(awaitAlerts(eu, "LikewiseLinkDown").headline()).isEqualTo("ap/ap-1 has no link to us/us-1");
+
+            String check = "likewise status --admin " + admin(ap);
+            cluster.stop("ap");
+            Health down = awaitAlerts(us, "LikewiseRegionDown");
+            assertThat(down.level()).isEqualTo(Level.CRITICAL);
+            assertThat(commands(down)).hasSize(2).startsWith(check);
+            assertThat(commands(down).get(1)).contains("likewise node").doesNotContain("--bootstrap");
+        }
+    }
+
+    @Test
+    void diskWithLessThanTheRequiredFreeSpaceIsAnIssue() {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us =
+                    cluster.start(cluster.config("us").with("bootstrap", "true").with("disk-free-percent-min", "100"));
+
+            await().untilAsserted(() -> assertThat(us.view().health().issues())
+                    .extracting(HealthIssue::alert)
+                    .containsExactly("LikewiseDiskNearFull"));
+            Scrape metrics = Scrape.of(us.adminAddress());
+            assertThat(metrics.sum("likewise_disk_free_min_bytes"))
+                    .isCloseTo(metrics.sum("likewise_disk_size_bytes"), withinPercentage(1));
+        }
+    }
+
+    @Test
+    void consoleAcceptsATokenShowsCommandsAndDetectsThatItsNodeIsDown() throws Exception {
+        Path token = TestAuthority.write(dir.resolve("token"), TOKEN);
+        browser.expectError("401|ERR_CONNECTION|ERR_EMPTY_RESPONSE|503");
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us = cluster.start(
+                    cluster.config("us").with("bootstrap", "true").with("admin-token-file", token.toString()));
+            Node eu = cluster.start(cluster.config("eu").with("bootstrap", "true"));
+            browser.open(URI.create(admin(us) + "/"));
+            browser.find("#token").sendKeys("another-token", Keys.ENTER);
+            browser.awaitText("form .bad", "The node rejected the last token.");
+            browser.find("#token").sendKeys(TOKEN, Keys.ENTER);
+            browser.awaitText(".headline", "Healthy");
+
+            Files.writeString(dir.resolve("monday"), "a file is in the way");
+            assertThatThrownBy(() -> backUp(us, "monday")).hasMessageContaining("is not a directory");
+            browser.awaitText(".headline", "the last backup of us/us-1 failed");
+            browser.find(".step:last-of-type button").sendKeys(Keys.ENTER);
+            assertThat((String) browser.script("return getSelection().toString()"))
+                    .isEqualTo("likewise backup \"$(date -u +%Y%m%dT%H%M%SZ)\" --yes --admin " + admin(us)
+                            + " --admin-token-file " + token);
+
+            cluster.stop("us");
+            browser.awaitText(".headline", "us/us-1 is not responding");
+            assertThat(browser.find(".regions a").getDomAttribute("href")).isEqualTo(admin(eu) + "/");
+            browser.open(URI.create("about:blank"));
+        }
+    }
+
+    private static void backUp(Node node, String name) {
+        node.backups().backUp(new BackupName(name)).toCompletableFuture().join();
+    }
+
+    private static String admin(Node node) {
+        return "http://127.0.0.1:" + node.adminAddress().getPort();
+    }
+
+    private static List<String> commands(Health health) {
+        return health.issues().get(0).steps().stream().map(Step::command).toList();
+    }
+
+    private static Health awaitAlerts(Node node, String... alerts) {
+        return await().until(
+                        node.view()::health,
+                        health -> health.nodes().size() == 3
+                                && health.issues().stream()
+                                        .map(HealthIssue::alert)
+                                        .toList()
+                                        .equals(List.of(alerts)));
+    }
+}

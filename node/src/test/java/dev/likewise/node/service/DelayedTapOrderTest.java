@@ -1,0 +1,175 @@
+package dev.likewise.node.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.node.TestCells;
+import dev.likewise.node.TestCluster;
+import dev.likewise.testkit.Slow;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Taps that state an age keep their order in a batch and on a socket, however they reach their writer. */
+@Slow
+@ParameterizedClass
+@ValueSource(strings = {"node", "siblings", "gateway"})
+class DelayedTapOrderTest {
+    private static final String AGE = "\"age_ms\":3000";
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    @Parameter
+    String topology;
+
+    private TestCells cells;
+    private TestCluster cluster;
+    private String address;
+
+    @BeforeEach
+    void start(@TempDir Path dir) {
+        cells = new TestCells(dir);
+        cluster = cells.cell("a", "us");
+        if (topology.equals("siblings")) {
+            cluster.start(cluster.config("us", "us-2").with("cell", "a"));
+            cluster.awaitConverged();
+        }
+        var entry = topology.equals("gateway")
+                ? cells.gateway("us").httpAddress()
+                : cluster.get("us").httpAddress();
+        address = "127.0.0.1:" + entry.getPort();
+    }
+
+    @AfterEach
+    void stop() {
+        cells.close();
+    }
+
+    private static String lines(int users, String post, String action, String fields) {
+        return IntStream.range(0, users)
+                .mapToObj(i ->
+                        "{\"user\":\"u%s\",\"post\":\"%s\",\"action\":\"%s\",%s}\n".formatted(i, post, action, fields))
+                .collect(Collectors.joining());
+    }
+
+    private void batch(String lines) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + "/v1/likes:batch"))
+                .header("Content-Type", "application/x-ndjson")
+                .POST(HttpRequest.BodyPublishers.ofString(lines))
+                .build();
+        assertThat(HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                        .join()
+                        .body())
+                .contains("\"rejected\":[]");
+    }
+
+    private WebSocket connect(String user, List<String> received) {
+        return HTTP.newWebSocketBuilder()
+                .buildAsync(URI.create("ws://" + address + "/v1/live?user=" + user), new WebSocket.Listener() {
+                    @Override
+                    public CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
+                        received.add(text.toString());
+                        return WebSocket.Listener.super.onText(from, text, last);
+                    }
+                })
+                .join();
+    }
+
+    private static void send(WebSocket socket, String action, String key) {
+        socket.sendText("{\"type\":\"%s\",\"post\":\"p\",\"id\":\"%s\",%s}".formatted(action, key, AGE), true)
+                .join();
+    }
+
+    private long count(String post) {
+        cluster.awaitConverged();
+        return TestCluster.count(cluster.get("us"), post);
+    }
+
+    @Test
+    void lastLineWinsAmongEqualAgesOrTimes() {
+        String time = "\"tapped_at\":" + Instant.now().minusSeconds(60).toEpochMilli();
+
+        batch(lines(5_000, "p", "like", AGE) + lines(5_000, "p", "unlike", AGE));
+        batch(lines(3_000, "q", "like", time) + lines(3_000, "q", "unlike", time) + lines(3_000, "q", "like", time));
+
+        assertThat(List.of(count("p"), count("q"))).containsExactly(0L, 3_000L);
+    }
+
+    @Test
+    void youngerLineWinsByOneMillisecondInEitherOrder() {
+        String older = "\"age_ms\":3001";
+
+        batch(lines(3_000, "p", "like", older) + lines(3_000, "p", "unlike", AGE));
+        batch(lines(3_000, "q", "unlike", AGE) + lines(3_000, "q", "like", older));
+
+        assertThat(List.of(count("p"), count("q"))).containsOnly(0L);
+    }
+
+    @Test
+    void retryCompletesAPartlyAppliedBatch() {
+        batch(lines(1, "p", "like", "\"key\":\"a\""));
+
+        batch(lines(1, "p", "like", "\"key\":\"a\"," + AGE) + lines(1, "p", "unlike", "\"key\":\"b\"," + AGE));
+
+        assertThat(count("p")).isZero();
+    }
+
+    @Test
+    void allLinesLoseToANewerTap() {
+        String old = "\"age_ms\":600000";
+        batch(lines(1, "p", "like", "\"age_ms\":0"));
+
+        batch(lines(1, "p", "like", old) + lines(1, "p", "unlike", old));
+
+        assertThat(count("p")).isEqualTo(1);
+    }
+
+    @Test
+    void socketKeepsTheOrderAfterAReplayHasCompleted() {
+        List<String> received = new CopyOnWriteArrayList<>();
+        WebSocket socket = connect("u0", received);
+        batch(lines(1, "p", "like", "\"key\":\"first\""));
+
+        send(socket, "like", "first");
+        await().until(() -> String.join("", received).contains("\"replayed\":true"));
+        send(socket, "unlike", "second");
+        await().until(() -> String.join("", received).contains("\"second\""));
+        socket.abort();
+
+        assertThat(count("p")).isZero();
+    }
+
+    @Test
+    void socketAppliesEveryQueuedTap() {
+        // Of several users, some have the other sibling as their home node.
+        for (int user = 0; user < 6; user++) {
+            List<String> received = new CopyOnWriteArrayList<>();
+            WebSocket socket = connect("u" + user, received);
+            for (int i = 0; i < 200; i++) {
+                send(socket, i % 2 == 0 ? "like" : "unlike", "k" + i);
+            }
+            await().until(() -> String.join("", received).contains("\"k199\""));
+            socket.abort();
+
+            assertThat(Stream.of("\"superseded\":true", "\"error\"")).noneMatch(String.join("", received)::contains);
+        }
+        assertThat(count("p")).isZero();
+    }
+}

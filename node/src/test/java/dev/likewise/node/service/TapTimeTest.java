@@ -1,0 +1,89 @@
+package dev.likewise.node.service;
+
+import dev.likewise.node.testing.TestJson;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.RunningNode;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.http.HttpResponse;
+import java.time.Instant;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests {@code Likewise-Tap-Time}, which backdates a delayed tap to the time at which the user made it. */
+public class TapTimeTest {
+    private static final String TIME = "Likewise-Tap-Time";
+    private static final Instant NOW = Instant.parse("2026-01-31T09:30:00Z");
+
+    private final RunningNode running = new RunningNode();
+
+    @BeforeEach
+    void writeNewerTap() {
+        running.setTime(NOW);
+        running.unlike("p", "u");
+    }
+
+    @AfterEach
+    void stop() {
+        running.close();
+    }
+
+    private static String ago(long millis) {
+        return Long.toString(NOW.toEpochMilli() - millis);
+    }
+
+    private static boolean isSuperseded(HttpResponse<String> response) {
+        assertThat(response.statusCode()).as(response.body()).isBetween(200, 201);
+        return TestJson.object(response.body()).containsKey("superseded");
+    }
+
+    @Test
+    void oldTapLosesToANewerOne() {
+        assertThat(isSuperseded(running.like("p", "u", TIME, ago(4_000)))).isTrue();
+        assertThat(isSuperseded(running.like("p", "u", TIME, ago(4_000), "Likewise-Tap-Age", "0")))
+                .isTrue();
+        assertThat(running.node.register("p", "u").present()).isFalse();
+    }
+
+    /** Clients know the nodes' clock only to the second. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 2_000, -3_600_000})
+    void timeWithinTwoSecondsOrInTheFutureMeansNow(long ago) {
+        assertThat(isSuperseded(running.like("p", "u", TIME, ago(ago)))).isFalse();
+        assertThat(running.node.register("p", "u").present()).isTrue();
+    }
+
+    @Test
+    void tapAgeAppliesInAdditionToTapTime() {
+        assertThat(isSuperseded(running.like("p", "u", TIME, ago(0), "Likewise-Tap-Age", "400")))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "x", "-1", "1.5", "1", "9999999999999999"})
+    void timeThatIsInvalidOrOlderThanADayIsRejected(String time) {
+        HttpResponse<String> response = running.like("p", "u", TIME, time);
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(TestJson.at(response.body(), "field")).isEqualTo(TIME);
+        assertThat(TestJson.at(response.body(), "detail")).asString().contains("milliseconds since 1970");
+    }
+
+    @Test
+    void batchLinesAndSocketMessagesAcceptATapTime() {
+        String late = "\"post\":\"p\",\"tapped_at\":" + ago(4_000) + "}";
+        running.call(
+                "POST",
+                running.uri("/v1/likes:batch"),
+                "{\"user\":\"u\",\"action\":\"like\"," + late,
+                "Content-Type",
+                "application/x-ndjson");
+        assertThat(running.node.register("p", "u").present()).isFalse();
+        try (SocketClient client = SocketClient.of(running, "u")) {
+            client.send("{\"type\":\"like\",\"id\":\"k1\"," + late);
+            assertThat(client.next("ack").get("superseded").asBoolean()).isTrue();
+        }
+    }
+}

@@ -30,9 +30,9 @@ import javax.net.ssl.SSLException;
  * @param reason a phrase such as {@code connection refused}; it contains no addresses, so that repeated failures
  *     compare equal
  */
-public record ConnectionFailure(FailureKind kind, String reason) {
+public record ConnectionFailure(Kind kind, String reason) {
     /** The causes that have different remedies. */
-    public enum FailureKind {
+    public enum Kind {
         DNS("check the host name and this machine's DNS"),
         REFUSED("check the port, and that the server is running"),
         TIMEOUT("check the address, the firewalls on the way, and the server's load"),
@@ -51,7 +51,7 @@ public record ConnectionFailure(FailureKind kind, String reason) {
 
         private final String remedy;
 
-        FailureKind(String remedy) {
+        Kind(String remedy) {
             this.remedy = remedy;
         }
 
@@ -96,75 +96,75 @@ public record ConnectionFailure(FailureKind kind, String reason) {
         Throwable root = chain.get(chain.size() - 1);
         String message = message(root).isEmpty() ? root.getClass().getSimpleName() : message(root);
         if (chain.stream().anyMatch(SSLException.class::isInstance)) {
-            return new ConnectionFailure(FailureKind.TLS, "TLS failed: " + message);
+            return new ConnectionFailure(Kind.TLS, "TLS failed: " + message);
         }
         if (root instanceof ClosedChannelException) {
-            return new ConnectionFailure(FailureKind.NETWORK, "the other side closed the connection");
+            return new ConnectionFailure(Kind.NETWORK, "the other side closed the connection");
         }
         // Netty adds the system call, the error number and the address.
         String bare = message.replaceFirst("^.*failed( with error\\(-?[0-9]+\\))?: ", "")
                 .replaceFirst(": [^ ]*/[^ ]*$", "");
-        return new ConnectionFailure(FailureKind.NETWORK, bare.toLowerCase(Locale.ROOT));
+        return new ConnectionFailure(Kind.NETWORK, bare.toLowerCase(Locale.ROOT));
     }
 
     private static Optional<ConnectionFailure> ofNetwork(Throwable e) {
         String message = message(e);
         if (e instanceof UnknownHostException || e instanceof UnresolvedAddressException) {
-            return known(FailureKind.DNS, "DNS lookup failed" + (message.isEmpty() ? "" : ": " + message));
+            return known(Kind.DNS, "DNS lookup failed" + (message.isEmpty() ? "" : ": " + message));
         }
         if (e instanceof SocketTimeoutException
                 || e instanceof HttpTimeoutException
                 || e instanceof TimeoutException
                 || (e instanceof ConnectException && message.contains("timed out"))) {
-            return known(FailureKind.TIMEOUT, "timed out");
+            return known(Kind.TIMEOUT, "timed out");
         }
         if (e instanceof ConnectException && (message.isEmpty() || message.contains("refused"))) {
-            return known(FailureKind.REFUSED, "connection refused");
+            return known(Kind.REFUSED, "connection refused");
         }
         if (e instanceof ProtocolException) {
             // The message quotes the response, which may echo a user's data.
-            return known(FailureKind.NETWORK, "the response is not valid HTTP");
+            return known(Kind.NETWORK, "the response is not valid HTTP");
         }
         Matcher tunnel = TUNNEL.matcher(message);
         return tunnel.matches()
-                ? known(FailureKind.PROXY, "the proxy refused the tunnel with status " + tunnel.group(1))
+                ? known(Kind.PROXY, "the proxy refused the tunnel with status " + tunnel.group(1))
                 : Optional.empty();
     }
 
     private static Optional<ConnectionFailure> ofTls(Throwable e) {
         String message = message(e);
         if (e instanceof CertificateExpiredException) {
-            return known(FailureKind.EXPIRED, "the other side's certificate has expired");
+            return known(Kind.EXPIRED, "the other side's certificate has expired");
         }
         if (e instanceof CertificateNotYetValidException) {
-            return known(FailureKind.EXPIRED, "the other side's certificate is not valid yet");
+            return known(Kind.EXPIRED, "the other side's certificate is not valid yet");
         }
         if (UNDERSCORE.matcher(message).matches()) {
             return known(
-                    FailureKind.HOST_NAME, "Java's TLS rejects the underscore in the host name, which needs an alias");
+                    Kind.HOST_NAME, "Java's TLS rejects the underscore in the host name, which needs an alias");
         }
         if (e instanceof CertificateException) {
             return WRONG_NAME.matcher(message).matches()
-                    ? known(FailureKind.HOST_NAME, "the other side's certificate is for another host name")
-                    : known(FailureKind.UNTRUSTED, "the other side's certificate is not trusted");
+                    ? known(Kind.HOST_NAME, "the other side's certificate is for another host name")
+                    : known(Kind.UNTRUSTED, "the other side's certificate is not trusted");
         }
         if (e instanceof SslHandshakeTimeoutException) {
-            return known(FailureKind.TIMEOUT, "the TLS " + message);
+            return known(Kind.TIMEOUT, "the TLS " + message);
         }
         // A peer that aborts before it has the handshake keys sends its alert unencrypted, so decryption fails.
         if (e instanceof BadPaddingException || message.contains("close_notify") || message.contains("user_canceled")) {
-            return known(FailureKind.TIMEOUT, "the other side aborted the TLS handshake, probably after a timeout");
+            return known(Kind.TIMEOUT, "the other side aborted the TLS handshake, probably after a timeout");
         }
         if (e instanceof NotSslRecordException || PLAIN_TEXT.matcher(message).matches()) {
-            return known(FailureKind.NOT_TLS, "the other side does not speak TLS");
+            return known(Kind.NOT_TLS, "the other side does not speak TLS");
         }
         Matcher alert = CERTIFICATE_ALERT.matcher(message);
         return alert.matches()
-                ? known(FailureKind.REJECTED, "the other side does not accept our certificate: " + alert.group(1))
+                ? known(Kind.REJECTED, "the other side does not accept our certificate: " + alert.group(1))
                 : Optional.empty();
     }
 
-    private static Optional<ConnectionFailure> known(FailureKind kind, String reason) {
+    private static Optional<ConnectionFailure> known(Kind kind, String reason) {
         return Optional.of(new ConnectionFailure(kind, reason));
     }
 

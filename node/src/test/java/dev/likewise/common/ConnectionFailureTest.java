@@ -2,7 +2,6 @@ package dev.likewise.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.common.ConnectionFailure.FailureKind;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ProtocolException;
@@ -16,7 +15,7 @@ class ConnectionFailureTest {
     void aFailedLookupIsNotReportedAsARefusedConnection() {
         Throwable ofHttpClient = new ConnectException().initCause(new UnresolvedAddressException());
 
-        assertThat(ConnectionFailure.of(ofHttpClient).kind()).isEqualTo(FailureKind.DNS);
+        assertThat(ConnectionFailure.of(ofHttpClient).kind()).isEqualTo(ConnectionFailure.Kind.DNS);
         assertThat(ConnectionFailure.of(new IOException(new UnknownHostException("s3.invalid")))
                         .describe("S3"))
                 .isEqualTo(
@@ -27,7 +26,7 @@ class ConnectionFailureTest {
     void aConnectTimeoutIsATimeout() {
         assertThat(ConnectionFailure.of(new ConnectException("Connection timed out"))
                         .kind())
-                .isEqualTo(FailureKind.TIMEOUT);
+                .isEqualTo(ConnectionFailure.Kind.TIMEOUT);
     }
 
     @Test

@@ -88,7 +88,7 @@ class AuditRepairTest {
     }
 
     static AuditReport audit(Node node, String... posts) {
-        Audits.Started started = node.audits().start(new Audits.AuditRequest(List.of(posts), false));
+        Audits.Started started = node.audits().start(new Audits.Request(List.of(posts), false));
         assertThat(started.fresh()).isTrue();
         await().until(() ->
                 node.audits().find(started.id()).orElseThrow().finishedAt().isPresent());

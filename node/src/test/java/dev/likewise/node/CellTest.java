@@ -300,7 +300,7 @@ class CellTest {
         like(eu, "p", users(LOWER, 2));
         like(eu, "p", users(UPPER, 3));
         TestCells.proposeSplit(eu, "b");
-        List<Erasure> post = List.of(new Erasure(Erasure.ErasureKind.POST, "p"));
+        List<Erasure> post = List.of(new Erasure(Erasure.Kind.POST, "p"));
 
         eu.erasures().erase(post).toCompletableFuture().join();
         await().until(() -> TestCluster.count(eu, "p") == 0);
@@ -322,7 +322,7 @@ class CellTest {
         cluster.stop("ap");
         TestCells.proposeSplit(eu, "b");
         await().until(() -> us.cell().isSplitting() && TestCluster.count(us, "p") == 3);
-        List<Erasure> post = List.of(new Erasure(Erasure.ErasureKind.POST, "p"));
+        List<Erasure> post = List.of(new Erasure(Erasure.Kind.POST, "p"));
 
         eu.erasures().erase(post).toCompletableFuture().join();
 

@@ -121,7 +121,7 @@ class DamagedRowsTest {
         assertThat(awaitAlert(us, "LikewiseRowsUnreadable").danger()).isEqualTo(Danger.DAMAGED);
         assertThat(MeasuredCluster.scrape(us).sum("likewise_unreadable_rows")).isOne();
 
-        erase(us, new Erasure(Erasure.ErasureKind.POST, "p0"));
+        erase(us, new Erasure(Erasure.Kind.POST, "p0"));
         assertThat(us.reads().elementsAfter(Subject.post("p0"), "", 10)).isEmpty();
         assertThat(us.reads().registers(List.of(BAD)).get(0).register().isTombstone())
                 .isTrue();
@@ -139,12 +139,12 @@ class DamagedRowsTest {
                 other -> Tampering.garbleRegister(dir.resolve("us"), shard, key),
                 config -> config.with("max-clock-drift", "50ms"));
 
-        erase(us, new Erasure(Erasure.ErasureKind.USER, "ann"));
+        erase(us, new Erasure(Erasure.Kind.USER, "ann"));
 
         assertThat(Comment.in(us.reads().registers(List.of(key)).get(0).register()))
                 .contains(Comment.DELETED);
         // The row in the author's index can no longer be derived, so it remains until an audit repairs it.
-        Erasure ann = new Erasure(Erasure.ErasureKind.USER, "ann");
+        Erasure ann = new Erasure(Erasure.Kind.USER, "ann");
         assertThat(us.erasures()
                         .status(List.of(ann))
                         .toCompletableFuture()
@@ -154,7 +154,7 @@ class DamagedRowsTest {
                         .comments())
                 .isZero();
         long withStrayRow = rowsWithId(us, ann);
-        us.audits().start(new Audits.AuditRequest(List.of(), false));
+        us.audits().start(new Audits.Request(List.of(), false));
         await().until(() ->
                 us.reads().rowsOf("ann", Relation.WROTE, Optional.empty(), 1).isEmpty());
         assertThat(rowsWithId(us, ann)).isEqualTo(withStrayRow - 1);
@@ -259,7 +259,7 @@ class DamagedRowsTest {
         Node eu = cluster.start(cluster.config("eu").with("bootstrap", "true").with("drain-timeout", "200ms"));
         // With an erasure, the recovery also checks each write against it.
         us.erasures()
-                .erase(List.of(new Erasure(Erasure.ErasureKind.USER, "gone")))
+                .erase(List.of(new Erasure(Erasure.Kind.USER, "gone")))
                 .toCompletableFuture()
                 .join();
         cluster.awaitConverged();

@@ -24,7 +24,6 @@ import dev.likewise.node.feature.changes.ChangeLines;
 import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.comments.HiddenWords;
 import dev.likewise.node.feature.erasure.Erasure;
-import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.node.feature.erasure.ErasureRecoveryFilter;
 import dev.likewise.node.feature.comments.PostPolicy;
 import dev.likewise.node.feature.transfer.DumpLine;
@@ -166,7 +165,7 @@ class RelationSchemaTest {
             BackdatedWrites.write(node.writes(), samples());
 
             String id = node.audits()
-                    .start(new Audits.AuditRequest(wholeStore ? List.of() : List.of(POST), false))
+                    .start(new Audits.Request(wholeStore ? List.of() : List.of(POST), false))
                     .id();
             AuditReport report = await().until(
                             () -> node.audits().find(id).orElseThrow(),
@@ -186,8 +185,8 @@ class RelationSchemaTest {
 
     @ParameterizedTest
     @EnumSource
-    void erasureRemovesEveryRegisterThatNamesItsTargetAndRecoveryRestoresOnlyOthers(ErasureKind kind) throws Exception {
-        IdType erased = kind == ErasureKind.POST ? IdType.POST : IdType.USER;
+    void erasureRemovesEveryRegisterThatNamesItsTargetAndRecoveryRestoresOnlyOthers(Erasure.Kind kind) throws Exception {
+        IdType erased = kind == Erasure.Kind.POST ? IdType.POST : IdType.USER;
         List<BackdatedWrite> all = samples();
         List<BackdatedWrite> doomed = all.stream()
                 .filter(write -> isErasedWith(erased, write.key().subject().relation()))
@@ -229,7 +228,7 @@ class RelationSchemaTest {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node node = cluster.bootstrap("eu");
             node.erasures()
-                    .erase(List.of(new Erasure(ErasureKind.POST, erased)))
+                    .erase(List.of(new Erasure(Erasure.Kind.POST, erased)))
                     .toCompletableFuture()
                     .join();
 
@@ -242,7 +241,7 @@ class RelationSchemaTest {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node node = cluster.bootstrap("eu");
             HybridTimestamp provenAt = Comment.timeIn(COMMENT).next();
-            RegisterKey proof = Erasure.proofKey(new Erasure(ErasureKind.USER, USER).proof());
+            RegisterKey proof = Erasure.proofKey(new Erasure(Erasure.Kind.USER, USER).proof());
             BackdatedWrites.write(node.writes(), List.of(new BackdatedWrite(proof, 1, provenAt)));
 
             assertThat(recovered(node, List.of(sample(Relation.REPORTED_TEXT)))).isEmpty();
@@ -257,7 +256,7 @@ class RelationSchemaTest {
             BackdatedWrite comment = sample(Relation.COMMENT);
             BackdatedWrite reply = sample(Relation.REPLY);
             Erasure erasure =
-                    new Erasure(ErasureKind.POST, comment.key().subject().id());
+                    new Erasure(Erasure.Kind.POST, comment.key().subject().id());
             HybridTimestamp provenAt = HybridTimestamp.ofMicros(reply.date().micros() - 1_000_000);
             BackdatedWrites.write(
                     node.writes(), List.of(new BackdatedWrite(Erasure.proofKey(erasure.proof()), 1, provenAt)));

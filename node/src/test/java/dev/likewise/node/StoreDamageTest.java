@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.AuditReport.AuditState;
-import dev.likewise.node.api.Audits.AuditRequest;
+import dev.likewise.node.api.Audits;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.node.runtime.disk.QuarantinedStore;
@@ -156,7 +156,7 @@ class StoreDamageTest {
         Node us = cluster.start(withoutBackgroundChecks("us"));
         flipABit(largestTable("us", "log"));
 
-        String id = us.audits().start(new AuditRequest(List.of(), false)).id();
+        String id = us.audits().start(new Audits.Request(List.of(), false)).id();
 
         await().until(() -> us.audits().find(id).orElseThrow().state() != AuditState.RUNNING);
         assertThat(us.audits().find(id).orElseThrow().state()).isEqualTo(AuditState.FAILED);

@@ -99,7 +99,7 @@ class WrongClockTest {
             long begun = System.nanoTime();
             Node us = cluster.start(cluster.config("us").with("peer", "127.0.0.1:" + silent.getLocalPort()));
             assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofSeconds(2));
-            assertThat(like(us, "p", "u", true).kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+            assertThat(like(us, "p", "u", true).kind()).isEqualTo(WriteResult.Kind.CHANGED);
         }
     }
 

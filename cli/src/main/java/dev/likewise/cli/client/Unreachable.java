@@ -27,7 +27,7 @@ public final class Unreachable extends Failure {
     /** @param assumed whether the URL is the default, not given by the user */
     static Unreachable of(URI url, String option, boolean assumed, Throwable cause) {
         ConnectionFailure failure = ConnectionFailure.of(cause);
-        String remedy = failure.kind() == ConnectionFailure.FailureKind.REFUSED
+        String remedy = failure.kind() == ConnectionFailure.Kind.REFUSED
                 ? (assumed ? "start a node with 'likewise dev'" : "check that a node is running there")
                         + ", or specify another with " + option
                 : failure.kind().remedy();

@@ -31,7 +31,7 @@ record ImportReport(Dump dump, long added, List<String> names, Comparison found,
     /** The first rows as they would be imported. */
     Table samples() {
         Table table = new Table("LINE", "POST", "USER", "DATE", "READ AS");
-        for (Dump.DumpEntry entry : dump.contents().samples()) {
+        for (Dump.Entry entry : dump.contents().samples()) {
             DumpLine line = entry.line();
             table.row(entry.number(), line.post(), line.user(), Dates.text(line.dateMicros()), meaning(line));
         }

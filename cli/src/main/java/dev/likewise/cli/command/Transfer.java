@@ -49,7 +49,7 @@ final class Transfer {
         private final long[] counts = new long[ImportOutcome.values().length];
         private final Map<ImportOutcome, List<Long>> first = new EnumMap<>(ImportOutcome.class);
 
-        private void add(List<ImportOutcome> outcomes, List<Dump.DumpEntry> batch) {
+        private void add(List<ImportOutcome> outcomes, List<Dump.Entry> batch) {
             for (int i = 0; i < batch.size(); i++) {
                 ImportOutcome outcome = outcomes.get(i);
                 if (counts[index(outcome)]++ < NAMED_MAX) {
@@ -102,7 +102,7 @@ final class Transfer {
      *
      * @param orphans called on another thread, before this method returns
      */
-    void findOrphans(CellNodes node, Consumer<Dump.DumpEntry> orphans) {
+    void findOrphans(CellNodes node, Consumer<Dump.Entry> orphans) {
         new Pass("references checked", dump.contents().unresolved(), batch -> {
                     List<ImportOutcome> outcomes = submit(node, batch, true, OptionalLong.empty());
                     for (int i = 0; i < batch.size(); i++) {
@@ -178,8 +178,8 @@ final class Transfer {
     }
 
     private List<ImportOutcome> submit(
-            CellNodes node, List<Dump.DumpEntry> batch, boolean dryRun, OptionalLong dumpedMicros) {
-        List<DumpLine> lines = batch.stream().map(Dump.DumpEntry::line).toList();
+            CellNodes node, List<Dump.Entry> batch, boolean dryRun, OptionalLong dumpedMicros) {
+        List<DumpLine> lines = batch.stream().map(Dump.Entry::line).toList();
         List<ImportOutcome> outcomes = new ArrayList<>(new Polling(time, timeout)
                 .retry(
                         () -> importLines(node.parts(), lines, dryRun, dumpedMicros),
@@ -247,21 +247,21 @@ final class Transfer {
 
     /** One pass over the dump, with a progress bar. */
     private final class Pass {
-        private final Consumer<List<Dump.DumpEntry>> send;
+        private final Consumer<List<Dump.Entry>> send;
         private final ProgressBar bar;
         private final ExecutorService sender = Executors.newSingleThreadExecutor(task -> new Thread(task, "import"));
         private CompletableFuture<Void> sending = CompletableFuture.completedFuture(null);
-        private List<Dump.DumpEntry> batch = new ArrayList<>();
+        private List<Dump.Entry> batch = new ArrayList<>();
         private int batchBytes;
         private long done;
         private long loggedNanos = time.nanos();
 
-        Pass(String noun, long lines, Consumer<List<Dump.DumpEntry>> send) {
+        Pass(String noun, long lines, Consumer<List<Dump.Entry>> send) {
             this.send = send;
             this.bar = new ProgressBar(lines, noun, time.nanos());
         }
 
-        void run(Consumer<Consumer<Dump.DumpEntry>> source) {
+        void run(Consumer<Consumer<Dump.Entry>> source) {
             try {
                 source.accept(entry -> {
                     int bytes = entry.line().bytesMax();
@@ -287,7 +287,7 @@ final class Transfer {
         }
 
         private void flush() {
-            List<Dump.DumpEntry> full = batch;
+            List<Dump.Entry> full = batch;
             batch = new ArrayList<>();
             batchBytes = 0;
             sending.join();

@@ -218,7 +218,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
 
     private List<LikeDelta> expire(Batch batch, List<LikeDelta> deltas) {
         long oldMicros = 1_000 * (clock.millis() - UNLIKE_RETENTION.toMillis());
-        for (ViewEntry unlike : batch.range(batch.expired, unlikeKey(Math.max(0, oldMicros), NOTHING), SWEEP_ROWS)) {
+        for (Entry unlike : batch.range(batch.expired, unlikeKey(Math.max(0, oldMicros), NOTHING), SWEEP_ROWS)) {
             byte[] key = Arrays.copyOfRange(unlike.key(), 1 + Long.BYTES, unlike.key().length);
             deltas.add(batch.drop(Row.of(key, batch.read(key))));
             batch.expired = unlike.key();
@@ -269,7 +269,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
     private void dropUnexported(byte table) {
         byte[] from = {table};
         while (true) {
-            List<ViewEntry> rows;
+            List<Entry> rows;
             try (Batch batch = batch()) {
                 rows = batch.range(from, new byte[] {(byte) (table + 1)}, SWEEP_ROWS);
             }
@@ -314,7 +314,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
 
     /** One row of a listener. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record ViewEntry(byte[] key, byte[] value) {}
+    public record Entry(byte[] key, byte[] value) {}
 
     /** A set of writes that become durable atomically. Reads through the batch see them immediately. */
     public final class Batch implements AutoCloseable {
@@ -359,19 +359,19 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
         }
 
         /** The first rows of the listener whose keys begin with a prefix, in the order of their unsigned bytes. */
-        public List<ViewEntry> scan(byte[] prefix, int limit) {
+        public List<Entry> scan(byte[] prefix, int limit) {
             return scan(prefix, prefix, limit);
         }
 
         /** Scans from a given key. A listener that deletes its first rows should start after them, which is faster. */
-        public List<ViewEntry> scan(byte[] prefix, byte[] from, int limit) {
+        public List<Entry> scan(byte[] prefix, byte[] from, int limit) {
             byte[] end = join(OWN, prefix);
             int last = end.length - 1;
             while (++end[last] == 0) {
                 last--;
             }
             return range(join(OWN, from), Arrays.copyOf(end, last + 1), limit).stream()
-                    .map(row -> new ViewEntry(Arrays.copyOfRange(row.key(), 1, row.key().length), row.value()))
+                    .map(row -> new Entry(Arrays.copyOfRange(row.key(), 1, row.key().length), row.value()))
                     .toList();
         }
 
@@ -441,13 +441,13 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
             return count;
         }
 
-        private List<ViewEntry> range(byte[] from, byte[] before, int limit) {
-            List<ViewEntry> rows = new ArrayList<>();
+        private List<Entry> range(byte[] from, byte[] before, int limit) {
+            List<Entry> rows = new ArrayList<>();
             try (Slice end = new Slice(before);
                     ReadOptions bounded = new ReadOptions().setIterateUpperBound(end);
                     RocksIterator at = writes.newIteratorWithBase(db.newIterator(bounded), bounded)) {
                 for (at.seek(from); at.isValid() && rows.size() < limit; at.next()) {
-                    rows.add(new ViewEntry(at.key(), at.value()));
+                    rows.add(new Entry(at.key(), at.value()));
                 }
                 at.status();
                 return rows;

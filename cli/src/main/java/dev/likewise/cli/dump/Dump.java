@@ -50,8 +50,8 @@ public final class Dump implements AutoCloseable {
      * @param number the line of the file, from 1
      * @param commentInFile whether the line has a {@link DumpLine#requiredComment} that an earlier entry provides
      */
-    public record DumpEntry(long number, DumpLine line, boolean commentInFile) {
-        DumpEntry(long number, DumpLine line) {
+    public record Entry(long number, DumpLine line, boolean commentInFile) {
+        Entry(long number, DumpLine line) {
             this(number, line, false);
         }
     }
@@ -73,7 +73,7 @@ public final class Dump implements AutoCloseable {
             long filtered,
             long superseded,
             long unresolved,
-            List<DumpEntry> samples) {}
+            List<Entry> samples) {}
 
     /**
      * A post's count in the source system. The base count is the part that the likers in the file do not account for.
@@ -94,8 +94,8 @@ public final class Dump implements AutoCloseable {
     private final RowIndex index;
     private final Findings findings;
     private final Map<String, Total> totals = new LinkedHashMap<>();
-    private final List<DumpEntry> samples = new ArrayList<>();
-    private final Map<Relation, DumpEntry> firstOfRelation = new LinkedHashMap<>();
+    private final List<Entry> samples = new ArrayList<>();
+    private final Map<Relation, Entry> firstOfRelation = new LinkedHashMap<>();
     private String format;
     private long direct;
     private long indexed;
@@ -160,7 +160,7 @@ public final class Dump implements AutoCloseable {
     }
 
     /** Records a valid row during the first pass. */
-    private void add(Row row, DumpEntry entry) {
+    private void add(Row row, Entry entry) {
         DumpLine line = entry.line();
         if (isAction(row, line)) {
             Optional<DumpLine> previous = index.addAction(entry);
@@ -221,7 +221,7 @@ public final class Dump implements AutoCloseable {
     }
 
     /** Returns one entry of each named relation in the file. */
-    public List<DumpEntry> examplesOfRelations() {
+    public List<Entry> examplesOfRelations() {
         return List.copyOf(firstOfRelation.values());
     }
 
@@ -238,13 +238,13 @@ public final class Dump implements AutoCloseable {
      *
      * @throws Failure if the file has changed since it was opened
      */
-    public void forEach(Consumer<DumpEntry> action) {
+    public void forEach(Consumer<Entry> action) {
         forEachRow(action);
         totals.keySet().forEach(post -> action.accept(baseCount(post)));
     }
 
     /** Visits the entries that {@link Contents#unresolved} counts. */
-    public void forEachUnresolved(Consumer<DumpEntry> action) {
+    public void forEachUnresolved(Consumer<Entry> action) {
         index.forEachDependent(entry -> {
             if (!entry.commentInFile()) {
                 action.accept(entry);
@@ -252,7 +252,7 @@ public final class Dump implements AutoCloseable {
         });
     }
 
-    private void forEachRow(Consumer<DumpEntry> action) {
+    private void forEachRow(Consumer<Entry> action) {
         long[] given = {0};
         if (direct > 0) {
             new Pass(new Findings((reason, line) -> {}), (row, entry) -> {
@@ -271,10 +271,10 @@ public final class Dump implements AutoCloseable {
         index.forEachDependent(action);
     }
 
-    private DumpEntry baseCount(String post) {
+    private Entry baseCount(String post) {
         Total total = totals.get(post);
         long count = Math.max(0, total.count - total.likers);
-        return new DumpEntry(total.line, new DumpLine(post, "", options.dumpedMicros(), count, ""));
+        return new Entry(total.line, new DumpLine(post, "", options.dumpedMicros(), count, ""));
     }
 
     @Override
@@ -285,11 +285,11 @@ public final class Dump implements AutoCloseable {
     /** One pass over the file. Every pass accepts the same rows, because the first of conflicting rows always wins. */
     private final class Pass {
         private final Findings found;
-        private final BiConsumer<Row, DumpEntry> valid;
+        private final BiConsumer<Row, Entry> valid;
         private final LineParser parser;
         private long filtered;
 
-        Pass(Findings found, BiConsumer<Row, DumpEntry> valid) {
+        Pass(Findings found, BiConsumer<Row, Entry> valid) {
             this.found = found;
             this.valid = valid;
             parser = new LineParser(options, found);
@@ -314,7 +314,7 @@ public final class Dump implements AutoCloseable {
             if (options.columns().isUnresolved()) {
                 return;
             }
-            Optional<DumpEntry> entry;
+            Optional<Entry> entry;
             try {
                 entry = entry(row);
             } catch (IllegalArgumentException e) {
@@ -324,16 +324,16 @@ public final class Dump implements AutoCloseable {
             entry.ifPresent(one -> valid.accept(row, one));
         }
 
-        private Optional<DumpEntry> entry(Row row) {
+        private Optional<Entry> entry(Row row) {
             parser.requireData(row);
             if (!options.columns().accepts(row)) {
                 filtered++;
                 return Optional.empty();
             }
             parser.total(row).ifPresent(total -> addTotal(row.line(), total));
-            Optional<DumpEntry> entry = parser.line(row).map(line -> new DumpEntry(row.line(), line));
+            Optional<Entry> entry = parser.line(row).map(line -> new Entry(row.line(), line));
             entry.filter(one -> one.line().isBase()).ifPresent(index::addBaseCount);
-            entry.map(DumpEntry::line).filter(DumpLine::isComment).ifPresent(index::addComment);
+            entry.map(Entry::line).filter(DumpLine::isComment).ifPresent(index::addComment);
             return entry;
         }
 

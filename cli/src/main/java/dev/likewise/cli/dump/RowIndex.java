@@ -60,7 +60,7 @@ final class RowIndex implements AutoCloseable {
      *
      * @return the user's previous action on the post
      */
-    Optional<DumpLine> addAction(Dump.DumpEntry action) {
+    Optional<DumpLine> addAction(Dump.Entry action) {
         byte[] key = key(ACTIONS, action.line().post(), action.line().user());
         Optional<DumpLine> previous =
                 store().get(key).map(value -> decode(value).line());
@@ -71,9 +71,9 @@ final class RowIndex implements AutoCloseable {
     }
 
     /** @throws IllegalArgumentException if an earlier row gives the post another base count at the same date */
-    void addBaseCount(Dump.DumpEntry base) {
+    void addBaseCount(Dump.Entry base) {
         DumpLine line = base.line();
-        Optional<Dump.DumpEntry> first = putIfAbsent(
+        Optional<Dump.Entry> first = putIfAbsent(
                         key(BASE_COUNTS, line.post(), Long.toString(line.dateMicros())), encode(base))
                 .map(RowIndex::decode);
         if (first.isPresent() && first.get().line().baseCount() != line.baseCount()) {
@@ -93,7 +93,7 @@ final class RowIndex implements AutoCloseable {
     }
 
     /** Keeps an entry that has a {@link DumpLine#requiredComment}, until {@link #orderDependents}. */
-    void addDependent(Dump.DumpEntry entry) {
+    void addDependent(Dump.Entry entry) {
         store().put(orderKey(UNORDERED, 0, entry.number()), encode(entry));
     }
 
@@ -102,12 +102,12 @@ final class RowIndex implements AutoCloseable {
      *
      * @param ordered receives each entry that is not rejected
      */
-    void orderDependents(Findings findings, Consumer<Dump.DumpEntry> ordered) {
+    void orderDependents(Findings findings, Consumer<Dump.Entry> ordered) {
         scan(UNORDERED, entry -> {
             String post = entry.line().post();
             Optional<String> parent =
                     parentOf(post, entry.line().requiredComment().orElseThrow());
-            Dump.DumpEntry placed = new Dump.DumpEntry(entry.number(), entry.line(), parent.isPresent());
+            Dump.Entry placed = new Dump.Entry(entry.number(), entry.line(), parent.isPresent());
             int depth = 0;
             while (parent.isPresent() && depth <= DEPTH_MAX) {
                 depth++;
@@ -135,11 +135,11 @@ final class RowIndex implements AutoCloseable {
         return putIfAbsent(key(LIKERS, like.post(), like.user()), new byte[0]).isEmpty();
     }
 
-    void forEachLastAction(Consumer<Dump.DumpEntry> action) {
+    void forEachLastAction(Consumer<Dump.Entry> action) {
         scan(ACTIONS, action);
     }
 
-    void forEachDependent(Consumer<Dump.DumpEntry> action) {
+    void forEachDependent(Consumer<Dump.Entry> action) {
         scan(ORDERED, action);
     }
 
@@ -151,7 +151,7 @@ final class RowIndex implements AutoCloseable {
         return first;
     }
 
-    private void scan(byte table, Consumer<Dump.DumpEntry> action) {
+    private void scan(byte table, Consumer<Dump.Entry> action) {
         try {
             if (store != null) {
                 store.scan(table, value -> action.accept(decode(value)));
@@ -173,7 +173,7 @@ final class RowIndex implements AutoCloseable {
                 .array();
     }
 
-    private static byte[] encode(Dump.DumpEntry entry) {
+    private static byte[] encode(Dump.Entry entry) {
         byte[] line = DumpLine.encode(List.of(entry.line()));
         return ByteBuffer.allocate(ENTRY_HEADER_BYTES + line.length)
                 .putLong(entry.number())
@@ -182,10 +182,10 @@ final class RowIndex implements AutoCloseable {
                 .array();
     }
 
-    private static Dump.DumpEntry decode(byte[] value) {
+    private static Dump.Entry decode(byte[] value) {
         DumpLine line = DumpLine.decode(Arrays.copyOfRange(value, ENTRY_HEADER_BYTES, value.length))
                 .get(0);
-        return new Dump.DumpEntry(ByteBuffer.wrap(value).getLong(), line, value[Long.BYTES] == 1);
+        return new Dump.Entry(ByteBuffer.wrap(value).getLong(), line, value[Long.BYTES] == 1);
     }
 
     @Override

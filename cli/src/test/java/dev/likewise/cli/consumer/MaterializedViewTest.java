@@ -196,7 +196,7 @@ class MaterializedViewTest {
                 batch.put(new byte[] {3}, new byte[0]);
 
                 assertThat(batch.scan(new byte[] {1, -1}, 10))
-                        .extracting(MaterializedView.ViewEntry::key)
+                        .extracting(MaterializedView.Entry::key)
                         .containsExactly(new byte[] {1, -1, 2}, new byte[] {1, -1, -1});
             }
         }

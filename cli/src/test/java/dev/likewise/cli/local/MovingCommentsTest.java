@@ -102,7 +102,7 @@ class MovingCommentsTest {
 
         assertThat(run.out()).contains("erased user or post");
         assertThat(target.ok("export").out())
-                .contains("Cy answers the answer", new Erasure(Erasure.ErasureKind.USER, "bob").proof())
+                .contains("Cy answers the answer", new Erasure(Erasure.Kind.USER, "bob").proof())
                 .doesNotContain("bob", "Bob");
         assertThat(target.ok("export").lines())
                 .filteredOn(line -> line.contains(":\"\"deleted"))

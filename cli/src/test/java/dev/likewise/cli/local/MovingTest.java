@@ -190,7 +190,7 @@ class MovingTest {
         Node us = start(config("us"));
         ok(run(us, "like", "p", "--user", "again"));
         ok(run(us, "unlike", "p", "--user", "left"));
-        RegisterKey idempotencyRecord = Erasure.proofKey(new Erasure(Erasure.ErasureKind.USER, "gone").proof());
+        RegisterKey idempotencyRecord = Erasure.proofKey(new Erasure(Erasure.Kind.USER, "gone").proof());
         BackdatedWrites.write(
                 us.writes(),
                 List.of(new BackdatedWrite(

@@ -22,7 +22,7 @@ import java.util.TreeMap;
  *
  * @param detail why the audit failed or was stopped; otherwise empty
  * @param background whether the node started this audit on its own schedule
- * @param acceptLoss see {@link Audits.AuditRequest}
+ * @param acceptLoss see {@link Audits.Request}
  * @param posts the posts that were audited; empty for all
  * @param finishedAt empty while the audit is running
  * @param shards the shards that were read completely, in order

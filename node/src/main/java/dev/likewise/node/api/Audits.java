@@ -13,7 +13,7 @@ public interface Audits {
     int POSTS_MAX = 1_000;
 
     /** Starts an audit, unless a requested audit is still running. A background audit is stopped in its favour. */
-    Started start(AuditRequest request);
+    Started start(Request request);
 
     /** Returns the report of an audit, or empty if the id is unknown or the report has been discarded. */
     Optional<AuditReport> find(String id);
@@ -27,8 +27,8 @@ public interface Audits {
      * @param posts at most {@link #POSTS_MAX} posts, or empty for the whole store
      * @param acceptLoss whether to repair counts and lists even where they show that a register is lost
      */
-    record AuditRequest(List<String> posts, boolean acceptLoss) {
-        public AuditRequest {
+    record Request(List<String> posts, boolean acceptLoss) {
+        public Request {
             posts = List.copyOf(posts);
         }
     }

@@ -57,7 +57,7 @@ public final class BackdatedWrites {
             }
             for (CompletableFuture<WriteResult> future : futures.subList(from, from + accepted)) {
                 WriteResult result = await(future);
-                if (result.kind() == WriteResult.WriteResultKind.CLOCK_REFUSED) {
+                if (result.kind() == WriteResult.Kind.CLOCK_REFUSED) {
                     throw new NotWrittenException(
                             "a register cannot get a later timestamp, or has no room for more credits");
                 }

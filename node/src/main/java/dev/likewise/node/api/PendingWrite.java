@@ -111,7 +111,7 @@ public final class PendingWrite extends Input.LocalWrite {
         return onCompletion(
                 client.executor(),
                 (result, durability) -> client.guard(() -> {
-                    if (!barrier && result.kind() == WriteResult.WriteResultKind.CLOCK_REFUSED) {
+                    if (!barrier && result.kind() == WriteResult.Kind.CLOCK_REFUSED) {
                         throw WriteErrors.clockRefused();
                     }
                     durable.accept(result, durability);
@@ -162,7 +162,7 @@ public final class PendingWrite extends Input.LocalWrite {
 
     /** Reports a durable result. Call it on the {@link #executor}. */
     public void complete(WriteResult result, Durability durability) {
-        if (result.kind() == WriteResult.WriteResultKind.MISDIRECTED
+        if (result.kind() == WriteResult.Kind.MISDIRECTED
                 && recovered().isEmpty()) {
             fail("this user now belongs to another cell");
         } else {

@@ -53,7 +53,7 @@ public class ServiceException extends RuntimeException {
 
     /** Like {@link #of(Rejection)}, for a resource that is freed at a known interval. */
     public static ServiceException of(Rejection rejection, int retrySeconds) {
-        boolean share = rejection.cause() == Rejection.RejectionCause.SHARE;
+        boolean share = rejection.cause() == Rejection.Cause.SHARE;
         return new ServiceException(share ? ErrorCode.TOO_MANY_REQUESTS : ErrorCode.OVERLOADED, rejection.message())
                 .retryAfter(retrySeconds)
                 .shed(share ? ShedReason.RATE : ShedReason.BUDGET);

@@ -15,7 +15,7 @@ import java.util.List;
  *
  * @param taps at most {@link #TAPS_MAX}
  */
-public record Session(List<SessionTap> taps) {
+public record Session(List<Tap> taps) {
     /** The maximum number of taps in a session. */
     public static final int TAPS_MAX = 16;
     /** A session without taps. */
@@ -29,13 +29,13 @@ public record Session(List<SessionTap> taps) {
      * @param liked whether the user likes the post after the tap
      * @param reaction the kind of the like after the tap, or 0 if there is no like
      */
-    public record SessionTap(long postHash, HybridTimestamp time, boolean liked, int reaction) {
+    public record Tap(long postHash, HybridTimestamp time, boolean liked, int reaction) {
         /** Creates a like without a reaction, or an unlike. */
-        public SessionTap(long postHash, HybridTimestamp time, boolean liked) {
+        public Tap(long postHash, HybridTimestamp time, boolean liked) {
             this(postHash, time, liked, 0);
         }
 
-        public SessionTap {
+        public Tap {
             if (reaction < 0 || reaction >= LwwRegister.KINDS) {
                 throw new IllegalArgumentException(
                         "reaction: " + reaction + " (expected: below " + LwwRegister.KINDS + ")");
@@ -51,7 +51,7 @@ public record Session(List<SessionTap> taps) {
     }
 
     /** Returns the tap on a post, or {@code null} if there is none. */
-    public SessionTap tapOn(long postHash) {
+    public Tap tapOn(long postHash) {
         for (int i = 0; i < taps.size(); i++) {
             if (taps.get(i).postHash() == postHash) {
                 return taps.get(i);
@@ -61,7 +61,7 @@ public record Session(List<SessionTap> taps) {
     }
 
     /** Returns the tap on a post, or {@code null} if there is none. */
-    public SessionTap tapOn(String post) {
+    public Tap tapOn(String post) {
         return taps.isEmpty() ? null : tapOn(SubjectHash.of(post));
     }
 
@@ -69,10 +69,10 @@ public record Session(List<SessionTap> taps) {
      * Returns this session with a new tap, which replaces any older tap on the same post or, if the session is full,
      * the oldest tap.
      */
-    public Session after(SessionTap tap) {
-        List<SessionTap> next = new ArrayList<>(TAPS_MAX);
+    public Session after(Tap tap) {
+        List<Tap> next = new ArrayList<>(TAPS_MAX);
         next.add(tap);
-        for (SessionTap older : taps) {
+        for (Tap older : taps) {
             if (next.size() < TAPS_MAX && older.postHash() != tap.postHash()) {
                 next.add(older);
             }
@@ -90,15 +90,15 @@ public record Session(List<SessionTap> taps) {
      * @param reaction the kind of the like, or 0 if there is no like
      */
     public record SessionOverlay(boolean liked, boolean bySession, int delta, int reaction) {
-        /** See {@link #of(LwwRegister, Session.SessionTap)}. */
-        public static SessionOverlay of(StoredRegister stored, Session.SessionTap tap) {
+        /** See {@link #of(LwwRegister, Session.Tap)}. */
+        public static SessionOverlay of(StoredRegister stored, Session.Tap tap) {
             return of(stored.register(), tap);
         }
 
         /**
          * @param tap the session's last tap on the post, or {@code null} if there is none
          */
-        public static SessionOverlay of(LwwRegister register, Session.SessionTap tap) {
+        public static SessionOverlay of(LwwRegister register, Session.Tap tap) {
             boolean present = register.present();
             if (tap == null || tap.time().compareTo(register.stamp().time()) <= 0) {
                 return new SessionOverlay(present, false, 0, register.kind());
@@ -113,7 +113,7 @@ public record Session(List<SessionTap> taps) {
     }
 
     /** Returns the tap on any subject, or {@code null} if there is none. */
-    public SessionTap tapOn(Subject subject) {
+    public Tap tapOn(Subject subject) {
         return taps.isEmpty() ? null : tapOn(hashOf(subject));
     }
 

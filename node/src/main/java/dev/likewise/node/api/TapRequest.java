@@ -32,7 +32,7 @@ public record TapRequest(
         RegisterKey key,
         boolean like,
         boolean strict,
-        Session.SessionTap lastTap,
+        Session.Tap lastTap,
         Age age,
         Optional<IdempotencyKey> idempotencyKey,
         Fence fence,
@@ -45,7 +45,7 @@ public record TapRequest(
             RegisterKey key,
             boolean like,
             boolean strict,
-            Session.SessionTap lastTap,
+            Session.Tap lastTap,
             Age age,
             Optional<IdempotencyKey> idempotencyKey) {
         this(key, like, strict, lastTap, age, idempotencyKey, Fence.NONE, NO_REACTION);
@@ -92,7 +92,7 @@ public record TapRequest(
      * @param outcome that of the earlier tap
      */
     public TapRequest after(TapRequest earlier, TapOutcome outcome) {
-        HybridTimestamp written = outcome.kind() == TapOutcome.TapEffect.SUPERSEDED
+        HybridTimestamp written = outcome.kind() == TapOutcome.Effect.SUPERSEDED
                 ? HybridTimestamp.ZERO
                 : outcome.version().time();
         Age ordered = new Age(
@@ -156,17 +156,17 @@ public record TapRequest(
      */
     public TapOutcome outcome(WriteResult result, PnVector entries) {
         SessionOverlay before = SessionOverlay.of(result.before(), lastTap);
-        if (result.kind() == WriteResult.WriteResultKind.SUPERSEDED) {
+        if (result.kind() == WriteResult.Kind.SUPERSEDED) {
             Stamp version = before.bySession() ? Stamp.NEVER : result.register().stamp();
-            return new TapOutcome(TapOutcome.TapEffect.SUPERSEDED, before.liked(), version, before.count(entries));
+            return new TapOutcome(TapOutcome.Effect.SUPERSEDED, before.liked(), version, before.count(entries));
         }
         if (strict && !before.liked()) {
             return TapOutcome.NOT_LIKED;
         }
         boolean reacted = like && before.reaction() != result.register().kind();
-        TapOutcome.TapEffect kind = before.liked() != like
-                ? TapOutcome.TapEffect.CHANGED
-                : reacted ? TapOutcome.TapEffect.REACTED : TapOutcome.TapEffect.UNCHANGED;
+        TapOutcome.Effect kind = before.liked() != like
+                ? TapOutcome.Effect.CHANGED
+                : reacted ? TapOutcome.Effect.REACTED : TapOutcome.Effect.UNCHANGED;
         return new TapOutcome(kind, like, result.register().stamp(), entries.count());
     }
 

@@ -1,7 +1,6 @@
 package dev.likewise.node.budget;
 
 import dev.likewise.node.budget.Evictable.Activity;
-import dev.likewise.node.budget.Rejection.RejectionCause;
 import java.util.List;
 import java.util.Optional;
 
@@ -94,7 +93,7 @@ public final class Budget {
     private Optional<Rejection> reject(Client client, long amount) {
         boolean isBystander =
                 !hasShare(client) || holdings.ofNetwork(client) + amount <= Math.max(1, limit / BYSTANDER_DIVISOR);
-        return rejections.add(client, isBystander ? RejectionCause.LIMIT : RejectionCause.SHARE);
+        return rejections.add(client, isBystander ? Rejection.Cause.LIMIT : Rejection.Cause.SHARE);
     }
 
     public synchronized long used() {

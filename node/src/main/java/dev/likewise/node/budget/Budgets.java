@@ -56,7 +56,7 @@ public final class Budgets implements Monitored {
 
     /** Counts a new connection that was closed because its address had no CPU time for it. */
     public void countUnservedConnection(Client client) {
-        unservedConnections.add(client, Rejection.RejectionCause.SHARE);
+        unservedConnections.add(client, Rejection.Cause.SHARE);
     }
 
     /** Returns the client that a connection from this address is charged to. A proxy's connections have no share. */
@@ -85,9 +85,9 @@ public final class Budgets implements Monitored {
                 limit.is(usage.limit(), "resource", resource);
             }
             rejections.is(
-                    usage.rejectedByLimit(), "resource", resource, "cause", Rejection.RejectionCause.LIMIT.label());
+                    usage.rejectedByLimit(), "resource", resource, "cause", Rejection.Cause.LIMIT.label());
             rejections.is(
-                    usage.rejectedByShare(), "resource", resource, "cause", Rejection.RejectionCause.SHARE.label());
+                    usage.rejectedByShare(), "resource", resource, "cause", Rejection.Cause.SHARE.label());
         }
     }
 

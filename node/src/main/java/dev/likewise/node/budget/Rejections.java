@@ -26,8 +26,8 @@ final class Rejections {
         this.resource = resource;
     }
 
-    Optional<Rejection> add(Client client, Rejection.RejectionCause cause) {
-        if (cause == Rejection.RejectionCause.LIMIT) {
+    Optional<Rejection> add(Client client, Rejection.Cause cause) {
+        if (cause == Rejection.Cause.LIMIT) {
             byLimit.increment();
         } else {
             byShare.increment();

@@ -182,9 +182,9 @@ public final class NodeConfig {
     }
 
     /** Returns the settings for forwarding to siblings and waiting for their acknowledgements. */
-    public Region.RegionSettings siblings() {
+    public Region.Settings siblings() {
         ReplicationSettings links = settings.replication();
-        return new Region.RegionSettings(
+        return new Region.Settings(
                 Durability.valueOf(links.acks().toUpperCase(Locale.ROOT)),
                 links.acksTimeoutMillis(),
                 links.forwardTimeoutMillis(),

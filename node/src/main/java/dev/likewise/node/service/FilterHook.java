@@ -196,7 +196,7 @@ public final class FilterHook implements AutoCloseable {
     CompletableFuture<Optional<FilterVerdict>> call(Client caller, byte[] payload) {
         Budget.Lease lease = calls.lease(caller);
         Optional<Rejection> rejection = lease.grow(1);
-        ServiceException.throwIfPresent(rejection.filter(reason -> reason.cause() == Rejection.RejectionCause.SHARE));
+        ServiceException.throwIfPresent(rejection.filter(reason -> reason.cause() == Rejection.Cause.SHARE));
         if (rejection.isPresent()) {
             warn(calls.used() + " calls are in flight");
             return CompletableFuture.completedFuture(Optional.empty());

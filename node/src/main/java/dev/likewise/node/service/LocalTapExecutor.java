@@ -108,7 +108,7 @@ final class LocalTapExecutor implements TapExecutor {
         writes.submit(PendingWrite.of(tap)
                 .withIdempotencyRecord(result -> idempotencyRecord(tap, result))
                 .replyTo(callback, (result, durability) -> {
-                    if (result.kind() == WriteResult.WriteResultKind.FENCED) {
+                    if (result.kind() == WriteResult.Kind.FENCED) {
                         callback.fenced();
                     } else {
                         reader.run(callback, from -> callback.complete(response(tap, result, durability, from)));
@@ -121,11 +121,11 @@ final class LocalTapExecutor implements TapExecutor {
                 partialCounts.getAsBoolean() ? from.counterEntries(tap.key().subject()) : result.counterEntries();
         boolean hidden = from.isHidden(tap.key().subject(), tap.user());
         TapOutcome outcome = tap.outcome(result, entries);
-        if (outcome.kind() == TapOutcome.TapEffect.NOT_LIKED) {
+        if (outcome.kind() == TapOutcome.Effect.NOT_LIKED) {
             // Another unlike by the same user arrived after checkAndSubmit had read the register.
             throw TapRoute.notLiked(false);
         }
-        Session.SessionTap sessionTap = result.kind() == WriteResult.WriteResultKind.SUPERSEDED ? tap.lastTap() : null;
+        Session.Tap sessionTap = result.kind() == WriteResult.Kind.SUPERSEDED ? tap.lastTap() : null;
         return new TapResponse(
                 tap.key(),
                 outcome,
@@ -143,7 +143,7 @@ final class LocalTapExecutor implements TapExecutor {
             throw IdempotencyKeys.keyReused(callback.keyName());
         }
         TapOutcome original = record.outcome();
-        if (original.kind() == TapOutcome.TapEffect.NOT_LIKED) {
+        if (original.kind() == TapOutcome.Effect.NOT_LIKED) {
             throw TapRoute.notLiked(true);
         }
         LwwRegister register = reader.register(tap.key());
@@ -154,7 +154,7 @@ final class LocalTapExecutor implements TapExecutor {
                 original.count() != TapOutcome.COUNT_UNKNOWN ? original : original.withCount(entries.count());
         boolean hidden = reader.isHidden(tap.key().subject(), tap.user());
         Optional<Boolean> current = changedSince ? Optional.of(currentLike.liked()) : Optional.empty();
-        Optional<Reactions.ReactionTally> tally = tally(tap, entries, register, tap.lastTap());
+        Optional<Reactions.Tally> tally = tally(tap, entries, register, tap.lastTap());
         Consumer<Durability> respond = durability -> callback.complete(
                 new TapResponse(tap.key(), outcome, durability, hidden, true, current, tally, Optional.empty()));
         PendingWrite barrier =
@@ -175,7 +175,7 @@ final class LocalTapExecutor implements TapExecutor {
             return Optional.empty();
         }
         TapOutcome outcome = tap.outcome(result, result.counterEntries());
-        boolean partial = partialCounts.getAsBoolean() && outcome.kind() != TapOutcome.TapEffect.NOT_LIKED;
+        boolean partial = partialCounts.getAsBoolean() && outcome.kind() != TapOutcome.Effect.NOT_LIKED;
         return tap.idempotencyRecord(partial ? outcome.withCount(TapOutcome.COUNT_UNKNOWN) : outcome);
     }
 
@@ -189,8 +189,8 @@ final class LocalTapExecutor implements TapExecutor {
      *
      * @param sessionTap a tap from the session that may be newer than the register, or {@code null}
      */
-    private Optional<Reactions.ReactionTally> tally(
-            TapRequest tap, PnVector entries, LwwRegister register, Session.SessionTap sessionTap) {
+    private Optional<Reactions.Tally> tally(
+            TapRequest tap, PnVector entries, LwwRegister register, Session.Tap sessionTap) {
         return tap.reaction() == TapRequest.NO_REACTION && !entries.hasKinds()
                 ? Optional.empty()
                 : Optional.of(reactions.tally(

@@ -122,7 +122,7 @@ public final class Pages {
      * the few rows that the session has unliked.
      */
     private static boolean isUnlikedInSession(RegisterReader from, Session session, ElementRow row) {
-        Session.SessionTap tap = session.tapOn(row.subject());
+        Session.Tap tap = session.tapOn(row.subject());
         return tap != null
                 && !tap.liked()
                 && !SessionOverlay.of(from.register(row.key()), tap).liked();

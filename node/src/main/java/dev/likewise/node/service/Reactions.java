@@ -85,7 +85,7 @@ public final class Reactions {
      * @param counts the non-negative counts, indexed by kind
      * @param mine the kind of the user's reaction, or nothing if the user does not like the post
      */
-    public record ReactionTally(List<Long> counts, List<Integer> mine) {}
+    public record Tally(List<Long> counts, List<Integer> mine) {}
 
     /**
      * Computes the reactions from the counter entries of a post's likes, as one user sees them.
@@ -93,12 +93,12 @@ public final class Reactions {
      * @param counted the user's like as included in the counter entries
      * @param shown the user's like, including a tap that so far exists only in the session
      */
-    ReactionTally tally(PnVector likes, SessionOverlay counted, SessionOverlay shown) {
+    Tally tally(PnVector likes, SessionOverlay counted, SessionOverlay shown) {
         long[] counts = new long[names.size()];
         likes.forEach((id, entry) -> counts[kindOrDefault(id.kind())] += entry.net());
         counts[kindOrDefault(counted.reaction())] -= counted.liked() ? 1 : 0;
         counts[kindOrDefault(shown.reaction())] += shown.liked() ? 1 : 0;
-        return new ReactionTally(
+        return new Tally(
                 IntStream.range(0, counts.length)
                         .mapToObj(kind -> Math.max(0, counts[kind]))
                         .toList(),
@@ -110,7 +110,7 @@ public final class Reactions {
      *
      * @param user {@code null} for an anonymous read
      */
-    public ReactionTally read(RegisterReader reader, String post, String user, Session session) {
+    public Tally read(RegisterReader reader, String post, String user, Session session) {
         LwwRegister like = user == null ? LwwRegister.NEVER : reader.register(RegisterKey.like(post, user));
         return tally(
                 reader.counterEntries(Subject.post(post)),
@@ -119,7 +119,7 @@ public final class Reactions {
     }
 
     /** Appends {@code ,"reactions":{…}}, omitting reactions whose count is 0. */
-    public JsonBytes appendCounts(JsonBytes json, ReactionTally tally) {
+    public JsonBytes appendCounts(JsonBytes json, Tally tally) {
         json.plain(",\"reactions\":{");
         String comma = "";
         for (int kind = 0; kind < Math.min(names.size(), tally.counts().size()); kind++) {
@@ -135,7 +135,7 @@ public final class Reactions {
     }
 
     /** Appends {@code ,"mine":[…]}. */
-    public JsonBytes appendMine(JsonBytes json, ReactionTally tally) {
+    public JsonBytes appendMine(JsonBytes json, Tally tally) {
         return Responses.strings(
                 json.plain(",\"mine\":"), tally.mine().stream().map(this::name).toList());
     }

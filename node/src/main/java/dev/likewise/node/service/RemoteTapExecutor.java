@@ -64,7 +64,7 @@ final class RemoteTapExecutor implements TapExecutor {
         SessionOverlay shown =
                 new SessionOverlay(fromCell.current().orElse(fromCell.outcome().liked()), false, 0, reaction);
         SessionOverlay counted = shown;
-        if (fromCell.outcome().kind() == TapOutcome.TapEffect.SUPERSEDED && tap.lastTap() != null) {
+        if (fromCell.outcome().kind() == TapOutcome.Effect.SUPERSEDED && tap.lastTap() != null) {
             LwwRegister register = from.register(tap.key());
             counted = SessionOverlay.of(register, null);
             shown = SessionOverlay.of(register, tap.lastTap());

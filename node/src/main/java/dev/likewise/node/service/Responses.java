@@ -106,7 +106,7 @@ public final class Responses {
                 .bool(outcome.liked())
                 .raw(CHANGED)
                 .bool(outcome.kind().isChange());
-        if (outcome.kind() == TapOutcome.TapEffect.SUPERSEDED) {
+        if (outcome.kind() == TapOutcome.Effect.SUPERSEDED) {
             json.raw(SUPERSEDED);
         }
         if (response.hidden() || response.showsCounts()) {

@@ -36,13 +36,13 @@ public final class SessionToken {
     /** Returns the token for a user's session. */
     public static String encode(String user, Session session) {
         byte format = FORMAT;
-        for (Session.SessionTap tap : session.taps()) {
+        for (Session.Tap tap : session.taps()) {
             format = tap.reaction() == 0 ? format : WITH_REACTIONS;
         }
         byte[] bytes = new byte[HEADER_BYTES + session.taps().size() * tapBytes(format) + Integer.BYTES];
         ByteBuffer out = ByteBuffer.wrap(bytes);
         out.put(format).putLong(SubjectHash.of(user));
-        for (Session.SessionTap tap : session.taps()) {
+        for (Session.Tap tap : session.taps()) {
             // The sign bit of a time is always 0, which leaves one bit for the liked flag.
             out.putLong(tap.postHash()).putLong(tap.time().packed() << 1 | (tap.liked() ? 1 : 0));
             if (format == WITH_REACTIONS) {
@@ -91,12 +91,12 @@ public final class SessionToken {
         return isOwner ? new Session(taps(in.position(HEADER_BYTES), format)) : Session.EMPTY;
     }
 
-    private static List<Session.SessionTap> taps(ByteBuffer in, byte format) {
-        List<Session.SessionTap> taps = new ArrayList<>(Session.TAPS_MAX);
+    private static List<Session.Tap> taps(ByteBuffer in, byte format) {
+        List<Session.Tap> taps = new ArrayList<>(Session.TAPS_MAX);
         while (in.remaining() >= TAP_BYTES) {
             long postHash = in.getLong();
             long timeAndLiked = in.getLong();
-            taps.add(new Session.SessionTap(
+            taps.add(new Session.Tap(
                     postHash,
                     new HybridTimestamp(timeAndLiked >>> 1),
                     (timeAndLiked & 1) != 0,

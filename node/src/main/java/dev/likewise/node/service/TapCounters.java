@@ -35,7 +35,7 @@ public final class TapCounters {
         /** The tap was rejected because of load or a rate limit. */
         SHED;
 
-        public static TapStatus of(TapOutcome.TapEffect effect) {
+        public static TapStatus of(TapOutcome.Effect effect) {
             return switch (effect) {
                 case CHANGED, REACTED -> CHANGED;
                 case UNCHANGED -> UNCHANGED;

@@ -30,7 +30,7 @@ public record TapResponse(
         boolean hidden,
         boolean replayed,
         Optional<Boolean> current,
-        Optional<Reactions.ReactionTally> reactions,
+        Optional<Reactions.Tally> reactions,
         Optional<ReplicaId> node) {
 
     /**
@@ -40,12 +40,12 @@ public record TapResponse(
     public Session addTo(Session session) {
         long postHash = Session.hashOf(key.subject());
         HybridTimestamp time = outcome.version().time();
-        Session.SessionTap known = session.tapOn(postHash);
-        boolean written = !replayed && outcome.kind() != TapOutcome.TapEffect.SUPERSEDED;
+        Session.Tap known = session.tapOn(postHash);
+        boolean written = !replayed && outcome.kind() != TapOutcome.Effect.SUPERSEDED;
         boolean isLatest = written || time.compareTo(known == null ? HybridTimestamp.ZERO : known.time()) > 0;
         return isLatest
                 ? session.after(
-                        new Session.SessionTap(postHash, time, outcome.liked(), outcome.liked() ? reaction() : 0))
+                        new Session.Tap(postHash, time, outcome.liked(), outcome.liked() ? reaction() : 0))
                 : session;
     }
 
@@ -62,7 +62,7 @@ public record TapResponse(
         return !hidden && outcome.count() != TapOutcome.COUNT_UNKNOWN;
     }
 
-    TapResponse withCounts(long count, boolean isHidden, Optional<Reactions.ReactionTally> tally) {
+    TapResponse withCounts(long count, boolean isHidden, Optional<Reactions.Tally> tally) {
         return new TapResponse(key, outcome.withCount(count), durability, isHidden, replayed, current, tally, node);
     }
 
@@ -107,7 +107,7 @@ public record TapResponse(
                 forwarded.hasCurrent() ? Optional.of(forwarded.getCurrent()) : Optional.empty(),
                 forwarded.getReactionCountsCount() == 0
                         ? Optional.empty()
-                        : Optional.of(new Reactions.ReactionTally(
+                        : Optional.of(new Reactions.Tally(
                                 forwarded.getReactionCountsList(), forwarded.getOwnReactionsList())),
                 node);
     }

@@ -160,7 +160,7 @@ public final class TapRoute implements Route {
         @Override
         public void complete(TapResponse result) {
             counters.count(Via.HTTP, tap.like(), result.status());
-            boolean created = result.outcome().liked() && result.outcome().kind() == TapOutcome.TapEffect.CHANGED;
+            boolean created = result.outcome().liked() && result.outcome().kind() == TapOutcome.Effect.CHANGED;
             JsonBytes json = new JsonBytes(TYPICAL_BYTES
                     + tap.key().subject().id().length()
                     + tap.user().length());

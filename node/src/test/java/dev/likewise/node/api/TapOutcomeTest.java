@@ -13,7 +13,6 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.TapOutcome;
-import dev.likewise.replication.store.TapOutcome.TapEffect;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -32,43 +31,43 @@ class TapOutcomeTest {
                 present ? Credits.of(SELF, 1) : Credits.NONE);
     }
 
-    private static Session.SessionTap session(long micros, boolean liked) {
-        return new Session.SessionTap(SubjectHash.of("p"), HybridTimestamp.ofMicros(micros), liked);
+    private static Session.Tap session(long micros, boolean liked) {
+        return new Session.Tap(SubjectHash.of("p"), HybridTimestamp.ofMicros(micros), liked);
     }
 
-    private static TapOutcome taken(boolean like, boolean strict, Session.SessionTap lastTap, LwwRegister before) {
+    private static TapOutcome taken(boolean like, boolean strict, Session.Tap lastTap, LwwRegister before) {
         TapRequest tap = new TapRequest(KEY, like, strict, lastTap, TapRequest.Age.now(), Optional.empty());
-        WriteResult.WriteResultKind kind =
-                before.present() == like ? WriteResult.WriteResultKind.UNCHANGED : WriteResult.WriteResultKind.CHANGED;
+        WriteResult.Kind kind =
+                before.present() == like ? WriteResult.Kind.UNCHANGED : WriteResult.Kind.CHANGED;
         return tap.outcome(new WriteResult(kind, register(20, like), before, ONE_LIKE), ONE_LIKE);
     }
 
     @Test
     void outcomeIsRelativeToRegisterUnlessSessionIsNewer() {
-        assertThat(taken(true, false, null, UNLIKED).kind()).isEqualTo(TapEffect.CHANGED);
-        assertThat(taken(true, false, null, LIKED).kind()).isEqualTo(TapEffect.UNCHANGED);
-        assertThat(taken(true, false, session(4, true), UNLIKED).kind()).isEqualTo(TapEffect.CHANGED);
-        assertThat(taken(true, false, session(9, true), UNLIKED).kind()).isEqualTo(TapEffect.UNCHANGED);
-        assertThat(taken(false, false, session(9, false), LIKED).kind()).isEqualTo(TapEffect.UNCHANGED);
+        assertThat(taken(true, false, null, UNLIKED).kind()).isEqualTo(TapOutcome.Effect.CHANGED);
+        assertThat(taken(true, false, null, LIKED).kind()).isEqualTo(TapOutcome.Effect.UNCHANGED);
+        assertThat(taken(true, false, session(4, true), UNLIKED).kind()).isEqualTo(TapOutcome.Effect.CHANGED);
+        assertThat(taken(true, false, session(9, true), UNLIKED).kind()).isEqualTo(TapOutcome.Effect.UNCHANGED);
+        assertThat(taken(false, false, session(9, false), LIKED).kind()).isEqualTo(TapOutcome.Effect.UNCHANGED);
     }
 
     @Test
     void strictUnlikeRequiresALike() {
         assertThat(taken(false, true, null, UNLIKED)).isEqualTo(TapOutcome.NOT_LIKED);
         assertThat(taken(false, true, session(9, false), LIKED)).isEqualTo(TapOutcome.NOT_LIKED);
-        assertThat(taken(false, true, session(9, true), UNLIKED).kind()).isEqualTo(TapEffect.CHANGED);
-        assertThat(taken(false, true, null, LIKED).kind()).isEqualTo(TapEffect.CHANGED);
+        assertThat(taken(false, true, session(9, true), UNLIKED).kind()).isEqualTo(TapOutcome.Effect.CHANGED);
+        assertThat(taken(false, true, null, LIKED).kind()).isEqualTo(TapOutcome.Effect.CHANGED);
     }
 
     @Test
     void supersededTapReportsTheCurrentState() {
-        WriteResult late = new WriteResult(WriteResult.WriteResultKind.SUPERSEDED, LIKED, LIKED, ONE_LIKE);
+        WriteResult late = new WriteResult(WriteResult.Kind.SUPERSEDED, LIKED, LIKED, ONE_LIKE);
         TapRequest plain = TapRequest.plain(KEY, false, TapRequest.Age.now());
         assertThat(plain.outcome(late, ONE_LIKE))
-                .isEqualTo(new TapOutcome(TapEffect.SUPERSEDED, true, LIKED.stamp(), 1));
+                .isEqualTo(new TapOutcome(TapOutcome.Effect.SUPERSEDED, true, LIKED.stamp(), 1));
 
         TapRequest known = new TapRequest(KEY, true, false, session(9, false), TapRequest.Age.now(), Optional.empty());
         assertThat(known.outcome(late, ONE_LIKE))
-                .isEqualTo(new TapOutcome(TapEffect.SUPERSEDED, false, Stamp.NEVER, 0));
+                .isEqualTo(new TapOutcome(TapOutcome.Effect.SUPERSEDED, false, Stamp.NEVER, 0));
     }
 }

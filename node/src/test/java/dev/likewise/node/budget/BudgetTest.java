@@ -3,7 +3,6 @@ package dev.likewise.node.budget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.budget.Budget.Lease;
-import dev.likewise.node.budget.Rejection.RejectionCause;
 import dev.likewise.node.config.AddressBlock;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -32,7 +31,7 @@ class BudgetTest {
         takeAll(ANN);
 
         assertThat(budget.used()).isEqualTo(5_000);
-        assertThat(budget.lease(ANN).grow(1)).contains(new Rejection(Resource.BODY_BYTES, RejectionCause.SHARE));
+        assertThat(budget.lease(ANN).grow(1)).contains(new Rejection(Resource.BODY_BYTES, Rejection.Cause.SHARE));
         assertThat(budget.lease(BOB).grow(1_000)).isEmpty();
         assertThat(budget.usage())
                 .isEqualTo(new Usage(
@@ -41,7 +40,7 @@ class BudgetTest {
                         10_000,
                         0,
                         2,
-                        Optional.of(new Rejection(Resource.BODY_BYTES, RejectionCause.SHARE))));
+                        Optional.of(new Rejection(Resource.BODY_BYTES, Rejection.Cause.SHARE))));
     }
 
     @Test
@@ -49,7 +48,7 @@ class BudgetTest {
         IntStream.range(0, 256).forEach(host -> takeAll(client("198.51.100." + host)));
 
         assertThat(budget.used()).isBetween(8_000L, 8_016L);
-        assertThat(budget.lease(ANN).grow(1_000)).map(Rejection::cause).contains(RejectionCause.SHARE);
+        assertThat(budget.lease(ANN).grow(1_000)).map(Rejection::cause).contains(Rejection.Cause.SHARE);
         assertThat(budget.lease(ANN).grow(400)).isEmpty();
     }
 
@@ -58,7 +57,7 @@ class BudgetTest {
         Lease lease = takeAll(Client.TRUSTED);
 
         assertThat(budget.used()).isEqualTo(10_000);
-        assertThat(budget.check(ANN, 1)).map(Rejection::cause).contains(RejectionCause.LIMIT);
+        assertThat(budget.check(ANN, 1)).map(Rejection::cause).contains(Rejection.Cause.LIMIT);
         lease.release();
         lease.release();
         assertThat(budget.used()).isZero();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.budget.Budget.Lease;
 import dev.likewise.node.budget.Evictable.Activity;
-import dev.likewise.node.budget.Rejection.RejectionCause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +64,7 @@ class EvictionTest {
 
         assertThat(evicted).allMatch(owner -> owner.client.equals(address(2, 1)));
         assertThat(evicted).map(Owner::activity).containsExactly(Activity.IDLE, Activity.OPEN);
-        assertThat(connect(address(2, 1))).map(Rejection::cause).contains(RejectionCause.SHARE);
+        assertThat(connect(address(2, 1))).map(Rejection::cause).contains(Rejection.Cause.SHARE);
         assertThat(budget.used()).isEqualTo(LIMIT);
     }
 
@@ -76,7 +75,7 @@ class EvictionTest {
             hold(address(2, host), 1, Activity.IDLE);
         }
 
-        assertThat(connect(address(2, 255))).map(Rejection::cause).contains(RejectionCause.SHARE);
+        assertThat(connect(address(2, 255))).map(Rejection::cause).contains(Rejection.Cause.SHARE);
         hold(address(1, 1), 5, Activity.IDLE);
         hold(Client.TRUSTED, 5, Activity.IDLE);
 
@@ -100,8 +99,8 @@ class EvictionTest {
             hold(address(network, 1), 1, Activity.IDLE);
         }
 
-        assertThat(connect(address(LIMIT, 1))).map(Rejection::cause).contains(RejectionCause.LIMIT);
-        assertThat(connect(address(0, 1))).map(Rejection::cause).contains(RejectionCause.LIMIT);
+        assertThat(connect(address(LIMIT, 1))).map(Rejection::cause).contains(Rejection.Cause.LIMIT);
+        assertThat(connect(address(0, 1))).map(Rejection::cause).contains(Rejection.Cause.LIMIT);
     }
 
     @Test

@@ -193,8 +193,8 @@ public final class CommentCases {
 
     private List<ApiCase> reads() {
         ApiCase read = call("a comment", "GET", "");
-        Session.SessionTap wrote =
-                new Session.SessionTap(SubjectHash.of("~wrote:" + top), HybridTimestamp.ofMicros(1), true);
+        Session.Tap wrote =
+                new Session.Tap(SubjectHash.of("~wrote:" + top), HybridTimestamp.ofMicros(1), true);
         return List.of(
                 read.after(written("u2", top)),
                 read.named("a comment for a user who hides counts")
@@ -239,8 +239,8 @@ public final class CommentCases {
         ApiCase like = TapCases.withAllHeaders(call("a like", "PUT", "/like"));
         ApiCase unlike =
                 TapCases.withAllHeaders(call("an unlike", "DELETE", "/like")).with("Prefer", "handling=strict");
-        Session.SessionTap reacted =
-                new Session.SessionTap(Session.hashOf(Subject.likesOfComment(top)), Comment.timeIn(top), true, 1);
+        Session.Tap reacted =
+                new Session.Tap(Session.hashOf(Subject.likesOfComment(top)), Comment.timeIn(top), true, 1);
         Consumer<RunningNode> liked = done("u1", "PUT", top + "/like", "");
         return List.of(
                 like.after(written("u2", top)).gives(201),

@@ -221,7 +221,7 @@ public class AdmissionTest {
         return SessionToken.encode(
                 user,
                 new Session(posts.stream()
-                        .map(post -> new Session.SessionTap(SubjectHash.of(post), now, true, reaction))
+                        .map(post -> new Session.Tap(SubjectHash.of(post), now, true, reaction))
                         .toList()));
     }
 

@@ -9,7 +9,7 @@ import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
 class SessionTokenSizeTest {
-    private static final Session.SessionTap TAP = new Session.SessionTap(-1, new HybridTimestamp(Long.MAX_VALUE), true);
+    private static final Session.Tap TAP = new Session.Tap(-1, new HybridTimestamp(Long.MAX_VALUE), true);
 
     @Test
     void fullTokenFitsDocumentedSize() {
@@ -27,12 +27,12 @@ class SessionTokenSizeTest {
     @Test
     void sessionHoldsOneTapPerPost() {
         Session session = Session.EMPTY
-                .after(new Session.SessionTap(1, HybridTimestamp.ofMicros(1), true))
-                .after(new Session.SessionTap(2, HybridTimestamp.ofMicros(2), true))
-                .after(new Session.SessionTap(1, HybridTimestamp.ofMicros(3), false));
+                .after(new Session.Tap(1, HybridTimestamp.ofMicros(1), true))
+                .after(new Session.Tap(2, HybridTimestamp.ofMicros(2), true))
+                .after(new Session.Tap(1, HybridTimestamp.ofMicros(3), false));
 
         assertThat(session.taps()).hasSize(2);
-        assertThat(session.tapOn(1)).isEqualTo(new Session.SessionTap(1, HybridTimestamp.ofMicros(3), false));
+        assertThat(session.tapOn(1)).isEqualTo(new Session.Tap(1, HybridTimestamp.ofMicros(3), false));
         assertThat(session.tapOn(3)).isNull();
     }
 }

@@ -9,13 +9,13 @@ import java.util.Optional;
 
 /** Audits whose results the test controls. */
 public final class FakeAudits implements Audits {
-    public final List<AuditRequest> requests = new ArrayList<>();
+    public final List<Audits.Request> requests = new ArrayList<>();
     public volatile Started started = new Started(true, "k3-1");
     public volatile AuditReport report;
     public volatile Summary summary = new Summary(0, Optional.empty(), false, Optional.empty());
 
     @Override
-    public Started start(AuditRequest request) {
+    public Started start(Audits.Request request) {
         requests.add(request);
         return started;
     }

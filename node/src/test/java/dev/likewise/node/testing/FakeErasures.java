@@ -24,7 +24,7 @@ public final class FakeErasures implements Erasures {
     private CompletionStage<ErasureRequests> orders(List<Erasure> erasures, ErasureState state) {
         return response(new ErasureRequests(
                 erasures.stream()
-                        .map(one -> new ErasureProgress(one.proof(), state, 3, 2, 1))
+                        .map(one -> new Erasures.Progress(one.proof(), state, 3, 2, 1))
                         .toList(),
                 List.of("eu/eu-1/1"),
                 List.of("eu/eu-1/1"),

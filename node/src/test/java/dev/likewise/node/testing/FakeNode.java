@@ -153,8 +153,8 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
         WriteResult result = tap.writes()
                 ? apply(tap, range)
                 : new WriteResult(
-                        WriteResult.WriteResultKind.SUPERSEDED, LwwRegister.NEVER, LwwRegister.NEVER, PnVector.EMPTY);
-        if (result.kind() != WriteResult.WriteResultKind.CLOCK_REFUSED) {
+                        WriteResult.Kind.SUPERSEDED, LwwRegister.NEVER, LwwRegister.NEVER, PnVector.EMPTY);
+        if (result.kind() != WriteResult.Kind.CLOCK_REFUSED) {
             tap.idempotencyRecord(result).ifPresent(this::save);
         }
         delivery.deliver(tap, () -> tap.complete(result, Durability.NODE));
@@ -175,18 +175,18 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
         LwwRegister old = registers.getOrDefault(tap.key(), LwwRegister.NEVER);
         PnVector before = sum(tap.key().subject(), range);
         if (clockWrong) {
-            return new WriteResult(WriteResult.WriteResultKind.CLOCK_REFUSED, old, old, before);
+            return new WriteResult(WriteResult.Kind.CLOCK_REFUSED, old, old, before);
         }
         HybridTimestamp aged =
                 new HybridTimestamp(clock.addAndGet(1 << HybridTimestamp.COUNTER_BITS)).minusMicros(tap.ageMicros());
         if (tap.ageMicros() > 0 && tap.session().compareTo(aged) >= 0) {
-            return new WriteResult(WriteResult.WriteResultKind.SUPERSEDED, old, old, before);
+            return new WriteResult(WriteResult.Kind.SUPERSEDED, old, old, before);
         }
         HybridTimestamp time =
                 tap.session().compareTo(aged) < 0 ? aged : tap.session().next();
         if (time.compareTo(old.stamp().time()) <= 0) {
             if (tap.ageMicros() > 0) {
-                return new WriteResult(WriteResult.WriteResultKind.SUPERSEDED, old, old, before);
+                return new WriteResult(WriteResult.Kind.SUPERSEDED, old, old, before);
             }
             time = old.stamp().time().next();
         }
@@ -197,7 +197,7 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
                                 old, backdated.weight(), backdated.kind(), backdated.body(), stamp.time(), stamp))
                 : tap.apply(old, stamp);
         if (made.isEmpty()) {
-            return new WriteResult(WriteResult.WriteResultKind.SUPERSEDED, old, old, before);
+            return new WriteResult(WriteResult.Kind.SUPERSEDED, old, old, before);
         }
         LwwRegister register = made.get();
         requireDeclaredPayload(tap.key().subject().relation(), register);
@@ -217,7 +217,7 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
         }
         watchOf(half).changed(tap.key().subject());
         return new WriteResult(
-                changed ? WriteResult.WriteResultKind.CHANGED : WriteResult.WriteResultKind.UNCHANGED,
+                changed ? WriteResult.Kind.CHANGED : WriteResult.Kind.UNCHANGED,
                 register,
                 old,
                 sum(tap.key().subject(), range));

@@ -59,7 +59,7 @@ public final class LoadTarget {
     /** Returns the same result for every tap. */
     private static final class NoOpWrites implements Writes {
         private static final WriteResult RESULT = new WriteResult(
-                WriteResult.WriteResultKind.CHANGED,
+                WriteResult.Kind.CHANGED,
                 new LwwRegister(
                         new Stamp(HybridTimestamp.ofMicros(1_700_000_000_000_000L), FakeNode.SELF),
                         true,

@@ -33,8 +33,8 @@ public final class NodeFixtures {
 
     private NodeFixtures() {}
 
-    private static Session.SessionTap tapOnP1(Relation relation) {
-        return new Session.SessionTap(Session.hashOf(new Subject(relation, "p1")), LATER, true);
+    private static Session.Tap tapOnP1(Relation relation) {
+        return new Session.Tap(Session.hashOf(new Subject(relation, "p1")), LATER, true);
     }
 
     public static void liked(RunningNode running) {

@@ -260,7 +260,7 @@ public final class ClusterReader {
             ShardLog log = byTime.poll();
             DecodedDelta delta = log.delta();
             for (int row = 0; row < delta.registers().size(); row++) {
-                DecodedDelta.DecodedRegister tap = delta.registers().get(row);
+                DecodedDelta.Register tap = delta.registers().get(row);
                 writes.add(
                         new RegisterChange(new WritePosition(log.shard(), log.seq(), row), tap.key(), tap.register()));
                 // A write can change the counter entry of a retired replica, which no delta carries.

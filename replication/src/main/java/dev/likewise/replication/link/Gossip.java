@@ -297,7 +297,7 @@ public final class Gossip {
         for (int shard = 0; shard < settings.placement().shards(); shard++) {
             driver.deliver(shard, new Input.PeerUp(peer, link.peerReports.view(shard)));
         }
-        driver.reportEvent(LinkEvent.of(LinkEvent.LinkEventKind.UP, peer, link.address));
+        driver.reportEvent(LinkEvent.of(LinkEvent.Kind.UP, peer, link.address));
     }
 
     private void report(Now now, Link link, ReportFrame report) {
@@ -385,7 +385,7 @@ public final class Gossip {
         } else if (code == RefusalFrame.Code.SPLIT) {
             dialer.address(link.id).ifPresent(separatedAddresses::add);
         } else if (code != RefusalFrame.Code.DUPLICATE) {
-            driver.reportEvent(new LinkEvent(LinkEvent.LinkEventKind.REFUSED, name(link), reason));
+            driver.reportEvent(new LinkEvent(LinkEvent.Kind.REFUSED, name(link), reason));
         }
         if (code == RefusalFrame.Code.CELL && !members.table().cell().isNone()) {
             // A node of another cell cannot reveal an unknown member of this one.
@@ -413,9 +413,9 @@ public final class Gossip {
         if (refusal.getCode() == RefusalFrame.Code.SELF) {
             dialer.markSelf(link.id).ifPresent(unmet::remove);
         } else if (refusal.getCode() == RefusalFrame.Code.STOPPING) {
-            driver.reportEvent(new LinkEvent(LinkEvent.LinkEventKind.PEER_STOPPING, name(link), reason));
+            driver.reportEvent(new LinkEvent(LinkEvent.Kind.PEER_STOPPING, name(link), reason));
         } else if (refusal.getCode() != RefusalFrame.Code.DUPLICATE && refusal.getCode() != RefusalFrame.Code.SPLIT) {
-            driver.reportEvent(new LinkEvent(LinkEvent.LinkEventKind.REFUSED_BY_PEER, name(link), reason));
+            driver.reportEvent(new LinkEvent(LinkEvent.Kind.REFUSED_BY_PEER, name(link), reason));
         }
         drop(now, link, "refused by the peer: " + reason, true);
     }
@@ -466,7 +466,7 @@ public final class Gossip {
         if (links.remove(link)) {
             region.down(now, link.peer());
             toAllShards(new Input.PeerDown(link.peer()));
-            driver.reportEvent(LinkEvent.of(LinkEvent.LinkEventKind.DOWN, link.peer(), reason));
+            driver.reportEvent(LinkEvent.of(LinkEvent.Kind.DOWN, link.peer(), reason));
         }
     }
 

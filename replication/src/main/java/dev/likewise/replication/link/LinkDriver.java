@@ -70,9 +70,9 @@ public interface LinkDriver {
      * @param peer the replica id, or the address while the id is unknown
      * @param detail a message; may be empty
      */
-    record LinkEvent(LinkEventKind kind, String peer, String detail) {
+    record LinkEvent(Kind kind, String peer, String detail) {
         /** What happened. */
-        public enum LinkEventKind {
+        public enum Kind {
             UP,
             DOWN,
             /** This side refused the other. */
@@ -83,7 +83,7 @@ public interface LinkDriver {
             PEER_STOPPING
         }
 
-        static LinkEvent of(LinkEventKind kind, ReplicaId peer, String detail) {
+        static LinkEvent of(Kind kind, ReplicaId peer, String detail) {
             return new LinkEvent(kind, peer.toString(), detail);
         }
     }

@@ -46,10 +46,10 @@ public final class Region {
      * @param forwardTimeoutMillis the maximum wait for one home node
      * @param heartbeatMillis the interval between {@link HeartbeatFrame}s
      */
-    public record RegionSettings(
+    public record Settings(
             Durability acks, long acksTimeoutMillis, long forwardTimeoutMillis, long heartbeatMillis) {
         /** The production defaults. */
-        public static final RegionSettings STANDARD = new RegionSettings(Durability.REGION, 250, 150, 1_000);
+        public static final Settings STANDARD = new Settings(Durability.REGION, 250, 150, 1_000);
     }
 
     /** The node that hosts the state machine. No method may block. */
@@ -156,7 +156,7 @@ public final class Region {
     /** A forwarded request in flight. {@code tried} includes the current home node. */
     private record Attempt(OutgoingForward outgoing, Sibling home, List<ReplicaId> tried, Fence fence, long sentAt) {}
 
-    private final RegionSettings settings;
+    private final Settings settings;
     private final ReplicaId self;
     private final Host host;
     private final List<Acks> shards;
@@ -174,13 +174,13 @@ public final class Region {
     private List<SiblingStatus> status = List.of();
 
     /** Creates a region that exchanges no idempotency records. */
-    public Region(RegionSettings settings, ReplicaId self, int shards, Host host) {
+    public Region(Settings settings, ReplicaId self, int shards, Host host) {
         this(settings, self, shards, host, Optional.empty());
     }
 
     /** @param idempotencyRecords the store of the idempotency records that are exchanged with siblings */
     public Region(
-            RegionSettings settings,
+            Settings settings,
             ReplicaId self,
             int shards,
             Host host,

@@ -281,7 +281,7 @@ final class AntiEntropy implements AutoCloseable {
             merge(step, chunk);
         } catch (IllegalArgumentException unreadable) {
             String detail = "bucket " + message.bucket() + ": " + unreadable.getMessage();
-            step.fault(ReplicaFault.ReplicaFaultKind.SNAPSHOT_UNREADABLE, partner, partner, detail);
+            step.fault(ReplicaFault.Kind.SNAPSHOT_UNREADABLE, partner, partner, detail);
             return false;
         }
         peerFinished |= message.last();
@@ -372,11 +372,11 @@ final class AntiEntropy implements AutoCloseable {
     /** Reports all differences and repairs at the end of the session. */
     void report(StepState step) {
         if (registersDiffer()) {
-            step.fault(ReplicaFault.ReplicaFaultKind.DIGEST_DIFFERS, partner, partner, findings.describe(isComplete()));
+            step.fault(ReplicaFault.Kind.DIGEST_DIFFERS, partner, partner, findings.describe(isComplete()));
         }
         if (findings.recounted.count > 0) {
             String detail = "counter entries were wrong here or on the peer" + findings.recounted.describe("repaired");
-            step.fault(ReplicaFault.ReplicaFaultKind.COUNT_REPAIRED, partner, self, detail);
+            step.fault(ReplicaFault.Kind.COUNT_REPAIRED, partner, self, detail);
         }
     }
 

@@ -8,7 +8,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.DeltaLog.CounterEntryKey;
-import dev.likewise.replication.replica.StepOutcome.ReplicaFault.ReplicaFaultKind;
+import dev.likewise.replication.replica.StepOutcome.ReplicaFault;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.HashMap;
 import java.util.Map;
@@ -135,7 +135,7 @@ final class Counting {
         } else if (repair.measuredAt() >= repairs.getOrDefault(new CounterEntryKey(subject, id), evictedUpTo)
                 && adjust(step, subject, id, repair.missing(), CounterEntry.ZERO)) {
             step.fault(
-                    ReplicaFaultKind.COUNT_REPAIRED,
+                    ReplicaFault.Kind.COUNT_REPAIRED,
                     self,
                     id.owner(),
                     "an audit has changed a count by " + repair.missing());

@@ -88,7 +88,7 @@ final class ForkDetector {
         }
         if (!step.members.isRetired(origin)) {
             String detail = "it has " + theirs + " of that log, this shard has " + ours;
-            step.fault(StepOutcome.ReplicaFault.ReplicaFaultKind.FORKED, peer, origin, detail);
+            step.fault(StepOutcome.ReplicaFault.Kind.FORKED, peer, origin, detail);
         }
         Set<LogPosition> branches = view.forks().isForked(origin) ? view.forks().of(origin) : Set.of(theirs);
         return !tips.of(origin).containsAll(branches);
@@ -157,7 +157,7 @@ final class ForkDetector {
         reported.add(origin);
         String detail = "with the same applied vector " + reason + ", and a snapshot skipped from "
                 + unproven.of(origin) + " of that log";
-        step.fault(StepOutcome.ReplicaFault.ReplicaFaultKind.FORKED, peer, origin, detail);
+        step.fault(StepOutcome.ReplicaFault.Kind.FORKED, peer, origin, detail);
     }
 
     /** Turns the unproven positions of retired replicas into tips. */

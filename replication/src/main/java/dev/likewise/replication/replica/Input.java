@@ -19,10 +19,10 @@ import java.util.Optional;
 /** An input for one step of a {@link Replica}. */
 public sealed interface Input {
     /** Calls the visitor's method for this type of input, so that an unhandled type is a compile error. */
-    void accept(InputVisitor visitor);
+    void accept(Visitor visitor);
 
     /** One method for each type of input. */
-    interface InputVisitor {
+    interface Visitor {
         void write(LocalWrite write);
 
         void received(Received received);
@@ -210,7 +210,7 @@ public sealed interface Input {
         }
 
         @Override
-        public void accept(InputVisitor visitor) {
+        public void accept(Visitor visitor) {
             visitor.write(this);
         }
     }
@@ -248,7 +248,7 @@ public sealed interface Input {
     /** A message from a peer. */
     record Received(ReplicaId from, Message message) implements Input {
         @Override
-        public void accept(InputVisitor visitor) {
+        public void accept(Visitor visitor) {
             visitor.received(this);
         }
     }
@@ -256,7 +256,7 @@ public sealed interface Input {
     /** A peer's report of this shard. The view is complete, not a difference. */
     record PeerReport(ReplicaId from, PeerView view) implements Input {
         @Override
-        public void accept(InputVisitor visitor) {
+        public void accept(Visitor visitor) {
             visitor.report(this);
         }
     }
@@ -264,7 +264,7 @@ public sealed interface Input {
     /** A link has come up or replaced another one. The peer's member table has already been merged. */
     record PeerUp(ReplicaId peer, PeerView view) implements Input {
         @Override
-        public void accept(InputVisitor visitor) {
+        public void accept(Visitor visitor) {
             visitor.peerUp(this);
         }
     }
@@ -272,7 +272,7 @@ public sealed interface Input {
     /** The link to a peer is down. Messages in flight may be lost. */
     record PeerDown(ReplicaId peer) implements Input {
         @Override
-        public void accept(InputVisitor visitor) {
+        public void accept(Visitor visitor) {
             visitor.peerDown(this);
         }
     }
@@ -280,7 +280,7 @@ public sealed interface Input {
     /** A new member table, which is already durable. */
     record MembersUpdate(MemberTable table) implements Input {
         @Override
-        public void accept(InputVisitor visitor) {
+        public void accept(Visitor visitor) {
             visitor.members(this);
         }
     }
@@ -288,7 +288,7 @@ public sealed interface Input {
     /** Time has passed. The driver sends this at least once a second. */
     record Tick() implements Input {
         @Override
-        public void accept(InputVisitor visitor) {
+        public void accept(Visitor visitor) {
             visitor.tick(this);
         }
     }
@@ -299,7 +299,7 @@ public sealed interface Input {
      */
     record Proceed() implements Input {
         @Override
-        public void accept(InputVisitor visitor) {
+        public void accept(Visitor visitor) {
             visitor.proceed(this);
         }
     }
@@ -307,7 +307,7 @@ public sealed interface Input {
     /** This node has contacted all its configured peers, so the shard may purge tombstones. */
     record AllPeersContacted() implements Input {
         @Override
-        public void accept(InputVisitor visitor) {
+        public void accept(Visitor visitor) {
             visitor.allPeersContacted(this);
         }
     }
@@ -322,7 +322,7 @@ public sealed interface Input {
      */
     record Repair(Subject subject, long missing, long measuredAt, ReplicaId entry) implements Input {
         @Override
-        public void accept(InputVisitor visitor) {
+        public void accept(Visitor visitor) {
             visitor.repair(this);
         }
     }
@@ -330,7 +330,7 @@ public sealed interface Input {
     /** An audit found damage in a subject, which anti-entropy is to compare with every member now. */
     record Recheck(Subject subject) implements Input {
         @Override
-        public void accept(InputVisitor visitor) {
+        public void accept(Visitor visitor) {
             visitor.recheck(this);
         }
     }
@@ -338,7 +338,7 @@ public sealed interface Input {
     /** Rows of the element index that an audit suspects. The step writes or deletes each to match its register. */
     record DeriveRows(List<ElementRow> rows) implements Input {
         @Override
-        public void accept(InputVisitor visitor) {
+        public void accept(Visitor visitor) {
             visitor.deriveRows(this);
         }
     }
@@ -349,7 +349,7 @@ public sealed interface Input {
      */
     record PurgeCounterEntries(Subject subject) implements Input {
         @Override
-        public void accept(InputVisitor visitor) {
+        public void accept(Visitor visitor) {
             visitor.purgeEntries(this);
         }
     }
@@ -357,7 +357,7 @@ public sealed interface Input {
     /** Raises the horizon to that of the store from which all registers came. A restart drops the request. */
     record InheritHorizon(HybridTimestamp horizon) implements Input {
         @Override
-        public void accept(InputVisitor visitor) {
+        public void accept(Visitor visitor) {
             visitor.inheritHorizon(this);
         }
     }

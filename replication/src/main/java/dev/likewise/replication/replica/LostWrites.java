@@ -80,7 +80,7 @@ public final class LostWrites {
 
         /** Whether the replica declined this write because it might revive a removed one, not for a newer register. */
         public boolean isWithheld(WriteResult result) {
-            return result.kind() == WriteResult.WriteResultKind.SUPERSEDED
+            return result.kind() == WriteResult.Kind.SUPERSEDED
                     && result.before().isNever();
         }
     }

@@ -65,7 +65,7 @@ final class RemoteDeltas {
             delta = new StoredDelta(origin, seq, bytes);
             if (!rules.extendsChain(Chain.next(before.chain(), bytes, Long.BYTES), delta.chain())) {
                 step.fault(
-                        ReplicaFault.ReplicaFaultKind.CHAIN_BROKEN,
+                        ReplicaFault.Kind.CHAIN_BROKEN,
                         from,
                         origin,
                         "delta " + seq + " does not extend " + before);
@@ -77,7 +77,7 @@ final class RemoteDeltas {
             // All checks come before the first change.
             decoded = DeltaReader.read(delta);
         } catch (IllegalArgumentException unreadable) {
-            step.fault(ReplicaFault.ReplicaFaultKind.DELTA_UNREADABLE, from, origin, unreadable.getMessage());
+            step.fault(ReplicaFault.Kind.DELTA_UNREADABLE, from, origin, unreadable.getMessage());
             return false;
         }
         apply(step, from, delta, decoded);
@@ -103,7 +103,7 @@ final class RemoteDeltas {
         }
         observeClock(step, from, origin, decoded);
         step.load(decoded.registers().stream()
-                .map(DecodedDelta.DecodedRegister::key)
+                .map(DecodedDelta.Register::key)
                 .toList());
         decoded.registers().forEach(remote -> counting.merge(step, remote.key(), remote.register(), delta.seq()));
     }
@@ -120,7 +120,7 @@ final class RemoteDeltas {
         decoded.registers().forEach(tap -> clock.observe(tap.register().stamp().time(), wallMicros));
         if (!clock.observe(decoded.committedAt(), wallMicros)) {
             String detail = "its clock reads " + decoded.committedAt().micros() + " µs";
-            step.fault(ReplicaFault.ReplicaFaultKind.CLOCK_AHEAD, from, origin, detail);
+            step.fault(ReplicaFault.Kind.CLOCK_AHEAD, from, origin, detail);
         }
     }
 }

@@ -393,7 +393,7 @@ public final class Replica implements Stepper {
     }
 
     /** Dispatches each input to the component that handles it. */
-    private final class Router implements Input.InputVisitor {
+    private final class Router implements Input.Visitor {
         private final StepState step;
 
         private Router(StepState step) {
@@ -507,13 +507,13 @@ public final class Replica implements Stepper {
             if (!isPending() && !view.pending() && !step.applied.covers(view.purged())) {
                 String detail =
                         "it has purged up to " + view.purged() + ", this shard has applied only " + step.applied;
-                step.fault(StepOutcome.ReplicaFault.ReplicaFaultKind.PURGED_BEYOND, peer, self, detail);
+                step.fault(StepOutcome.ReplicaFault.Kind.PURGED_BEYOND, peer, self, detail);
             }
         }
     }
 
     /** Dispatches each message from a peer to the component that handles it. */
-    private final class FromPeer implements Message.MessageVisitor<Void> {
+    private final class FromPeer implements Message.Visitor<Void> {
         private final StepState step;
         private final ReplicaId from;
 

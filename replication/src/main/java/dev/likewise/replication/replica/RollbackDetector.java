@@ -108,7 +108,7 @@ final class RollbackDetector {
     }
 
     private void reportLostLog(StepState step, ReplicaId peer, String detail) {
-        step.fault(ReplicaFault.ReplicaFaultKind.LOG_LOST, peer, self, detail);
+        step.fault(ReplicaFault.Kind.LOG_LOST, peer, self, detail);
     }
 
     /** Returns the last local delta that any other active member has, or the end of the log if there is no other. */

@@ -100,7 +100,7 @@ final class ShardAtCut implements AutoCloseable {
         while (bytes < STEP_BYTES && canRollForward()) {
             StoredDelta delta = unmerged.remove();
             DecodedDelta decoded = DeltaReader.read(delta);
-            for (DecodedDelta.DecodedRegister write : decoded.registers()) {
+            for (DecodedDelta.Register write : decoded.registers()) {
                 KeyedRegister row = new KeyedRegister(write.key(), StoredRegister.of(write.register(), delta.seq()));
                 registers.merge(row.key(), row, this::winner);
             }

@@ -185,7 +185,7 @@ final class SnapshotSink {
             check(part);
         } catch (IllegalArgumentException unreadable) {
             String detail = "chunk " + part.chunk() + ": " + unreadable.getMessage();
-            step.fault(ReplicaFault.ReplicaFaultKind.SNAPSHOT_UNREADABLE, from, from, detail);
+            step.fault(ReplicaFault.Kind.SNAPSHOT_UNREADABLE, from, from, detail);
             abandon(step);
             return Optional.empty();
         }

@@ -38,7 +38,7 @@ public record StepOutcome(
         Map<Subject, PnVector> laneEntries,
         ShardView view,
         List<ReplicaFault> faults,
-        StepCounts tally,
+        Counts tally,
         boolean unfinished) {
 
     /**
@@ -51,10 +51,10 @@ public record StepOutcome(
      * @param abortedFetching snapshots that this shard stopped fetching
      * @param hashed registers that anti-entropy has hashed
      */
-    public record StepCounts(
+    public record Counts(
             int corrections, int served, int abortedServing, int merged, int abortedFetching, int hashed) {
         /** All zeros. */
-        public static final StepCounts NONE = new StepCounts(0, 0, 0, 0, 0, 0);
+        public static final Counts NONE = new Counts(0, 0, 0, 0, 0, 0);
     }
 
     /** The response to one write. */
@@ -64,9 +64,9 @@ public record StepOutcome(
     public record Send(ReplicaId to, Message message) {}
 
     /** A problem with data from the peer {@code from}. It concerns the log or the data of {@code origin}. */
-    public record ReplicaFault(ReplicaFault.ReplicaFaultKind kind, ReplicaId from, ReplicaId origin, String detail) {
+    public record ReplicaFault(ReplicaFault.Kind kind, ReplicaId from, ReplicaId origin, String detail) {
         /** What was wrong. */
-        public enum ReplicaFaultKind {
+        public enum Kind {
             /** A delta does not extend the hash chain of its log. */
             CHAIN_BROKEN,
             /** A delta cannot be decoded. */
@@ -105,10 +105,10 @@ public record StepOutcome(
      * @param counterEntries the subject's PN-counter in this shard right after the write, including count lane values
      */
     public record WriteResult(
-            WriteResult.WriteResultKind kind, LwwRegister register, LwwRegister before, PnVector counterEntries) {
+            WriteResult.Kind kind, LwwRegister register, LwwRegister before, PnVector counterEntries) {
 
         /** What a write did. */
-        public enum WriteResultKind {
+        public enum Kind {
             /** The write changed the presence or the kind of the local register. */
             CHANGED,
             /** Presence and kind already had the requested values. Only the stamp or the body changed. */

@@ -85,7 +85,7 @@ final class StepState {
     /** See {@link ShardState#held}. */
     UserRange held;
 
-    // Statistics for metrics; see StepOutcome.StepCounts.
+    // Statistics for metrics; see StepOutcome.Counts.
     int corrections;
     int served;
     int abortedServing;
@@ -130,15 +130,15 @@ final class StepState {
         sends.add(new StepOutcome.Send(to, message));
     }
 
-    void fault(StepOutcome.ReplicaFault.ReplicaFaultKind kind, ReplicaId from, ReplicaId origin, String detail) {
+    void fault(StepOutcome.ReplicaFault.Kind kind, ReplicaId from, ReplicaId origin, String detail) {
         faults.add(new StepOutcome.ReplicaFault(kind, from, origin, detail));
     }
 
-    StepOutcome.StepCounts tally() {
+    StepOutcome.Counts tally() {
         boolean nothing = corrections == 0 && served == 0 && abortedServing == 0 && merged == 0 && abortedFetching == 0;
         return nothing && hashed == 0
-                ? StepOutcome.StepCounts.NONE
-                : new StepOutcome.StepCounts(corrections, served, abortedServing, merged, abortedFetching, hashed);
+                ? StepOutcome.Counts.NONE
+                : new StepOutcome.Counts(corrections, served, abortedServing, merged, abortedFetching, hashed);
     }
 
     /** Reads the registers of some keys in one call, except those that are loaded already. */

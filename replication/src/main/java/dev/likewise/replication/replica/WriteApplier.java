@@ -9,7 +9,6 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.replica.LostWrites.LostWrite;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
-import dev.likewise.replication.replica.StepOutcome.WriteResult.WriteResultKind;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.DeltaBuilder;
@@ -69,13 +68,13 @@ final class WriteApplier {
     WriteResult apply(StepState step, Input.LocalWrite tap) {
         LwwRegister old = step.register(tap.key()).register();
         if (!range.accepts(tap)) {
-            return result(step, tap, WriteResultKind.MISDIRECTED, old, old);
+            return result(step, tap, WriteResult.Kind.MISDIRECTED, old, old);
         }
         // A base count is stored under a reserved user id, which only backdated writes may change.
         boolean writes =
                 tap.writes() && (tap.backdated().isPresent() || !tap.key().isBase());
-        WriteResult result = writes ? write(step, tap, old) : result(step, tap, WriteResultKind.SUPERSEDED, old, old);
-        if (result.kind() != WriteResultKind.CLOCK_REFUSED && result.kind() != WriteResultKind.FENCED) {
+        WriteResult result = writes ? write(step, tap, old) : result(step, tap, WriteResult.Kind.SUPERSEDED, old, old);
+        if (result.kind() != WriteResult.Kind.CLOCK_REFUSED && result.kind() != WriteResult.Kind.FENCED) {
             tap.idempotencyRecord(result)
                     .ifPresent(idempotencyRecord -> storeIdempotencyRecord(step, idempotencyRecord));
         }
@@ -104,29 +103,29 @@ final class WriteApplier {
             }
             if (tap.fence().isExpired(step.now)
                     || stamp.time().compareTo(tap.fence().until()) > 0) {
-                return result(step, tap, WriteResultKind.FENCED, old, old);
+                return result(step, tap, WriteResult.Kind.FENCED, old, old);
             }
             if (!wins(stamp, old) && !winsByRank(tap, old)) {
-                return result(step, tap, WriteResultKind.SUPERSEDED, old, old);
+                return result(step, tap, WriteResult.Kind.SUPERSEDED, old, old);
             }
             Optional<LwwRegister> replacement = tap.apply(old, stamp);
             if (replacement.isEmpty()
                     || !rules.mayWrite(replacement.get(), old, step.state.horizon())
                     || (overtaken && !rules.winsLate(replacement.get(), old))) {
-                return result(step, tap, WriteResultKind.SUPERSEDED, old, old);
+                return result(step, tap, WriteResult.Kind.SUPERSEDED, old, old);
             }
             register = replacement.get();
             if (register.credits().size() > DeltaBuilder.CREDITS_MAX) {
                 throw new ArithmeticException("credits of more replicas than a register may carry");
             }
         } catch (ArithmeticException outOfRange) {
-            return result(step, tap, WriteResultKind.CLOCK_REFUSED, old, old);
+            return result(step, tap, WriteResult.Kind.CLOCK_REFUSED, old, old);
         }
         counting.replace(step, tap.key(), StoredRegister.of(register, log.openSeq()));
         log.addRegister(tap.key(), register);
         rememberFutureTap(tap, register, step.now);
         boolean same = old.weight() == register.weight() && old.kind() == register.kind();
-        return result(step, tap, same ? WriteResultKind.UNCHANGED : WriteResultKind.CHANGED, old, register);
+        return result(step, tap, same ? WriteResult.Kind.UNCHANGED : WriteResult.Kind.CHANGED, old, register);
     }
 
     /** Whether a stamp wins over a register, and also over the timestamp reserved for settling it (ADR 0026). */
@@ -143,7 +142,7 @@ final class WriteApplier {
     }
 
     private WriteResult result(
-            StepState step, Input.LocalWrite tap, WriteResultKind kind, LwwRegister before, LwwRegister register) {
+            StepState step, Input.LocalWrite tap, WriteResult.Kind kind, LwwRegister before, LwwRegister register) {
         Subject subject = tap.key().subject();
         return new WriteResult(kind, register, before, lane.overlay(subject, step.counterEntries(subject)));
     }

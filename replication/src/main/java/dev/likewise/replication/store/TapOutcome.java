@@ -11,14 +11,14 @@ import dev.likewise.crdt.Stamp;
  * @param count the post's count after the tap, at least 0; {@link #COUNT_UNKNOWN} in the idempotency records of a post
  *     that is spread over several shards
  */
-public record TapOutcome(TapEffect kind, boolean liked, Stamp version, long count) {
+public record TapOutcome(Effect kind, boolean liked, Stamp version, long count) {
     /** Used because the shard that writes an idempotency record does not have the counts of the other shards. */
     public static final long COUNT_UNKNOWN = -1;
     /** A strict unlike without a like. */
-    public static final TapOutcome NOT_LIKED = new TapOutcome(TapEffect.NOT_LIKED, false, Stamp.NEVER, 0);
+    public static final TapOutcome NOT_LIKED = new TapOutcome(Effect.NOT_LIKED, false, Stamp.NEVER, 0);
 
     /** The effect of a tap. */
-    public enum TapEffect {
+    public enum Effect {
         /** It changed the like. */
         CHANGED,
         /** The like already had this state. */

@@ -59,18 +59,18 @@ public final class DeltaReader {
                     + DeltaBuilder.VERSION + "); update this node");
         }
         subjects = Columnar.subjects(delta.getSubjectIdsList(), delta.getSubjectRelationsList());
-        List<DecodedDelta.DecodedRegister> taps = readTaps();
+        List<DecodedDelta.Register> taps = readTaps();
         return new DecodedDelta(
                 new HybridTimestamp(delta.getCommittedAt()), taps, readEntries(), readIdempotencyRecords(taps));
     }
 
-    private List<IdempotencyRecord> readIdempotencyRecords(List<DecodedDelta.DecodedRegister> taps) {
+    private List<IdempotencyRecord> readIdempotencyRecords(List<DecodedDelta.Register> taps) {
         List<IdempotencyRecord> idempotencyRecords = new ArrayList<>();
         for (IdempotencyEntry entry : delta.getIdempotencyRecordsList()) {
             if (entry.getRegister() == 0) {
                 idempotencyRecords.add(IdempotencyEntries.idempotencyRecord(entry));
             } else {
-                DecodedDelta.DecodedRegister tap = taps.get(entry.getRegister() - 1);
+                DecodedDelta.Register tap = taps.get(entry.getRegister() - 1);
                 idempotencyRecords.add(IdempotencyEntries.idempotencyRecord(
                         entry, tap.key().element(), tap.register().stamp()));
             }
@@ -78,7 +78,7 @@ public final class DeltaReader {
         return idempotencyRecords;
     }
 
-    private List<DecodedDelta.DecodedRegister> readTaps() {
+    private List<DecodedDelta.Register> readTaps() {
         int n = delta.getRegisterElementsCount();
         requireLength("register_subjects", delta.getRegisterSubjectsCount(), n, true);
         requireLength("register_micros", delta.getRegisterMicrosCount(), n, false);
@@ -87,7 +87,7 @@ public final class DeltaReader {
         NavigableMap<Integer, Credits> explicit = readCredits();
         NavigableMap<Integer, HybridTimestamp> since =
                 Columnar.since(delta.getSinceRegistersList(), delta.getSinceTimesList());
-        List<DecodedDelta.DecodedRegister> taps = new ArrayList<>(n);
+        List<DecodedDelta.Register> taps = new ArrayList<>(n);
         Queue<Body> bodies = Columnar.bodies(delta.getBodyRanksList(), delta.getBodyBytesList());
         long micros = 0;
         for (int i = 0; i < n; i++) {
@@ -100,7 +100,7 @@ public final class DeltaReader {
         return taps;
     }
 
-    private DecodedDelta.DecodedRegister readTap(
+    private DecodedDelta.Register readTap(
             int i,
             long micros,
             Map<Integer, Credits> explicit,
@@ -113,7 +113,7 @@ public final class DeltaReader {
                 subjects.get(valueAt(delta.getRegisterSubjectsList(), i)),
                 Ids.check("member", delta.getRegisterElements(i)));
         LwwRegister register = Columnar.register(key, i, flags, new Stamp(time, origin), explicit, since, bodies);
-        return new DecodedDelta.DecodedRegister(key, register);
+        return new DecodedDelta.Register(key, register);
     }
 
     private NavigableMap<Integer, Credits> readCredits() {
@@ -151,11 +151,11 @@ public final class DeltaReader {
      */
     public record DecodedDelta(
             HybridTimestamp committedAt,
-            List<DecodedRegister> registers,
+            List<Register> registers,
             Map<Subject, PnVector> counterEntries,
             List<IdempotencyRecord> idempotencyRecords) {
 
         /** One write of a register. */
-        public record DecodedRegister(RegisterKey key, LwwRegister register) {}
+        public record Register(RegisterKey key, LwwRegister register) {}
     }
 }

@@ -51,7 +51,7 @@ public final class Frames {
 
     /** Encodes a shard's message to the same shard of a peer. */
     public static Frame of(int shard, Message message) {
-        return message.accept(new Message.MessageVisitor<Frame>() {
+        return message.accept(new Message.Visitor<Frame>() {
             @Override
             public Frame deltas(Message.Deltas sent) {
                 DeltasFrame.Builder deltas = DeltasFrame.newBuilder()

@@ -55,7 +55,7 @@ public final class IdempotencyEntries {
     private static TapOutcome outcome(OutcomeEntry entry, Stamp version) {
         Columnar.require(entry.getCount() >= TapOutcome.COUNT_UNKNOWN, "a negative count in an idempotency record");
         return new TapOutcome(
-                TapOutcome.TapEffect.valueOf(entry.getKind().name()), entry.getLiked(), version, entry.getCount());
+                TapOutcome.Effect.valueOf(entry.getKind().name()), entry.getLiked(), version, entry.getCount());
     }
 
     private static Stamp version(OutcomeEntry entry) {

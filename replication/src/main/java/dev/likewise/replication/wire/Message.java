@@ -17,10 +17,10 @@ import java.util.stream.IntStream;
 /** A message between two replicas of one shard. Messages may be lost, duplicated or reordered. */
 public sealed interface Message {
     /** Calls the visitor's method for this type of message. */
-    <R> R accept(MessageVisitor<R> visitor);
+    <R> R accept(Visitor<R> visitor);
 
     /** One method for each type of message, because Java 17 has no exhaustive switch over a sealed type. */
-    interface MessageVisitor<R> {
+    interface Visitor<R> {
         R deltas(Deltas deltas);
 
         R ack(Ack ack);
@@ -66,7 +66,7 @@ public sealed interface Message {
         }
 
         @Override
-        public <R> R accept(MessageVisitor<R> visitor) {
+        public <R> R accept(Visitor<R> visitor) {
             return visitor.deltas(this);
         }
     }
@@ -74,7 +74,7 @@ public sealed interface Message {
     /** The sender's durable positions in the logs from which it has just received deltas. */
     record Ack(VersionVector applied) implements Message {
         @Override
-        public <R> R accept(MessageVisitor<R> visitor) {
+        public <R> R accept(Visitor<R> visitor) {
             return visitor.ack(this);
         }
     }
@@ -82,7 +82,7 @@ public sealed interface Message {
     /** Requests deltas of one origin. */
     record Pull(ReplicaId origin, long afterSeq) implements Message {
         @Override
-        public <R> R accept(MessageVisitor<R> visitor) {
+        public <R> R accept(Visitor<R> visitor) {
             return visitor.pull(this);
         }
     }
@@ -90,7 +90,7 @@ public sealed interface Message {
     /** The sender has trimmed an origin's log before this sequence number. */
     record Trimmed(ReplicaId origin, long firstSeq) implements Message {
         @Override
-        public <R> R accept(MessageVisitor<R> visitor) {
+        public <R> R accept(Visitor<R> visitor) {
             return visitor.trimmed(this);
         }
     }
@@ -98,7 +98,7 @@ public sealed interface Message {
     /** Requests one chunk of a snapshot. A request for chunk 1 starts the snapshot. */
     record SnapshotPull(long id, int chunk) implements Message {
         @Override
-        public <R> R accept(MessageVisitor<R> visitor) {
+        public <R> R accept(Visitor<R> visitor) {
             return visitor.snapshotPull(this);
         }
     }
@@ -107,7 +107,7 @@ public sealed interface Message {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record SnapshotPart(long id, int chunk, boolean last, byte[] content) implements Message {
         @Override
-        public <R> R accept(MessageVisitor<R> visitor) {
+        public <R> R accept(Visitor<R> visitor) {
             return visitor.snapshotPart(this);
         }
     }
@@ -115,7 +115,7 @@ public sealed interface Message {
     /** The sender does not serve this snapshot, or no longer does. */
     record SnapshotGone(long id) implements Message {
         @Override
-        public <R> R accept(MessageVisitor<R> visitor) {
+        public <R> R accept(Visitor<R> visitor) {
             return visitor.snapshotGone(this);
         }
     }
@@ -123,7 +123,7 @@ public sealed interface Message {
     /** The sender's own counter entries for some subjects, as of its log position {@code end}. */
     record CountLane(LogPosition end, NavigableMap<Subject, PnVector> counterEntries) implements Message {
         @Override
-        public <R> R accept(MessageVisitor<R> visitor) {
+        public <R> R accept(Visitor<R> visitor) {
             return visitor.lane(this);
         }
     }
@@ -149,7 +149,7 @@ public sealed interface Message {
         }
 
         @Override
-        public <R> R accept(MessageVisitor<R> visitor) {
+        public <R> R accept(Visitor<R> visitor) {
             return visitor.digest(this);
         }
     }
@@ -180,7 +180,7 @@ public sealed interface Message {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record DigestRows(long session, int bucket, boolean last, byte[] content) implements Message {
         @Override
-        public <R> R accept(MessageVisitor<R> visitor) {
+        public <R> R accept(Visitor<R> visitor) {
             return visitor.digestRows(this);
         }
     }

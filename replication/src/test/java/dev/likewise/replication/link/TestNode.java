@@ -48,7 +48,7 @@ final class TestNode {
                 () -> List.copyOf(views),
                 new HalfRandom(),
                 driver,
-                new Region(Region.RegionSettings.STANDARD, id, shards, new FakeHost(() -> views)));
+                new Region(Region.Settings.STANDARD, id, shards, new FakeHost(() -> views)));
     }
 
     static TestNode of(String region, String... peers) {

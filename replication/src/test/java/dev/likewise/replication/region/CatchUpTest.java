@@ -36,7 +36,7 @@ class CatchUpTest {
     private static final VersionVector NOTHING = VersionVector.EMPTY;
 
     private final FakeEnvironment node = new FakeEnvironment();
-    private final Region region = new Region(Region.RegionSettings.STANDARD, SELF, 1, node, Optional.of(node));
+    private final Region region = new Region(Region.Settings.STANDARD, SELF, 1, node, Optional.of(node));
     private final List<Frame> sent = new ArrayList<>();
     private long millis;
     private long heartbeatNumber;

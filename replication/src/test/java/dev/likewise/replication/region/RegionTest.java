@@ -38,7 +38,7 @@ class RegionTest {
     private long end;
     private long heartbeatNumber;
     private final FakeHost host = new FakeHost(() -> List.of(view()));
-    private Region region = new Region(Region.RegionSettings.STANDARD, A, 1, host);
+    private Region region = new Region(Region.Settings.STANDARD, A, 1, host);
     private final Map<ReplicaId, List<Frame>> sent = new HashMap<>();
 
     private static final class Outgoing implements Region.OutgoingForward {
@@ -119,7 +119,7 @@ class RegionTest {
                         Map.of(),
                         view(),
                         List.of(),
-                        StepOutcome.StepCounts.NONE,
+                        StepOutcome.Counts.NONE,
                         false));
     }
 
@@ -245,7 +245,7 @@ class RegionTest {
 
     @Test
     void acksNodeDoesNotWait() {
-        region = new Region(new Region.RegionSettings(Durability.NODE, 250, 150, 1_000), A, 1, host);
+        region = new Region(new Region.Settings(Durability.NODE, 250, 150, 1_000), A, 1, host);
         link(B);
         tap(0, "u");
         assertThat(host.responses).containsExactly("u node");

@@ -58,7 +58,7 @@ class DigestsTest implements TestCluster.Listener {
 
     @Override
     public void fault(ReplicaId at, StepOutcome.ReplicaFault fault) {
-        (fault.kind() == StepOutcome.ReplicaFault.ReplicaFaultKind.COUNT_REPAIRED ? repairs : faults)
+        (fault.kind() == StepOutcome.ReplicaFault.Kind.COUNT_REPAIRED ? repairs : faults)
                 .add(new At(at, fault));
     }
 
@@ -140,7 +140,7 @@ class DigestsTest implements TestCluster.Listener {
         List<At> here =
                 faults.stream().filter(fault -> fault.replica().equals(at)).toList();
         assertThat(here).as("faults at %s of %s", at, faults).hasSize(1);
-        assertThat(here.get(0).fault().kind()).isEqualTo(StepOutcome.ReplicaFault.ReplicaFaultKind.DIGEST_DIFFERS);
+        assertThat(here.get(0).fault().kind()).isEqualTo(StepOutcome.ReplicaFault.Kind.DIGEST_DIFFERS);
         return here.get(0).fault().detail();
     }
 
@@ -542,8 +542,8 @@ class DigestsTest implements TestCluster.Listener {
         assertThat(garbled.faults())
                 .extracting(StepOutcome.ReplicaFault::kind)
                 .containsExactly(
-                        StepOutcome.ReplicaFault.ReplicaFaultKind.SNAPSHOT_UNREADABLE,
-                        StepOutcome.ReplicaFault.ReplicaFaultKind.DIGEST_DIFFERS);
+                        StepOutcome.ReplicaFault.Kind.SNAPSHOT_UNREADABLE,
+                        StepOutcome.ReplicaFault.Kind.DIGEST_DIFFERS);
     }
 
     @Test
@@ -632,7 +632,7 @@ class DigestsTest implements TestCluster.Listener {
         assertThat(faults)
                 .isNotEmpty()
                 .allSatisfy(at -> assertThat(at.fault().kind())
-                        .isEqualTo(StepOutcome.ReplicaFault.ReplicaFaultKind.DIGEST_DIFFERS));
+                        .isEqualTo(StepOutcome.ReplicaFault.Kind.DIGEST_DIFFERS));
         faults.clear();
         passAndDeliver(3 * DIGEST_MILLIS);
         assertThat(faults).isEmpty();
@@ -849,8 +849,8 @@ class DigestsTest implements TestCluster.Listener {
 
         assertThat(faults)
                 .anySatisfy(
-                        at -> assertThat(at.fault().kind()).isEqualTo(StepOutcome.ReplicaFault.ReplicaFaultKind.FORKED))
-                .filteredOn(at -> at.fault().kind() == StepOutcome.ReplicaFault.ReplicaFaultKind.FORKED)
+                        at -> assertThat(at.fault().kind()).isEqualTo(StepOutcome.ReplicaFault.Kind.FORKED))
+                .filteredOn(at -> at.fault().kind() == StepOutcome.ReplicaFault.Kind.FORKED)
                 .allSatisfy(at -> assertThat(at.fault().origin()).isEqualTo(C));
         assertThat(unproven()).as("until c is retired").isNotEqualTo(ForkTips.NONE);
     }
@@ -869,7 +869,7 @@ class DigestsTest implements TestCluster.Listener {
         assertThat(faults)
                 .isNotEmpty()
                 .allSatisfy(
-                        at -> assertThat(at.fault().kind()).isEqualTo(StepOutcome.ReplicaFault.ReplicaFaultKind.FORKED))
+                        at -> assertThat(at.fault().kind()).isEqualTo(StepOutcome.ReplicaFault.Kind.FORKED))
                 .allSatisfy(at -> assertThat(at.fault().origin()).isEqualTo(C));
     }
 
@@ -884,7 +884,7 @@ class DigestsTest implements TestCluster.Listener {
 
         assertThat(faults)
                 .anySatisfy(at ->
-                        assertThat(at.fault().kind()).isEqualTo(StepOutcome.ReplicaFault.ReplicaFaultKind.FORKED));
+                        assertThat(at.fault().kind()).isEqualTo(StepOutcome.ReplicaFault.Kind.FORKED));
     }
 
     @Test

@@ -65,7 +65,7 @@ class ForkDetectorTest {
                 Set.of());
     }
 
-    private static List<ReplicaFault.ReplicaFaultKind> kinds(StepOutcome outcome) {
+    private static List<ReplicaFault.Kind> kinds(StepOutcome outcome) {
         return outcome.faults().stream().map(ReplicaFault::kind).toList();
     }
 
@@ -78,7 +78,7 @@ class ForkDetectorTest {
     void differentDeltaAtTheSamePositionIsAFork() {
         StepOutcome met = step(new Input.PeerUp(B, view(at(copy, 2), ForkTips.NONE)));
 
-        assertThat(kinds(met)).containsExactly(ReplicaFault.ReplicaFaultKind.FORKED);
+        assertThat(kinds(met)).containsExactly(ReplicaFault.Kind.FORKED);
         assertThat(met.faults().get(0).origin()).isEqualTo(C);
         assertThat(asks(met)).isTrue();
         assertThat(met.view().forks().of(C)).containsExactly(at(c, 2));
@@ -104,7 +104,7 @@ class ForkDetectorTest {
         ForkTips theirs = ForkTips.NONE.with(C, at(copy, 3));
         StepOutcome afterUpdate = step(new Input.PeerReport(B, view(at(copy, 3), theirs)));
 
-        assertThat(kinds(afterUpdate)).containsExactly(ReplicaFault.ReplicaFaultKind.FORKED);
+        assertThat(kinds(afterUpdate)).containsExactly(ReplicaFault.Kind.FORKED);
         assertThat(asks(afterUpdate)).isTrue();
     }
 
@@ -122,7 +122,7 @@ class ForkDetectorTest {
     void aBrokenChainIsEvidenceAgainstARetiredReplicaOnly() {
         Input broken = new Input.Received(
                 B, new Message.Deltas(C, 3, List.of(Steps.log(copy, C).get(2).bytes())));
-        assertThat(kinds(step(broken))).containsExactly(ReplicaFault.ReplicaFaultKind.CHAIN_BROKEN);
+        assertThat(kinds(step(broken))).containsExactly(ReplicaFault.Kind.CHAIN_BROKEN);
         assertThat(a.reader().state().forks()).isEqualTo(ForkTips.NONE);
         MemberTable table = MemberTable.EMPTY.with(C, ClusterMember.UNKNOWN.asRetired());
         step(new Input.MembersUpdate(table), broken);

@@ -10,7 +10,7 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
-import dev.likewise.replication.replica.StepOutcome.WriteResult.WriteResultKind;
+import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.StoredDelta;
 import dev.likewise.replication.wire.DeltaReader;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ class ImportedTapsTest {
         return cluster.step(at, new Input.LocalWrite(new Input.BackdatedWrite(key, weight, date)));
     }
 
-    private static WriteResultKind kind(StepOutcome outcome) {
+    private static WriteResult.Kind kind(StepOutcome outcome) {
         return outcome.replies().get(0).result().kind();
     }
 
@@ -48,7 +48,7 @@ class ImportedTapsTest {
         HybridTimestamp horizon = cluster.get(A).reader().state().horizon();
         assertThat(horizon).isGreaterThan(LONG_AGO);
 
-        assertThat(kind(imported(A, LIKE, 1, LONG_AGO))).isEqualTo(WriteResultKind.CHANGED);
+        assertThat(kind(imported(A, LIKE, 1, LONG_AGO))).isEqualTo(WriteResult.Kind.CHANGED);
         eagerGc.settle();
 
         for (TestReplica replica : cluster.all()) {
@@ -68,7 +68,7 @@ class ImportedTapsTest {
         eagerGc.settle();
 
         assertThat(cluster.get(A).counterEntries("p").raw()).isZero();
-        assertThat(kind(imported(A, LIKE, 1, LONG_AGO))).isEqualTo(WriteResultKind.SUPERSEDED);
+        assertThat(kind(imported(A, LIKE, 1, LONG_AGO))).isEqualTo(WriteResult.Kind.SUPERSEDED);
     }
 
     @Test

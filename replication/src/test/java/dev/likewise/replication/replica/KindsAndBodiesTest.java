@@ -40,7 +40,7 @@ class KindsAndBodiesTest {
     private final TestReplica a = eagerGc.add(A);
     private final TestReplica b = eagerGc.add(B);
 
-    private static WriteResult.WriteResultKind kind(StepOutcome outcome) {
+    private static WriteResult.Kind kind(StepOutcome outcome) {
         return outcome.replies().get(0).result().kind();
     }
 
@@ -63,17 +63,17 @@ class KindsAndBodiesTest {
     void aChangeOfTheKindIsOneDeltaWithBothEntries() {
         cluster.step(A, Steps.react("p", "u", 1));
 
-        assertThat(kind(cluster.step(A, Steps.react("p", "u", 2)))).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(kind(cluster.step(A, Steps.react("p", "u", 2)))).isEqualTo(WriteResult.Kind.CHANGED);
 
         DecodedDelta delta = DeltaReader.read(Steps.log(a, A).get(1));
         RegisterKey key = RegisterKey.like("p", "u");
         assertThat(delta.registers())
-                .extracting(DecodedDelta.DecodedRegister::key)
+                .extracting(DecodedDelta.Register::key)
                 .containsExactly(key);
         assertThat(delta.counterEntries().get(POST))
                 .isEqualTo(
                         PnVector.of(A.forKind(1), new CounterEntry(1, 1)).with(A.forKind(2), new CounterEntry(1, 0)));
-        assertThat(kind(cluster.step(A, Steps.react("p", "u", 2)))).isEqualTo(WriteResult.WriteResultKind.UNCHANGED);
+        assertThat(kind(cluster.step(A, Steps.react("p", "u", 2)))).isEqualTo(WriteResult.Kind.UNCHANGED);
     }
 
     @Test
@@ -140,7 +140,7 @@ class KindsAndBodiesTest {
         eagerGc.settle();
         assertThat(a.registers()).isEmpty();
 
-        assertThat(kind(cluster.step(A, Steps.change(COMMENT, ADD)))).isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
+        assertThat(kind(cluster.step(A, Steps.change(COMMENT, ADD)))).isEqualTo(WriteResult.Kind.SUPERSEDED);
     }
 
     @Test
@@ -153,13 +153,13 @@ class KindsAndBodiesTest {
         cluster.deliverAll();
 
         assertThat(afterWaiting(Comment.edit("ann", "older", CommentStatus.VISIBLE)))
-                .isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
+                .isEqualTo(WriteResult.Kind.SUPERSEDED);
         assertThat(afterWaiting(Comment.moderate(CommentStatus.PENDING, Comment.versionOf("second"))))
-                .isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
-        assertThat(afterWaiting(Comment.delete())).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+                .isEqualTo(WriteResult.Kind.SUPERSEDED);
+        assertThat(afterWaiting(Comment.delete())).isEqualTo(WriteResult.Kind.CHANGED);
     }
 
-    private WriteResult.WriteResultKind afterWaiting(RegisterMutator change) {
+    private WriteResult.Kind afterWaiting(RegisterMutator change) {
         Input.LocalWrite tap = Steps.change(COMMENT, change);
         tap.setWaited(500_000);
         return kind(cluster.step(A, tap));

@@ -44,9 +44,9 @@ class LocalTapsTest {
 
     @Test
     void likeChangesOnceAndRefreshesAfterThat() {
-        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.Kind.CHANGED);
         LwwRegister first = a.register(KEY);
-        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.WriteResultKind.UNCHANGED);
+        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.Kind.UNCHANGED);
         assertThat(a.register(KEY).stamp().isAfter(first.stamp())).isTrue();
         assertThat(a.counterEntry("p", a.id)).isEqualTo(new CounterEntry(1, 0));
     }
@@ -54,7 +54,7 @@ class LocalTapsTest {
     @Test
     void unlikeOfAnUnknownKeyLeavesATombstone() {
         WriteResult result = take(1, Steps.unlike("p", "u"));
-        assertThat(result.kind()).isEqualTo(WriteResult.WriteResultKind.UNCHANGED);
+        assertThat(result.kind()).isEqualTo(WriteResult.Kind.UNCHANGED);
         assertThat(result.register().isTombstone()).isTrue();
         assertThat(result.counterEntries().isEmpty()).isTrue();
     }
@@ -64,7 +64,7 @@ class LocalTapsTest {
         StepOutcome outcome = a.step(Steps.at(1), Steps.like("p", "u"), Steps.unlike("p", "u"), Steps.like("p", "u"));
         assertThat(outcome.replies())
                 .extracting(reply -> reply.result().kind())
-                .containsOnly(WriteResult.WriteResultKind.CHANGED);
+                .containsOnly(WriteResult.Kind.CHANGED);
         assertThat(a.counterEntry("p", a.id)).isEqualTo(new CounterEntry(2, 1));
     }
 
@@ -99,10 +99,10 @@ class LocalTapsTest {
     void lateTapLosesToANewerTapInItsSession() {
         HybridTimestamp unliked = HybridTimestamp.ofMicros(TestCluster.START_MICROS + 5_000);
         WriteResult retried = take(10, new Input.LocalWrite(KEY, true, unliked, 6_000));
-        assertThat(retried.kind()).isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
+        assertThat(retried.kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
         assertThat(a.register(KEY).isNever()).isTrue();
         WriteResult newer = take(10, new Input.LocalWrite(KEY, true, unliked, 4_000));
-        assertThat(newer.kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(newer.kind()).isEqualTo(WriteResult.Kind.CHANGED);
         assertThat(newer.register().stamp().time().micros()).isEqualTo(TestCluster.START_MICROS + 6_000);
     }
 
@@ -116,14 +116,14 @@ class LocalTapsTest {
                 take(2_000, Steps.unlike("p", "u")).register().stamp().time();
 
         WriteResult older = take(3_000, Steps.tap(KEY, true, 1_500_000));
-        assertThat(older.kind()).as("made before the unlike").isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
+        assertThat(older.kind()).as("made before the unlike").isEqualTo(WriteResult.Kind.SUPERSEDED);
         WriteResult last = take(3_000, new Input.LocalWrite(KEY, true, known, 400_000));
-        assertThat(last.kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(last.kind()).isEqualTo(WriteResult.Kind.CHANGED);
         WriteResult between = take(4_000, Steps.tap(KEY, false, 1_500_000));
-        assertThat(between.kind()).as("made before the late like").isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
+        assertThat(between.kind()).as("made before the late like").isEqualTo(WriteResult.Kind.SUPERSEDED);
 
         a.restart();
-        assertThat(take(5_000, Steps.tap(KEY, false, 400_000)).kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(take(5_000, Steps.tap(KEY, false, 400_000)).kind()).isEqualTo(WriteResult.Kind.CHANGED);
     }
 
     @Test
@@ -131,17 +131,17 @@ class LocalTapsTest {
         a.step(new Now(TestCluster.START_MICROS + DAY_MICROS / 2, 0), Steps.like("q", "u"));
         receive(register(HybridTimestamp.ofMicros(TestCluster.START_MICROS + 5_000_000), false, Credits.NONE));
         assertThat(take(10_000, Steps.tap(KEY, true, 8_000_000)).kind())
-                .isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
-        assertThat(take(10_000, Steps.tap(KEY, true, 1_000_000)).kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+                .isEqualTo(WriteResult.Kind.SUPERSEDED);
+        assertThat(take(10_000, Steps.tap(KEY, true, 1_000_000)).kind()).isEqualTo(WriteResult.Kind.CHANGED);
     }
 
     @Test
     void anyTapAgeIsAccepted() {
         for (long age : new long[] {1, DAY_MICROS, Long.MAX_VALUE}) {
             WriteResult result = take(5, Steps.tap(RegisterKey.like("p", "u" + age), true, age));
-            assertThat(result.kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+            assertThat(result.kind()).isEqualTo(WriteResult.Kind.CHANGED);
         }
-        assertThat(take(5, Steps.tap(KEY, true, Long.MIN_VALUE)).kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(take(5, Steps.tap(KEY, true, Long.MIN_VALUE)).kind()).isEqualTo(WriteResult.Kind.CHANGED);
     }
 
     @Test
@@ -162,9 +162,9 @@ class LocalTapsTest {
     void tapAfterTheMaximumTimestampIsRejected() {
         receive(register(new HybridTimestamp(Long.MAX_VALUE), true, Credits.of(B, 1)));
         WriteResult result = take(1, Steps.unlike("p", "u"));
-        assertThat(result.kind()).isEqualTo(WriteResult.WriteResultKind.CLOCK_REFUSED);
+        assertThat(result.kind()).isEqualTo(WriteResult.Kind.CLOCK_REFUSED);
         assertThat(result.register().present()).isTrue();
-        assertThat(take(1, Steps.like("q", "u")).kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(take(1, Steps.like("q", "u")).kind()).isEqualTo(WriteResult.Kind.CHANGED);
     }
 
     @Test
@@ -172,17 +172,17 @@ class LocalTapsTest {
         for (long micros :
                 new long[] {Long.MIN_VALUE, -1, 0, 1_577_836_799_999_999L, 4_102_444_800_000_000L, Long.MAX_VALUE}) {
             StepOutcome outcome = a.step(new Now(micros, 0), Steps.like("p", "u"));
-            assertThat(outcome.replies().get(0).result().kind()).isEqualTo(WriteResult.WriteResultKind.CLOCK_REFUSED);
+            assertThat(outcome.replies().get(0).result().kind()).isEqualTo(WriteResult.Kind.CLOCK_REFUSED);
             assertThat(outcome.commit()).isEmpty();
         }
-        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.Kind.CHANGED);
     }
 
     @Test
     void registerWithTheLargestCreditsRefusesTheTapInsteadOfFailing() {
         Credits largest = Credits.of(a.id, Credits.MAX_AMOUNT).plus(B, -Credits.MAX_AMOUNT);
         receive(register(HybridTimestamp.ofMicros(1), false, largest));
-        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.WriteResultKind.CLOCK_REFUSED);
+        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.Kind.CLOCK_REFUSED);
         assertThat(a.register(KEY).present()).isFalse();
         a.audit();
     }
@@ -194,8 +194,8 @@ class LocalTapsTest {
             many = many.plus(ReplicaId.of("r", "n", Integer.toString(i)), i % 2 == 0 ? 1 : -1);
         }
         receive(register(HybridTimestamp.ofMicros(1), false, many));
-        assertThat(take(1, Steps.unlike("p", "u")).kind()).isEqualTo(WriteResult.WriteResultKind.UNCHANGED);
-        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.WriteResultKind.CLOCK_REFUSED);
+        assertThat(take(1, Steps.unlike("p", "u")).kind()).isEqualTo(WriteResult.Kind.UNCHANGED);
+        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.Kind.CLOCK_REFUSED);
     }
 
     @Test
@@ -204,9 +204,9 @@ class LocalTapsTest {
         receive(register(elsewhere, false, Credits.NONE));
 
         assertThat(takeWaited(9_000, Steps.like("p", "u"), 6_000_000).kind())
-                .isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
+                .isEqualTo(WriteResult.Kind.SUPERSEDED);
         assertThat(takeWaited(9_000, Steps.like("p", "u"), 2_000_000).kind())
-                .isEqualTo(WriteResult.WriteResultKind.CHANGED);
+                .isEqualTo(WriteResult.Kind.CHANGED);
     }
 
     @Test
@@ -214,9 +214,9 @@ class LocalTapsTest {
         take(5_000, Steps.like("p", "u"));
 
         assertThat(takeWaited(9_000, Steps.unlike("p", "u"), 6_000_000).kind())
-                .isEqualTo(WriteResult.WriteResultKind.CHANGED);
+                .isEqualTo(WriteResult.Kind.CHANGED);
         assertThat(takeWaited(9_000, Steps.like("p", "u"), 5_000_000).kind())
-                .isEqualTo(WriteResult.WriteResultKind.CHANGED);
+                .isEqualTo(WriteResult.Kind.CHANGED);
         assertThat(a.register(KEY).present()).isTrue();
     }
 }

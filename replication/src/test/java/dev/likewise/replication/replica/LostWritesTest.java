@@ -219,7 +219,7 @@ class LostWritesTest {
         Stamp taken = stamp(-5_000_000, old.id);
         WriteResult result = result(renewed.step(Steps.at(1), again("u", true, taken)));
 
-        assertThat(result.kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(result.kind()).isEqualTo(WriteResult.Kind.CHANGED);
         assertThat(result.register().stamp()).isEqualTo(new Stamp(taken.time(), renewed.id));
     }
 
@@ -229,12 +229,12 @@ class LostWritesTest {
         renewed.step(Steps.at(1), Steps.like("p", "u"));
         assertThat(result(renewed.step(Steps.at(2), again("u", false, stamp(-1_000, old.id))))
                         .kind())
-                .isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
+                .isEqualTo(WriteResult.Kind.SUPERSEDED);
         Stamp taken = stamp(5_000_000, old.id);
         assertThat(result(renewed.step(Steps.at(3), again("u", false, taken))).kind())
-                .isEqualTo(WriteResult.WriteResultKind.CHANGED);
+                .isEqualTo(WriteResult.Kind.CHANGED);
         assertThat(result(renewed.step(Steps.at(4), again("u", false, taken))).kind())
-                .isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
+                .isEqualTo(WriteResult.Kind.SUPERSEDED);
     }
 
     /** The tombstone may be purged between the search and the step, so the replica decides again. */
@@ -274,7 +274,7 @@ class LostWritesTest {
 
         WriteResult result = result(fresh.step(Steps.at(9), again("u", false, unliked)));
 
-        assertThat(result.kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(result.kind()).isEqualTo(WriteResult.Kind.CHANGED);
         assertThat(result.register().stamp().time()).isEqualTo(unliked.time());
     }
 
@@ -287,7 +287,7 @@ class LostWritesTest {
         renewed.step(Steps.at(1), again("u", true, first));
         WriteResult result = result(renewed.step(Steps.at(2), again("u", false, second)));
 
-        assertThat(result.kind()).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(result.kind()).isEqualTo(WriteResult.Kind.CHANGED);
         assertThat(result.register().present()).isFalse();
     }
 
@@ -323,8 +323,8 @@ class LostWritesTest {
         takenAgain(changed(added, edit, 900));
 
         assertThat(takenAgain(changed(added, Comment.delete(), 100)).kind())
-                .isEqualTo(WriteResult.WriteResultKind.CHANGED);
-        assertThat(takenAgain(changed(added, edit, 5_000)).kind()).isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
+                .isEqualTo(WriteResult.Kind.CHANGED);
+        assertThat(takenAgain(changed(added, edit, 5_000)).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
         assertThat(Comment.in(fresh.register(COMMENT))).contains(Comment.DELETED);
     }
 
@@ -357,9 +357,9 @@ class LostWritesTest {
         fresh.restart();
         LwwRegister added = changed(LwwRegister.NEVER, ADD, 500);
 
-        assertThat(takenAgain(added).kind()).isEqualTo(WriteResult.WriteResultKind.SUPERSEDED);
+        assertThat(takenAgain(added).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
         assertThat(takenAgain(changed(added, Comment.delete(), 600)).kind())
-                .isEqualTo(WriteResult.WriteResultKind.CHANGED);
+                .isEqualTo(WriteResult.Kind.CHANGED);
     }
 
     @Test

@@ -94,7 +94,7 @@ class RemoteDeltasTest {
         assertThat(b.applied(a.id)).isEqualTo(2);
         assertThat(outcome.faults())
                 .extracting(StepOutcome.ReplicaFault::kind)
-                .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.CHAIN_BROKEN);
+                .containsExactly(StepOutcome.ReplicaFault.Kind.CHAIN_BROKEN);
         receive(log);
         assertThat(b.storedRegisters()).isEqualTo(a.storedRegisters());
     }
@@ -114,7 +114,7 @@ class RemoteDeltasTest {
         StepOutcome outcome = b.step(Steps.at(9), Steps.deltas(c.id, List.of(claimed)));
         assertThat(outcome.faults())
                 .extracting(StepOutcome.ReplicaFault::kind)
-                .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.CHAIN_BROKEN);
+                .containsExactly(StepOutcome.ReplicaFault.Kind.CHAIN_BROKEN);
     }
 
     @Test
@@ -139,7 +139,7 @@ class RemoteDeltasTest {
         assertThat(outcome.commit()).isEmpty();
         assertThat(outcome.faults()).hasSize(1);
         assertThat(outcome.faults().get(0).kind())
-                .isEqualTo(StepOutcome.ReplicaFault.ReplicaFaultKind.DELTA_UNREADABLE);
+                .isEqualTo(StepOutcome.ReplicaFault.Kind.DELTA_UNREADABLE);
         assertThat(outcome.faults().get(0).detail()).contains("a user who counts more than once");
         assertThat(b.counterEntries("p").isEmpty()).isTrue();
     }
@@ -204,7 +204,7 @@ class RemoteDeltasTest {
         StepOutcome far = b.step(Steps.at(-600), Steps.deltas(a.id, log.subList(1, 2)));
         assertThat(far.faults())
                 .extracting(StepOutcome.ReplicaFault::kind)
-                .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.CLOCK_AHEAD);
+                .containsExactly(StepOutcome.ReplicaFault.Kind.CLOCK_AHEAD);
         assertThat(b.reader().state().clock()).isLessThan(HybridTimestamp.ofMicros(TestCluster.START_MICROS + 2_000));
     }
 
@@ -221,7 +221,7 @@ class RemoteDeltasTest {
                         .get(0)
                         .result()
                         .kind())
-                .isEqualTo(WriteResult.WriteResultKind.CHANGED);
+                .isEqualTo(WriteResult.Kind.CHANGED);
         assertThat(b.reader().state().clock().millis()).isEqualTo(TestCluster.START_MICROS / 1_000 + 1);
     }
 }

@@ -24,7 +24,7 @@ class ReplicaTest {
         return kinds;
     }
 
-    private static List<StepOutcome.ReplicaFault.ReplicaFaultKind> faults(StepOutcome outcome) {
+    private static List<StepOutcome.ReplicaFault.Kind> faults(StepOutcome outcome) {
         return outcome.faults().stream().map(StepOutcome.ReplicaFault::kind).toList();
     }
 
@@ -50,7 +50,7 @@ class ReplicaTest {
         a.step(Steps.at(1), Steps.like("p", "u"), new Input.PeerUp(B, PeerView.NOTHING));
         StepOutcome outcome =
                 a.step(Steps.at(2), new Input.Received(B, new Message.Ack(Steps.has(a.id, Long.MAX_VALUE))));
-        assertThat(faults(outcome)).containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
+        assertThat(faults(outcome)).containsExactly(StepOutcome.ReplicaFault.Kind.LOG_LOST);
         assertThat(outcome.view().unsentDeltas()).isZero();
         assertThat(a.step(Steps.at(3), Steps.like("p", "v")).commit()).isPresent();
     }
@@ -64,7 +64,7 @@ class ReplicaTest {
         byte[] bytes = Steps.log(a, a.id).get(0).bytes();
         StepOutcome unknown = a.step(Steps.at(3), new Input.Received(B, new Message.Deltas(a.id, 2, List.of(bytes))));
         assertThat(unknown.commit()).isEmpty();
-        assertThat(faults(unknown)).containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
+        assertThat(faults(unknown)).containsExactly(StepOutcome.ReplicaFault.Kind.LOG_LOST);
     }
 
     @Test
@@ -77,7 +77,7 @@ class ReplicaTest {
         assertThat(faults(a.step(Steps.at(3), new Input.PeerUp(B, Steps.view(right)))))
                 .isEmpty();
         assertThat(faults(a.step(Steps.at(4), new Input.PeerUp(C, Steps.view(wrong)))))
-                .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
+                .containsExactly(StepOutcome.ReplicaFault.Kind.LOG_LOST);
     }
 
     @Test

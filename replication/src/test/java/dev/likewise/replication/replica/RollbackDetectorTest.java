@@ -41,7 +41,7 @@ class RollbackDetectorTest {
         return Steps.log(a, a.id).get((int) seq - 1).position();
     }
 
-    private List<StepOutcome.ReplicaFault.ReplicaFaultKind> faultsAfter(Input... inputs) {
+    private List<StepOutcome.ReplicaFault.Kind> faultsAfter(Input... inputs) {
         return step(inputs).faults().stream()
                 .map(StepOutcome.ReplicaFault::kind)
                 .toList();
@@ -66,13 +66,13 @@ class RollbackDetectorTest {
     void reportsAcknowledgementsAndKnownPositionsAreChecked() {
         for (LogPosition wrong : List.of(OTHER, BEYOND)) {
             assertThat(faultsAfter(new Input.PeerUp(B, Steps.view(at(wrong)))))
-                    .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
+                    .containsExactly(StepOutcome.ReplicaFault.Kind.LOG_LOST);
             assertThat(faultsAfter(new Input.PeerReport(B, Steps.view(at(wrong)))))
-                    .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
+                    .containsExactly(StepOutcome.ReplicaFault.Kind.LOG_LOST);
             assertThat(faultsAfter(new Input.Received(B, new Message.Ack(at(wrong)))))
-                    .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
+                    .containsExactly(StepOutcome.ReplicaFault.Kind.LOG_LOST);
             assertThat(faultsAfter(reportOfKnown(wrong)))
-                    .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
+                    .containsExactly(StepOutcome.ReplicaFault.Kind.LOG_LOST);
         }
         assertThat(faultsAfter(
                         new Input.PeerUp(B, Steps.view(at(right(2)))),
@@ -90,7 +90,7 @@ class RollbackDetectorTest {
                         new Input.Received(B, new Message.Ack(at(right(2))))))
                 .isEmpty();
         assertThat(faultsAfter(new Input.Received(B, new Message.Ack(at(OTHER)))))
-                .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
+                .containsExactly(StepOutcome.ReplicaFault.Kind.LOG_LOST);
     }
 
     @Test
@@ -101,7 +101,7 @@ class RollbackDetectorTest {
         assertThat(faultsAfter(new Input.Received(B, new Message.Ack(at(OTHER)))))
                 .isEmpty();
         assertThat(faultsAfter(new Input.Received(B, new Message.Ack(at(BEYOND)))))
-                .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.LOG_LOST);
+                .containsExactly(StepOutcome.ReplicaFault.Kind.LOG_LOST);
     }
 
     /** The peer has purged a tombstone that this replica never had, because it did not know of this replica. */
@@ -111,7 +111,7 @@ class RollbackDetectorTest {
         PeerView view = new PeerView(VersionVector.EMPTY, purged, HybridTimestamp.ZERO);
 
         assertThat(faultsAfter(new Input.PeerUp(B, view)))
-                .containsExactly(StepOutcome.ReplicaFault.ReplicaFaultKind.PURGED_BEYOND);
+                .containsExactly(StepOutcome.ReplicaFault.Kind.PURGED_BEYOND);
     }
 
     @Test

@@ -46,7 +46,7 @@ class SiblingTapsTest {
             @Override
             public Optional<IdempotencyRecord> idempotencyRecord(WriteResult result) {
                 TapOutcome outcome = new TapOutcome(
-                        TapOutcome.TapEffect.CHANGED, true, result.register().stamp(), 1_000_000);
+                        TapOutcome.Effect.CHANGED, true, result.register().stamp(), 1_000_000);
                 return Optional.of(new IdempotencyRecord(
                         "u", IdempotencyKey.of("k"), -7, writes ? outcome : TapOutcome.NOT_LIKED));
             }
@@ -65,7 +65,7 @@ class SiblingTapsTest {
         return to.step(Steps.at(100), Steps.deltas(from.id, Steps.log(from, from.id)));
     }
 
-    private static WriteResult.WriteResultKind kind(StepOutcome outcome) {
+    private static WriteResult.Kind kind(StepOutcome outcome) {
         return outcome.replies().get(0).result().kind();
     }
 
@@ -83,14 +83,14 @@ class SiblingTapsTest {
         next.step(Steps.at(50), secondCopy(), Steps.unlike("p", "u"));
         receive(home, next);
         StepOutcome late = home.step(Steps.at(101), firstCopy());
-        assertThat(kind(late)).isEqualTo(WriteResult.WriteResultKind.FENCED);
+        assertThat(kind(late)).isEqualTo(WriteResult.Kind.FENCED);
         assertThat(late.idempotencyRecords()).isEmpty();
         assertThat(home.register(KEY).present()).isFalse();
     }
 
     @Test
     void firstCopyIsNotAppliedAfterItsDeadline() {
-        assertThat(kind(home.step(Steps.at(151), firstCopy()))).isEqualTo(WriteResult.WriteResultKind.FENCED);
+        assertThat(kind(home.step(Steps.at(151), firstCopy()))).isEqualTo(WriteResult.Kind.FENCED);
     }
 
     @Test
@@ -99,14 +99,14 @@ class SiblingTapsTest {
         receive(next, home);
         Input.LocalWrite second = secondCopy();
         second.setWaited(150_000);
-        assertThat(kind(next.step(Steps.at(150), second))).isEqualTo(WriteResult.WriteResultKind.UNCHANGED);
+        assertThat(kind(next.step(Steps.at(150), second))).isEqualTo(WriteResult.Kind.UNCHANGED);
     }
 
     @Test
     void aPeerWhoseClockIsAheadDoesNotStopForwarding() {
         next.step(Steps.at(400), Steps.like("p", "other"));
         receive(home, next);
-        assertThat(kind(home.step(Steps.at(101), firstCopy()))).isEqualTo(WriteResult.WriteResultKind.CHANGED);
+        assertThat(kind(home.step(Steps.at(101), firstCopy()))).isEqualTo(WriteResult.Kind.CHANGED);
     }
 
     @Test

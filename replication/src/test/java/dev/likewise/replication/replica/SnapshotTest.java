@@ -388,7 +388,7 @@ class SnapshotTest {
         cluster.step(C, new Input.Received(A, new Message.SnapshotPart(id, next, false, new byte[] {9, 9})));
         assertThat(eagerGc.faults)
                 .extracting(StepOutcome.ReplicaFault::kind)
-                .contains(StepOutcome.ReplicaFault.ReplicaFaultKind.SNAPSHOT_UNREADABLE);
+                .contains(StepOutcome.ReplicaFault.Kind.SNAPSHOT_UNREADABLE);
         assertThat(c.reader().staged()).isEmpty();
         eagerGc.settle();
         cluster.link(B, C);

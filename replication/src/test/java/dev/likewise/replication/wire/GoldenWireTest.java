@@ -297,7 +297,7 @@ class GoldenWireTest {
 
     private static void addFramesOfSiblings(Map<String, Frame> frames, VersionVector applied) {
         LwwRegister like = register(0, true, Credits.of(A, 1));
-        TapOutcome outcome = new TapOutcome(TapOutcome.TapEffect.UNCHANGED, true, like.stamp(), 7);
+        TapOutcome outcome = new TapOutcome(TapOutcome.Effect.UNCHANGED, true, like.stamp(), 7);
         IdempotencyRecord idempotencyRecord =
                 new IdempotencyRecord("user", new IdempotencyRecord.IdempotencyKey(1, 2), 3, outcome);
         DeltaBuilder keyed = new DeltaBuilder(A);

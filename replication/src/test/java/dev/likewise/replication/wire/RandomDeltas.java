@@ -27,9 +27,9 @@ final class RandomDeltas {
         ReplicaId origin = random.pick(Values.REPLICAS);
         List<RegisterKey> keys =
                 Values.REGISTER_KEY.list(1, random.coin() ? 3 : 40).draw(random);
-        List<DecodedDelta.DecodedRegister> taps = new ArrayList<>();
+        List<DecodedDelta.Register> taps = new ArrayList<>();
         for (int n = random.below(30); n > 0; n--) {
-            taps.add(new DecodedDelta.DecodedRegister(random.pick(keys), register(origin, random)));
+            taps.add(new DecodedDelta.Register(random.pick(keys), register(origin, random)));
         }
         NavigableMap<Subject, PnVector> entries = new TreeMap<>();
         random.some(keys)

@@ -110,7 +110,7 @@ final class Attempt extends Input.LocalWrite {
 
     private static TapOutcome outcome(WriteResult of) {
         return new TapOutcome(
-                TapOutcome.TapEffect.valueOf(of.kind().name()),
+                TapOutcome.Effect.valueOf(of.kind().name()),
                 of.register().present(),
                 of.register().stamp(),
                 of.counterEntries().count());
@@ -118,8 +118,8 @@ final class Attempt extends Input.LocalWrite {
 
     /** Returns whether the replica rejected the tap because it could not assign a stamp. */
     boolean isRejected() {
-        return result.kind() == WriteResult.WriteResultKind.CLOCK_REFUSED
-                || result.kind() == WriteResult.WriteResultKind.FENCED;
+        return result.kind() == WriteResult.Kind.CLOCK_REFUSED
+                || result.kind() == WriteResult.Kind.FENCED;
     }
 
     Durability durability() {
@@ -154,8 +154,8 @@ final class Attempt extends Input.LocalWrite {
     /** Whether the replica has written a register for the tap. */
     boolean isWritten() {
         return result != null
-                && (result.kind() == WriteResult.WriteResultKind.CHANGED
-                        || result.kind() == WriteResult.WriteResultKind.UNCHANGED);
+                && (result.kind() == WriteResult.Kind.CHANGED
+                        || result.kind() == WriteResult.Kind.UNCHANGED);
     }
 
     Operation operation() {

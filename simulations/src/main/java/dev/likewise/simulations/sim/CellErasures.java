@@ -5,7 +5,6 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.feature.erasure.Erasure;
-import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +20,7 @@ import java.util.stream.Stream;
  */
 final class CellErasures {
     static final Subject POST = Subject.post("erased");
-    static final Erasure OF_POST = new Erasure(ErasureKind.POST, POST.id());
+    static final Erasure OF_POST = new Erasure(Erasure.Kind.POST, POST.id());
 
     /** The only likes and follows that erasures concern. Each is sent once, so none may return after its erasure. */
     static final List<RegisterKey> LIKES = IntStream.range(0, 12)
@@ -40,7 +39,7 @@ final class CellErasures {
     }
 
     static Erasure ofUser(RegisterKey like) {
-        return new Erasure(ErasureKind.USER, like.element());
+        return new Erasure(Erasure.Kind.USER, like.element());
     }
 
     /** Calls one node of every cell of a map and states that cell's range, as {@code likewise erase} does. */

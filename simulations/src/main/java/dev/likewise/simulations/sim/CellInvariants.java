@@ -16,9 +16,8 @@ import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.StepOutcome;
-import dev.likewise.replication.replica.StepOutcome.ReplicaFault.ReplicaFaultKind;
+import dev.likewise.replication.replica.StepOutcome.ReplicaFault;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
-import dev.likewise.replication.replica.StepOutcome.WriteResult.WriteResultKind;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.NodeStore;
@@ -151,7 +150,7 @@ final class CellInvariants implements World.Checker {
 
     private void acknowledged(SimNode node, TapRequest tap, WriteResult result) {
         RegisterKey key = tap.key();
-        if (result.kind() == WriteResultKind.CHANGED || result.kind() == WriteResultKind.UNCHANGED) {
+        if (result.kind() == WriteResult.Kind.CHANGED || result.kind() == WriteResult.Kind.UNCHANGED) {
             tap.idempotencyKey().ifPresent(used -> checkKeyRegion(node, used));
             world.counters.increment(Counter.RESPONDED);
             world.trace.log(
@@ -165,7 +164,7 @@ final class CellInvariants implements World.Checker {
 
     /** A like that a recovery reports instead of applying it survives in the quarantined store, for the operator. */
     void recovered(LostWrites.LostWrite lost, WriteResult result) {
-        boolean isReported = result.kind() == WriteResultKind.MISDIRECTED || lost.isWithheld(result);
+        boolean isReported = result.kind() == WriteResult.Kind.MISDIRECTED || lost.isWithheld(result);
         if (isReported && machines().noneMatch(node -> keeps(node, lost.key()))) {
             release(lost.key());
         }
@@ -319,7 +318,7 @@ final class CellInvariants implements World.Checker {
             quietCount = OptionalLong.empty();
         }
         outcome.faults().stream()
-                .filter(fault -> !disturbed && fault.kind() != ReplicaFaultKind.CLOCK_AHEAD)
+                .filter(fault -> !disturbed && fault.kind() != ReplicaFault.Kind.CLOCK_AHEAD)
                 .findFirst()
                 .ifPresent(fault -> {
                     throw new InvariantViolation(

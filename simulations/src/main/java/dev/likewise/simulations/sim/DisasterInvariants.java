@@ -286,7 +286,7 @@ final class DisasterInvariants implements World.Checker {
      * of a key without a register gets a later time, if it is at or below the horizon.
      */
     void recovered(SimNode node, LostWrites.LostWrite tap, WriteResult result) {
-        if (result.kind() == WriteResult.WriteResultKind.SUPERSEDED) {
+        if (result.kind() == WriteResult.Kind.SUPERSEDED) {
             return;
         }
         int shard = world.shardOf(tap.key());

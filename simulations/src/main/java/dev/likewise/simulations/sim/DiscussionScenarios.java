@@ -11,7 +11,6 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.feature.comments.Discussion;
 import dev.likewise.node.feature.erasure.Erasure;
-import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -61,7 +60,7 @@ final class DiscussionScenarios {
 
     private static void erasesStrandedComment(Cluster cluster, FeatureWorkload users) {
         strandComment(cluster, users, VISIBLE);
-        Erasure erasure = new Erasure(ErasureKind.USER, AUTHOR);
+        Erasure erasure = new Erasure(Erasure.Kind.USER, AUTHOR);
         cluster.world.node(1).process().eraser.request(erasure);
         cluster.await("the erasure completes", WAIT_MILLIS, () -> cluster.world.erasures.isCompleted(erasure));
         cluster.converge();

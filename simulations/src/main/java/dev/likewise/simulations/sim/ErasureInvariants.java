@@ -9,7 +9,6 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReportedText;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.feature.erasure.Erasure;
-import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.simulations.sim.Counters.Counter;
@@ -156,7 +155,7 @@ final class ErasureInvariants {
                 LwwRegister held = stored.register();
                 // A retired node may accept writes after the completion, and nothing distinguishes them from new ones.
                 HybridTimestamp time =
-                        key.subject().relation() == Relation.REPORTED_TEXT && erasure.kind() == ErasureKind.USER
+                        key.subject().relation() == Relation.REPORTED_TEXT && erasure.kind() == Erasure.Kind.USER
                                 ? Comment.timeIn(key.subject().id())
                                 : held.stamp().time();
                 boolean isNew =
@@ -184,7 +183,7 @@ final class ErasureInvariants {
         if (key.subject().id().equals(id) || key.element().equals(id)) {
             return true;
         }
-        if (erasure.kind() == ErasureKind.POST) {
+        if (erasure.kind() == Erasure.Kind.POST) {
             return key.comment()
                     .map(world.discussions::postOf)
                     .filter(id::equals)
@@ -219,7 +218,7 @@ final class ErasureInvariants {
      */
     private boolean isOrphan(Erasure erasure, RegisterKey key) {
         RegisterKey comment = key.comment().map(world.discussions::keyOf).orElse(null);
-        if (erasure.kind() != ErasureKind.POST
+        if (erasure.kind() != Erasure.Kind.POST
                 || comment == null
                 || key.subject().id().equals(erasure.id())) {
             return false;

@@ -10,7 +10,6 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.feature.erasure.Erasure;
-import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.util.Arrays;
@@ -30,8 +29,8 @@ final class ErasureScenarios {
     /** Many times longer than an erasure takes if nothing holds it up. */
     private static final long WAIT_MILLIS = 10_000;
 
-    static final Erasure USER = new Erasure(ErasureKind.USER, "ann");
-    private static final Erasure POST = new Erasure(ErasureKind.POST, "p");
+    static final Erasure USER = new Erasure(Erasure.Kind.USER, "ann");
+    private static final Erasure POST = new Erasure(Erasure.Kind.POST, "p");
 
     static final List<Scenario> ALL = List.of(
             scenario(
@@ -200,7 +199,7 @@ final class ErasureScenarios {
                 cluster,
                 reply,
                 new RegisterKey(Subject.comments(Cluster.POST), reply.subject().id()));
-        eraseAndLoseWorker(cluster, new Erasure(ErasureKind.POST, Cluster.POST), reply);
+        eraseAndLoseWorker(cluster, new Erasure(Erasure.Kind.POST, Cluster.POST), reply);
     }
 
     private static void imports(Cluster cluster) {

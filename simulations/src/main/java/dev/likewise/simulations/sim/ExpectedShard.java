@@ -183,7 +183,7 @@ final class ExpectedShard {
             ReplicaId origin = entry.delta().origin();
             long seq = entry.delta().seq();
             applied.put(origin, seq);
-            for (DecodedDelta.DecodedRegister tap : entry.decoded().registers()) {
+            for (DecodedDelta.Register tap : entry.decoded().registers()) {
                 if (beats(tap.register(), register(tap.key()).register())) {
                     registers
                             .computeIfAbsent(tap.key().subject(), first -> new TreeMap<>())

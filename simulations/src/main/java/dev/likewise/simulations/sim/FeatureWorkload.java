@@ -14,7 +14,6 @@ import dev.likewise.node.feature.comments.CommentWrites;
 import dev.likewise.node.feature.comments.Discussion;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.erasure.Erasure;
-import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.feature.transfer.Importer;
@@ -93,8 +92,8 @@ final class FeatureWorkload {
         }
         for (int left = random.between(1, REQUESTS_MAX); left > 0; left--) {
             Erasure erasure = random.chance(70)
-                    ? new Erasure(ErasureKind.USER, random.pick(USERS))
-                    : new Erasure(ErasureKind.POST, random.pick(POSTS));
+                    ? new Erasure(Erasure.Kind.USER, random.pick(USERS))
+                    : new Erasure(Erasure.Kind.POST, random.pick(POSTS));
             atRandomNode(random, node -> node.process().eraser.request(erasure));
         }
     }
@@ -268,8 +267,8 @@ final class FeatureWorkload {
     }
 
     private void write(SimNode node, String post, String user, List<RegisterUpdate> writes) {
-        if (!world.erasures.knows(node, new Erasure(ErasureKind.USER, user))
-                && !world.erasures.knows(node, new Erasure(ErasureKind.POST, post))) {
+        if (!world.erasures.knows(node, new Erasure(Erasure.Kind.USER, user))
+                && !world.erasures.knows(node, new Erasure(Erasure.Kind.POST, post))) {
             writeInTurn(
                     node.process(),
                     writes.stream()

@@ -8,7 +8,7 @@ import dev.likewise.replication.feed.ClusterReader.GoneException;
 import dev.likewise.replication.feed.ClusterReader.RegisterChange;
 import dev.likewise.replication.feed.ClusterReader.WritePosition;
 import dev.likewise.replication.store.ShardReader;
-import dev.likewise.replication.wire.DeltaReader.DecodedDelta.DecodedRegister;
+import dev.likewise.replication.wire.DeltaReader.DecodedDelta;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,7 +92,7 @@ final class FeedPageChecker {
                 .toList();
         List<RegisterChange> expected = new ArrayList<>();
         for (long seq = from + 1; seq <= to; seq++) {
-            List<DecodedRegister> taps = log.entry(seq).decoded().registers();
+            List<DecodedDelta.Register> taps = log.entry(seq).decoded().registers();
             for (int row = 0; row < taps.size(); row++) {
                 RegisterChange write = new RegisterChange(
                         new WritePosition(shard, seq, row),

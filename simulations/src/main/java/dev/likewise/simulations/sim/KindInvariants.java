@@ -48,7 +48,7 @@ final class KindInvariants {
         LwwRegister register = attempt.result().register();
         boolean changed = old.present() != register.present() || old.kind() != register.kind();
         if (!attempt.operation().isReflectedIn(register, old)
-                || changed != (attempt.result().kind() == WriteResult.WriteResultKind.CHANGED)) {
+                || changed != (attempt.result().kind() == WriteResult.Kind.CHANGED)) {
             throw new InvariantViolation("a written register matches its request", node, shard, attempt.toString());
         }
     }

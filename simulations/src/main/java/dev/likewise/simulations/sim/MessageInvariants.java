@@ -123,7 +123,7 @@ final class MessageInvariants {
     void stepped(SimNode node, int shard, List<Input> inputs, StepOutcome outcome) {
         for (StepOutcome.ReplicaFault fault : outcome.faults()) {
             // Clocks may be wrong, but peers are otherwise correct.
-            if (fault.kind() != StepOutcome.ReplicaFault.ReplicaFaultKind.CLOCK_AHEAD) {
+            if (fault.kind() != StepOutcome.ReplicaFault.Kind.CLOCK_AHEAD) {
                 throw new InvariantViolation("no correct node is reported as faulty", node, shard, fault.toString());
             }
         }
@@ -216,7 +216,7 @@ final class MessageInvariants {
      * because it also reports a peer's graceful stop as a refusal.
      */
     void linkEvent(SimNode node, LinkEvent event) {
-        if (event.kind() == LinkEvent.LinkEventKind.REFUSED) {
+        if (event.kind() == LinkEvent.Kind.REFUSED) {
             throw new InvariantViolation(
                     "no link between correct nodes is refused", node, InvariantViolation.ANY, event.toString());
         }

@@ -209,7 +209,7 @@ interface Mutation {
         return outcome;
     }
 
-    default Region.RegionSettings regionSettings(Region.RegionSettings correct) {
+    default Region.Settings regionSettings(Region.Settings correct) {
         return correct;
     }
 

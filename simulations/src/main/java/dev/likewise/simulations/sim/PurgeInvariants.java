@@ -143,7 +143,7 @@ final class PurgeInvariants {
     /**
      * Checks a register in a delta that no user has written. It must settle the newest tap that the node has applied.
      */
-    void settled(SimNode node, Commit commit, DecodedDelta.DecodedRegister tap) {
+    void settled(SimNode node, Commit commit, DecodedDelta.Register tap) {
         int shard = commit.shard();
         world.counters.increment(Counter.SETTLED);
         invariants.messages.expectQuiet(false);

@@ -94,7 +94,7 @@ final class RegionInvariants {
             if (delta.origin().equals(node.id)) {
                 LocalDelta written = new LocalDelta();
                 written.previous = deltas.get(new DeltaId(commit.shard(), node.id, last));
-                for (DecodedDelta.DecodedRegister tap : DeltaReader.read(delta).registers()) {
+                for (DecodedDelta.Register tap : DeltaReader.read(delta).registers()) {
                     attempts.stream()
                             .filter(attempt ->
                                     attempt.isWritten() && attempt.key().equals(tap.key()))

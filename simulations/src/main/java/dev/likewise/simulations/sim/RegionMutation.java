@@ -48,15 +48,15 @@ enum RegionMutation implements Mutation {
     },
     NO_ACKS_TIMEOUT(Detector.seeds()) {
         @Override
-        public Region.RegionSettings regionSettings(Region.RegionSettings correct) {
-            return new Region.RegionSettings(
+        public Region.Settings regionSettings(Region.Settings correct) {
+            return new Region.Settings(
                     correct.acks(), NEVER, correct.forwardTimeoutMillis(), correct.heartbeatMillis());
         }
     },
     NO_FAILOVER(Detector.seeds()) {
         @Override
-        public Region.RegionSettings regionSettings(Region.RegionSettings correct) {
-            return new Region.RegionSettings(
+        public Region.Settings regionSettings(Region.Settings correct) {
+            return new Region.Settings(
                     correct.acks(), correct.acksTimeoutMillis(), NEVER, correct.heartbeatMillis());
         }
     },
@@ -65,8 +65,8 @@ enum RegionMutation implements Mutation {
      */
     HEARTBEAT_NOT_REPEATED(Detector.scenario("home-is-slow-once")) {
         @Override
-        public Region.RegionSettings regionSettings(Region.RegionSettings correct) {
-            return new Region.RegionSettings(
+        public Region.Settings regionSettings(Region.Settings correct) {
+            return new Region.Settings(
                     correct.acks(), correct.acksTimeoutMillis(), correct.forwardTimeoutMillis(), NEVER);
         }
     },

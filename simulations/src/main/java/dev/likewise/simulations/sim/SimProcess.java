@@ -22,7 +22,7 @@ import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
-import dev.likewise.replication.replica.StepOutcome.WriteResult.WriteResultKind;
+import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.wire.Message;
@@ -360,7 +360,7 @@ final class SimProcess implements LinkDriver {
         for (PendingWrite write : writes) {
             deliver(write.onCompletion(
                     Runnable::run,
-                    (result, durability) -> ended.accept(result.kind() != WriteResultKind.CLOCK_REFUSED),
+                    (result, durability) -> ended.accept(result.kind() != WriteResult.Kind.CLOCK_REFUSED),
                     reason -> ended.accept(false)));
         }
         if (writes.isEmpty()) {
@@ -407,7 +407,7 @@ final class SimProcess implements LinkDriver {
 
     /** Handles a fault that a step has detected in a peer or in this replica. */
     void handleFault(StepOutcome.ReplicaFault fault) {
-        if (fault.kind() == StepOutcome.ReplicaFault.ReplicaFaultKind.FORKED && !members.isRetired(fault.origin())) {
+        if (fault.kind() == StepOutcome.ReplicaFault.Kind.FORKED && !members.isRetired(fault.origin())) {
             world.counters.increment(Counter.FORKS);
             run(() -> gossip.retire(node.clock.now(), fault.origin()));
         }

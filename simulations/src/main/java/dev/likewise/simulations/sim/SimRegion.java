@@ -54,7 +54,7 @@ final class SimRegion implements Region.Host {
         this.process = process;
         this.node = process.node;
         Plan.Regions plan = world.plan.regions();
-        Region.RegionSettings settings = new Region.RegionSettings(
+        Region.Settings settings = new Region.Settings(
                 plan.acks(),
                 plan.acksTimeoutMillis(),
                 plan.forwardTimeoutMillis(),

@@ -126,7 +126,7 @@ final class TapInvariants {
                 .iterator();
         for (StoredDelta delta : commit.deltas()) {
             if (delta.origin().equals(node.id)) {
-                for (DecodedDelta.DecodedRegister tap :
+                for (DecodedDelta.Register tap :
                         log.entry(delta.seq()).decoded().registers()) {
                     if (written.hasNext()) {
                         recorded(node, shard, log, delta.seq(), tap, written.next());
@@ -142,7 +142,7 @@ final class TapInvariants {
     }
 
     private static void recorded(
-            SimNode node, int shard, History.Log log, long seq, DecodedDelta.DecodedRegister tap, Attempt attempt) {
+            SimNode node, int shard, History.Log log, long seq, DecodedDelta.Register tap, Attempt attempt) {
         boolean same = tap.key().equals(attempt.key())
                 && tap.register().equals(attempt.result().register());
         require(same, "a delta holds the taps as they were acknowledged", node, shard, attempt);

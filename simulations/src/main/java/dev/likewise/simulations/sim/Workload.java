@@ -251,7 +251,7 @@ final class Workload {
         client.open--;
         world.counters.increment(Counter.RESPONDED);
         client.sequential &= attempt.isWritten() && !world.regionInvariants.isFenceTooFarAhead(attempt);
-        if (!attempt.isRejected() && attempt.outcome().kind() != TapOutcome.TapEffect.SUPERSEDED) {
+        if (!attempt.isRejected() && attempt.outcome().kind() != TapOutcome.Effect.SUPERSEDED) {
             client.session = HybridTimestamp.max(
                     client.session, attempt.outcome().version().time());
             continueBatch(attempt);

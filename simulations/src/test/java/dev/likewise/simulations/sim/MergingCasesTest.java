@@ -142,7 +142,7 @@ class MergingCasesTest {
         StandaloneReplica reader = new StandaloneReplica("me", broken);
         reader.take(ap);
         boolean accused = reader.take(copy.log(), 1, 2).faults().stream()
-                .anyMatch(fault -> fault.kind() == ReplicaFault.ReplicaFaultKind.CHAIN_BROKEN);
+                .anyMatch(fault -> fault.kind() == ReplicaFault.Kind.CHAIN_BROKEN);
         assertThat(accused).isEqualTo(broken == null);
         return reader.applied(ap.id);
     }

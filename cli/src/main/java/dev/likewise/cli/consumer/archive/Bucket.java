@@ -193,9 +193,9 @@ final class Bucket implements ArchiveStorage {
             return "no region is configured: specify --s3-region";
         }
         boolean hostHasBucket = server.endpoint().isPresent() && !server.pathStyle();
-        ConnectionFailure.FailureKind kind = ConnectionFailure.of(e).kind();
+        ConnectionFailure.Kind kind = ConnectionFailure.of(e).kind();
         boolean nameFailed =
-                kind == ConnectionFailure.FailureKind.DNS || kind == ConnectionFailure.FailureKind.HOST_NAME;
+                kind == ConnectionFailure.Kind.DNS || kind == ConnectionFailure.Kind.HOST_NAME;
         return HttpProxy.explain(e, server.endpoint().map(URI::toString).orElse("Amazon S3"), server.proxy())
                 + (hostHasBucket && nameFailed
                         ? ", or specify --s3-path-style, as the bucket is part of the host name"

@@ -226,7 +226,7 @@ final class Notifier implements FeedConsumer, AutoCloseable {
         @Override
         public List<byte[]> keys(byte[] from, int limit) {
             return batch.scan(new byte[] {from[0]}, from, limit).stream()
-                    .map(MaterializedView.ViewEntry::key)
+                    .map(MaterializedView.Entry::key)
                     .toList();
         }
 

@@ -82,7 +82,7 @@ final class Outbox implements Channel.DeliveryReport {
             resize(batch, -1);
         }
         if (size > inFlight.size()) {
-            for (MaterializedView.ViewEntry row :
+            for (MaterializedView.Entry row :
                     batch.scan(PREFIX, key(lastSubmitted + 1), IN_FLIGHT_MAX - inFlight.size())) {
                 lastSubmitted = ByteBuffer.wrap(row.key()).getLong(PREFIX.length);
                 Envelope envelope = Envelope.of(row.value());

@@ -91,7 +91,7 @@ final class CellRead {
                 .handle((done, failure) -> finish(failure)));
     }
 
-    private void store(Cells.CellReply replied, Map<RegisterKey, LwwRegister> registers) {
+    private void store(Cells.Reply replied, Map<RegisterKey, LwwRegister> registers) {
         for (int i = 0; i < keys.size(); i++) {
             registers.put(keys.get(i), CellFrames.register(replied.reply().getRegisters(i)));
         }

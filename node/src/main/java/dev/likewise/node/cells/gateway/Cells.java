@@ -55,7 +55,7 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
     private static final long RETRY_MILLIS = 2;
 
     /** A reply, with the cell that was called and the link on which the reply arrived. */
-    record CellReply(Cell cell, CellLink link, CallReply reply) {
+    record Reply(Cell cell, CellLink link, CallReply reply) {
         ReplicaId node() {
             return link.nodeState().replica();
         }
@@ -221,7 +221,7 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
      * @param onUnknownOutcome runs if a node may have applied the write without confirming it, after which a rejection no longer
      *     guarantees that the write had no effect
      */
-    CompletableFuture<CellReply> write(
+    CompletableFuture<Reply> write(
             long position, String user, boolean dependsOnKey, Supplier<Call.Builder> call, Runnable onUnknownOutcome) {
         return withMap(
                 map -> new Attempts(map.cellOf(position), user, call, Kind.WRITE, dependsOnKey, onUnknownOutcome)
@@ -236,12 +236,12 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
      *
      * @param user {@code null} if the call has no user
      */
-    CompletableFuture<CellReply> callCell(Cell cell, String user, Call call) {
+    CompletableFuture<Reply> callCell(Cell cell, String user, Call call) {
         return callCell(cell, user, call, false);
     }
 
     /** @param dependsOnKey whether the call must stay in the {@link KeyRegion} */
-    CompletableFuture<CellReply> callCell(Cell cell, String user, Call call, boolean dependsOnKey) {
+    CompletableFuture<Reply> callCell(Cell cell, String user, Call call, boolean dependsOnKey) {
         boolean isSafe =
                 !call.hasRequest() || call.getRequest().getRead().getMethod().equals("GET");
         String routingKey = Objects.requireNonNullElse(user, defaultRoutingKey);
@@ -285,7 +285,7 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
             this.unknown = unknown;
         }
 
-        CompletableFuture<CellReply> next() {
+        CompletableFuture<Reply> next() {
             CellLink link = selectNode(cell.name(), user, kind != Kind.READ, dependsOnKey, tried);
             if (link == null || (refusal != null && hasMapChanged())) {
                 return CompletableFuture.failedFuture(noNodeLeft());
@@ -295,11 +295,11 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
             return link.call(call.get()
                             .setFrom(cell.range().from())
                             .setTo(cell.range().to()))
-                    .thenApply(reply -> new CellReply(cell, link, reply))
+                    .thenApply(reply -> new Reply(cell, link, reply))
                     .exceptionallyCompose(this::failed);
         }
 
-        private CompletableFuture<CellReply> failed(Throwable failure) {
+        private CompletableFuture<Reply> failed(Throwable failure) {
             if (!(CellResponses.cause(failure) instanceof ServiceException problem) || !mayFailOver(problem.code())) {
                 return CompletableFuture.failedFuture(failure);
             }

@@ -322,7 +322,7 @@ final class GatewayView implements ServerView {
     public SortedMap<String, String> applied(Subject post, Reads read) {
         Call call = Call.newBuilder().setApplied(post.id()).build();
         long bytes = (long) cells.map().cells().size() * APPLIED_BYTES;
-        List<Cells.CellReply> replies = FetchedValues.of(read)
+        List<Cells.Reply> replies = FetchedValues.of(read)
                 .await(
                         call,
                         bytes,

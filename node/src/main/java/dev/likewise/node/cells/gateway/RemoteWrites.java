@@ -13,7 +13,6 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.Writes;
-import dev.likewise.node.cells.gateway.Cells.CellReply;
 import dev.likewise.node.cells.link.ForwardedTaps;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.security.SafeLog;
@@ -152,7 +151,7 @@ public final class RemoteWrites implements Writes {
          * Sends the write once the previous write to the same register has completed, because a retry could otherwise
          * overtake its successor.
          */
-        CompletableFuture<CellReply> start() {
+        CompletableFuture<Cells.Reply> start() {
             Turn own = new Turn(
                     waitingSinceNanos - TimeUnit.MICROSECONDS.toNanos(tap.getAgeMicros()), tap.getAgeMicros(), 0);
             CompletableFuture<Turn> before = lastWrites.put(key, completed);
@@ -175,14 +174,14 @@ public final class RemoteWrites implements Writes {
         /**
          * @param turn is passed to the next write when this one completes
          */
-        private CompletableFuture<CellReply> sendAndComplete(Turn turn) {
+        private CompletableFuture<Cells.Reply> sendAndComplete(Turn turn) {
             return send().whenComplete((replied, failure) -> {
                 lastWrites.remove(key, completed);
                 completed.complete(turn.withReply(failure == null ? replied.reply() : null));
             });
         }
 
-        private CompletableFuture<CellReply> send() {
+        private CompletableFuture<Cells.Reply> send() {
             boolean ofUser = key.subject().relation().placement() == Relation.Placement.BY_SUBJECT;
             String user = ofUser ? key.subject().id() : key.element();
             return cells.write(UserRange.positionOf(key), user, dependsOnKey, this::attempt, () -> mayBeWritten = true)
@@ -193,7 +192,7 @@ public final class RemoteWrites implements Writes {
                     .exceptionallyCompose(this::handleFailure);
         }
 
-        private void cacheWrittenPart(CellReply replied) {
+        private void cacheWrittenPart(Cells.Reply replied) {
             if (replied.reply().hasParts()) {
                 List<Part> written = Part.decode(replied.reply().getParts(), List.of(key.subject()), replied.link());
                 parts.put(replied.cell().range(), key.subject(), written.get(0));
@@ -205,7 +204,7 @@ public final class RemoteWrites implements Writes {
             return call.apply(tap).setAfter(afterStamp);
         }
 
-        private CompletableFuture<CellReply> handleFailure(Throwable failure) {
+        private CompletableFuture<Cells.Reply> handleFailure(Throwable failure) {
             if (CellResponses.is(failure, ErrorCode.OVERLOADED) && System.nanoTime() - retryUntilNanos < 0) {
                 return CellResponses.delay(OVERLOAD_RETRY_MILLIS).thenCompose(paused -> send());
             }
@@ -291,10 +290,10 @@ public final class RemoteWrites implements Writes {
             inFlight.decrementAndGet();
             return SubmitResult.OVERLOADED;
         }
-        CompletableFuture<CellReply> written = isAgeKnown(pending.request().age())
+        CompletableFuture<Cells.Reply> written = isAgeKnown(pending.request().age())
                 ? writeOf(pending).start()
                 : CompletableFuture.failedFuture(ageUnknown());
-        written.thenApply(CellReply::reply).whenComplete((reply, failure) -> {
+        written.thenApply(Cells.Reply::reply).whenComplete((reply, failure) -> {
             inFlight.decrementAndGet();
             pending.executor().execute(() -> {
                 if (failure == null) {
@@ -326,7 +325,7 @@ public final class RemoteWrites implements Writes {
     /** The result has no counter entries, because no response to such a write includes them. */
     private static WriteResult result(CallReply reply) {
         return new WriteResult(
-                WriteResult.WriteResultKind.valueOf(reply.getResultKind()),
+                WriteResult.Kind.valueOf(reply.getResultKind()),
                 CellFrames.register(reply.getRegisters(0)),
                 CellFrames.register(reply.getRegisters(1)),
                 PnVector.EMPTY);

@@ -50,9 +50,9 @@ public final class ForwardedTaps {
     }
 
     public static TapRequest decode(RegisterKey written, ForwardedTap received, long transitMicros, Fence fence) {
-        Session.SessionTap last = received.getSessionTime() == 0
+        Session.Tap last = received.getSessionTime() == 0
                 ? null
-                : new Session.SessionTap(
+                : new Session.Tap(
                         Session.hashOf(written.subject()),
                         new HybridTimestamp(received.getSessionTime()),
                         received.getSessionLiked(),

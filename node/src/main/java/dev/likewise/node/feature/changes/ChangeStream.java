@@ -49,7 +49,7 @@ final class ChangeStream implements StreamedBody {
     private final LongSupplier progress;
     private final Lease lease;
 
-    private StreamedBody.BodyOutput out;
+    private StreamedBody.Output out;
 
     /** The last page that was read. */
     private ChangesPage page;
@@ -85,7 +85,7 @@ final class ChangeStream implements StreamedBody {
     }
 
     @Override
-    public void started(StreamedBody.BodyOutput stream) {
+    public void started(StreamedBody.Output stream) {
         out = stream;
         out.write(JsonBytes.ascii("retry: " + Sink.retryMillis() + "\n\n"));
         Optional<Rejection> rejection = lease.grow(1);

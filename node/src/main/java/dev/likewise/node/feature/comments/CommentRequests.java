@@ -44,7 +44,7 @@ final class CommentRequests {
         CommentRow row = CommentRow.of(before.key(), result.register())
                 .filter(found -> found.status() != CommentStatus.DELETED)
                 .orElseThrow(Discussion::notFound);
-        if (result.kind() == WriteResult.WriteResultKind.SUPERSEDED) {
+        if (result.kind() == WriteResult.Kind.SUPERSEDED) {
             throw WriteErrors.outcomeUnknown("the comment was changed concurrently on another node");
         }
         return row;
@@ -55,7 +55,7 @@ final class CommentRequests {
         long hash = SubjectHash.of(Discussion.sessionKey(row.id()));
         return discussion
                 .session()
-                .after(new Session.SessionTap(
+                .after(new Session.Tap(
                         hash, result.register().stamp().time(), row.status() != CommentStatus.DELETED));
     }
 

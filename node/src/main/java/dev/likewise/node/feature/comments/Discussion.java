@@ -299,7 +299,7 @@ public final class Discussion {
      */
     Optional<CommentRow> findConsistent(String id) {
         Optional<CommentRow> row = find(id);
-        Session.SessionTap own = session.tapOn(sessionKey(id));
+        Session.Tap own = session.tapOn(sessionKey(id));
         if (row.isEmpty() && own != null && own.liked()) {
             throw new ServiceException(ErrorCode.NOT_READABLE, "the comment has not replicated to this region yet")
                     .retryAfter(1);
@@ -329,7 +329,7 @@ public final class Discussion {
 
     /** Returns whether a row is listed for the viewer on a page of its own subject. */
     boolean isListed(CommentRow row) {
-        Session.SessionTap own = session.taps().isEmpty() ? null : session.tapOn(sessionKey(row.id()));
+        Session.Tap own = session.taps().isEmpty() ? null : session.tapOn(sessionKey(row.id()));
         if (own != null && !own.liked() && row.status() != CommentStatus.DELETED) {
             return false;
         }

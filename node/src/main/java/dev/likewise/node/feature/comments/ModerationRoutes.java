@@ -224,7 +224,7 @@ final class ModerationRoutes {
                     if (stored.status() != status || stored.locked() != verdict.locked()) {
                         CommentRequests.requireChanged(row, result);
                     }
-                    if (result.kind() != WriteResult.WriteResultKind.SUPERSEDED) {
+                    if (result.kind() != WriteResult.Kind.SUPERSEDED) {
                         events.count(status == CommentStatus.DELETED ? CommentEvent.DELETED : CommentEvent.MODERATED);
                     }
                     if (cleanup.isEmpty()) {

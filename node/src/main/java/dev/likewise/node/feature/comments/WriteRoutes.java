@@ -162,7 +162,7 @@ final class WriteRoutes {
                         key,
                         fingerprint,
                         new TapOutcome(
-                                TapOutcome.TapEffect.CHANGED,
+                                TapOutcome.Effect.CHANGED,
                                 true,
                                 new Stamp(
                                         HybridTimestamp.ofMicros(TimeUnit.MILLISECONDS.toMicros(
@@ -241,7 +241,7 @@ final class WriteRoutes {
             if (row.status() != CommentStatus.DELETED && !discussion.isWrittenByViewer(row)) {
                 throw idTaken();
             }
-            boolean created = result.kind() == WriteResult.WriteResultKind.CHANGED;
+            boolean created = result.kind() == WriteResult.Kind.CHANGED;
             if (created) {
                 events.count(CommentEvent.ADDED);
             }

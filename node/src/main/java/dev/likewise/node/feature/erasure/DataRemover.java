@@ -14,7 +14,6 @@ import dev.likewise.crdt.Relation.IdType;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
-import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.util.List;
@@ -86,7 +85,7 @@ final class DataRemover {
         foundCopies = false;
         keptPaths = false;
         removeNamed(erasure);
-        if (erasure.kind() == ErasureKind.USER) {
+        if (erasure.kind() == Erasure.Kind.USER) {
             removeUser(erasure.id());
         } else {
             removePost(erasure.id());
@@ -103,7 +102,7 @@ final class DataRemover {
             if (Erasure.namedBy(subject).contains(erasure)) {
                 store.forEachKey(subject, this::remove);
             }
-            if (erasure.kind() == ErasureKind.USER) {
+            if (erasure.kind() == Erasure.Kind.USER) {
                 store.forEachRow(erasure.id(), relation, this::remove);
             }
         }

@@ -178,7 +178,7 @@ final class ErasedIdScan {
     }
 
     private void matchUser(String id) {
-        row(List.of(new Erasure(Erasure.ErasureKind.USER, id)));
+        row(List.of(new Erasure(Erasure.Kind.USER, id)));
     }
 
     private void row(List<Erasure> named) {

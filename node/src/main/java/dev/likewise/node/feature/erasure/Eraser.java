@@ -16,7 +16,6 @@ import dev.likewise.node.api.Reads;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings;
 import dev.likewise.node.config.Settings.ReplicationSettings;
-import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.node.feature.erasure.ErasureRounds.PassContext;
 import dev.likewise.node.runtime.disk.ActiveStore;
 import dev.likewise.node.runtime.engine.Engine;
@@ -206,7 +205,7 @@ public final class Eraser implements Erasures, Monitored {
         PassContext node = context();
         RegisterScan scan = new RegisterScan(engine.store(), placement, node.range());
         List<Relation> named = scan.namedRelations();
-        List<ErasureProgress> all = new ArrayList<>();
+        List<Erasures.Progress> all = new ArrayList<>();
         Set<ReplicaId> workers = new HashSet<>();
         for (Erasure erasure : erasures) {
             String proof = erasure.proof();
@@ -219,7 +218,7 @@ public final class Eraser implements Erasures, Monitored {
             if (request.present()) {
                 node.workerFor(request.stamp().replica()).ifPresent(workers::add);
             }
-            all.add(new ErasureProgress(
+            all.add(new Erasures.Progress(
                     proof, state, likes(erasure, scan), comments(erasure, scan), relations(erasure, named, scan)));
         }
         SortedSet<String> unreachable =
@@ -238,14 +237,14 @@ public final class Eraser implements Erasures, Monitored {
 
     /** Returns the number of counted likes of a user or post. */
     private long likes(Erasure erasure, RegisterScan scan) {
-        return erasure.kind() == ErasureKind.POST
+        return erasure.kind() == Erasure.Kind.POST
                 ? ownReads().counterEntries(Subject.post(erasure.id())).count()
                 : scan.forEachRow(erasure.id(), Relation.LIKE, key -> {})
                         + scan.forEachRow(erasure.id(), Relation.COMMENT_LIKE, key -> {});
     }
 
     private long relations(Erasure erasure, List<Relation> named, RegisterScan scan) {
-        boolean isUser = erasure.kind() == ErasureKind.USER;
+        boolean isUser = erasure.kind() == Erasure.Kind.USER;
         long entries = 0;
         for (Relation relation : named) {
             if (isUser) {
@@ -262,7 +261,7 @@ public final class Eraser implements Erasures, Monitored {
 
     /** Returns the number of undeleted comments and replies of a user, or of undeleted top-level comments of a post. */
     private long comments(Erasure erasure, RegisterScan scan) {
-        if (erasure.kind() == ErasureKind.POST) {
+        if (erasure.kind() == Erasure.Kind.POST) {
             PnVector entries = ownReads().storedEntries(Subject.comments(erasure.id()));
             return Math.max(0, entries.raw() - entries.raw(CommentStatus.DELETED.kind()));
         }
@@ -285,7 +284,7 @@ public final class Eraser implements Erasures, Monitored {
             return true;
         }
         try {
-            if (Stream.of(ErasureKind.values()).noneMatch(this::hasOpenRequests)) {
+            if (Stream.of(Erasure.Kind.values()).noneMatch(this::hasOpenRequests)) {
                 return false;
             }
             if (store != engine.store()) {
@@ -308,7 +307,7 @@ public final class Eraser implements Erasures, Monitored {
     }
 
     /** Reads the store, because the count lane can announce a completion that has not arrived. */
-    private boolean hasOpenRequests(ErasureKind kind) {
+    private boolean hasOpenRequests(Erasure.Kind kind) {
         return !engine.reads().storedEntries(kind.requests()).withNonZeroNet().isEmpty();
     }
 

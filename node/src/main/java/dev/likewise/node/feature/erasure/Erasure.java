@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  *
  * @param id the user or post; see {@link Ids}
  */
-public record Erasure(ErasureKind kind, String id) {
+public record Erasure(Kind kind, String id) {
     /** The subject whose elements are the proofs. A proof's timestamp is the time at which its request completed. */
     public static final Subject PROOFS = new Subject(Relation.ERASURE, "proofs");
 
@@ -36,7 +36,7 @@ public record Erasure(ErasureKind kind, String id) {
     public static final Pattern PROOF = Pattern.compile("(user|post)-[0-9a-f]{32}");
 
     /** What is erased. */
-    public enum ErasureKind {
+    public enum Kind {
         USER,
         POST;
 
@@ -85,8 +85,8 @@ public record Erasure(ErasureKind kind, String id) {
 
     private static List<Erasure> named(Relation.IdType type, String id) {
         return switch (type) {
-            case POST -> List.of(new Erasure(ErasureKind.POST, id));
-            case USER -> List.of(new Erasure(ErasureKind.USER, id));
+            case POST -> List.of(new Erasure(Kind.POST, id));
+            case USER -> List.of(new Erasure(Kind.USER, id));
             case COMMENT_ID, SINGLETON, OPAQUE -> List.of();
         };
     }
@@ -96,10 +96,10 @@ public record Erasure(ErasureKind kind, String id) {
         Subject subject = key.subject();
         List<Erasure> named = new ArrayList<>(namedBy(subject));
         named.addAll(named(subject.relation().element(), key.element()));
-        if (subject.equals(ErasureKind.USER.requests())) {
-            named.add(new Erasure(ErasureKind.USER, key.element()));
-        } else if (subject.equals(ErasureKind.POST.requests())) {
-            named.add(new Erasure(ErasureKind.POST, key.element()));
+        if (subject.equals(Kind.USER.requests())) {
+            named.add(new Erasure(Kind.USER, key.element()));
+        } else if (subject.equals(Kind.POST.requests())) {
+            named.add(new Erasure(Kind.POST, key.element()));
         }
         return named;
     }
@@ -108,7 +108,7 @@ public record Erasure(ErasureKind kind, String id) {
     public static List<Erasure> namedBy(RegisterKey key, LwwRegister register) {
         List<Erasure> named = namedBy(key);
         DerivedEntry.authorOf(key, register.kind(), register.body())
-                .ifPresent(author -> named.add(new Erasure(ErasureKind.USER, author)));
+                .ifPresent(author -> named.add(new Erasure(Kind.USER, author)));
         return named;
     }
 
@@ -120,7 +120,7 @@ public record Erasure(ErasureKind kind, String id) {
      */
     public static boolean coversText(Reads reads, RegisterKey key, int kind, Body body, HybridTimestamp time) {
         return DerivedEntry.authorOf(key, kind, body)
-                .filter(author -> new Erasure(ErasureKind.USER, author)
+                .filter(author -> new Erasure(Kind.USER, author)
                         .covers(reads, HybridTimestamp.min(time, Comment.timeIn(DerivedEntry.commentOf(key)))))
                 .isPresent();
     }
@@ -138,7 +138,7 @@ public record Erasure(ErasureKind kind, String id) {
 
     /** Returns whether the cluster has ever had an erasure request. May read from disk. */
     public static boolean anyRequested(Reads reads) {
-        return Stream.of(PROOFS, ErasureKind.USER.requests(), ErasureKind.POST.requests())
+        return Stream.of(PROOFS, Kind.USER.requests(), Kind.POST.requests())
                 .anyMatch(subject -> !reads.counterEntries(subject).isEmpty());
     }
 

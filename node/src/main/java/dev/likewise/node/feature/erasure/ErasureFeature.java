@@ -58,8 +58,8 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
     void erase(Request request, Responder responder) {
         EraseBody body = JsonBody.read(request.body(), EraseBody.class);
         List<Erasure> all = new ArrayList<>();
-        body.users().forEach(user -> all.add(new Erasure(Erasure.ErasureKind.USER, user)));
-        body.posts().forEach(post -> all.add(new Erasure(Erasure.ErasureKind.POST, post)));
+        body.users().forEach(user -> all.add(new Erasure(Erasure.Kind.USER, user)));
+        body.posts().forEach(post -> all.add(new Erasure(Erasure.Kind.POST, post)));
         if (all.isEmpty()) {
             throw ServiceException.field(USERS, "users, posts: both are empty (expected: at least one id)");
         }

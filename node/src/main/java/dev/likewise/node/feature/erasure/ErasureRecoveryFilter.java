@@ -8,7 +8,6 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.CommentIndex;
 import dev.likewise.node.api.Reads;
-import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.node.runtime.disk.WriteRecovery;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.store.NodeStore;
@@ -115,7 +114,7 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
         return key.subject().relation() != Relation.COMMENT
                 && key.comment().stream()
                         .flatMap(new CommentIndex(quarantined::elementRows)::postsOf)
-                        .map(post -> new Erasure(ErasureKind.POST, post))
+                        .map(post -> new Erasure(Erasure.Kind.POST, post))
                         .anyMatch(erasure -> erasure.covers(reads, time) || wasInProgress(erasure));
     }
 

@@ -8,7 +8,6 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.feature.erasure.DataRemover.Remainder;
-import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.stability.CausalBarrier;
@@ -206,7 +205,7 @@ public final class ErasureRounds {
             PassContext node, Consumer<PendingWrite> writes, BiConsumer<Request, DataRemover> visitor) {
         DataRemover remover = new DataRemover(scan(node), node.now(), writes);
         Optional<ReplicaId> self = Optional.of(node.stability().self());
-        for (ErasureKind kind : ErasureKind.values()) {
+        for (Erasure.Kind kind : Erasure.Kind.values()) {
             scan(node).forEachElement(kind.requests(), open -> {
                 Stamp stamp = open.register().stamp();
                 if (node.workerFor(stamp.replica()).equals(self)) {

@@ -63,7 +63,7 @@ public interface Erasures {
      *     settings and size
      */
     record ErasureRequests(
-            List<ErasureProgress> erasures, List<String> waitingFor, List<String> unreachable, long goneWithinMs) {}
+            List<Progress> erasures, List<String> waitingFor, List<String> unreachable, long goneWithinMs) {}
 
     /**
      * The progress of one erasure.
@@ -72,7 +72,7 @@ public interface Erasures {
      * @param comments the number of comments not yet deleted; for a post, only top-level comments
      * @param relations the number of entries of named relations in which the id is the user or the target
      */
-    record ErasureProgress(
+    record Progress(
             String proof,
             ErasureState state,
             long likes,

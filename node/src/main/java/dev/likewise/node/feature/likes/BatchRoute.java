@@ -316,7 +316,7 @@ final class BatchRoute implements Route {
             if (line.originalOutcome() != null) {
                 accept(line, TapStatus.REPLAYED, line.originalOutcome(), durability);
                 submit(successor(line, line.originalOutcome()));
-            } else if (result.kind() == WriteResult.WriteResultKind.CLOCK_REFUSED) {
+            } else if (result.kind() == WriteResult.Kind.CLOCK_REFUSED) {
                 refuse(line, WriteErrors.clockRefused());
             } else {
                 TapOutcome outcome = line.tap().outcome(result, result.counterEntries());
@@ -412,7 +412,7 @@ final class BatchRoute implements Route {
 
     private record RejectedLine(int line, String type, int status, String detail) {
         static RejectedLine of(int line, ServiceException problem) {
-            Problems.ProblemType type = Problems.typeOf(problem);
+            Problems.Type type = Problems.typeOf(problem);
             return new RejectedLine(line, type.uri(), type.status(), problem.getMessage());
         }
     }

@@ -36,7 +36,7 @@ final class ReactionsExtra implements PostExtra {
     public Appender read(RegisterReader reader, List<String> posts, String user, Session session, Client client) {
         return (json, index, hidden) -> {
             String post = posts.get(index);
-            Reactions.ReactionTally tally = reactions.read(reader, post, user, session);
+            Reactions.Tally tally = reactions.read(reader, post, user, session);
             if (!reader.isHidden(post, user)) {
                 reactions.appendCounts(json, tally);
             }

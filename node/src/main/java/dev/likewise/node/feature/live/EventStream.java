@@ -15,7 +15,7 @@ final class EventStream implements StreamedBody, LiveClient.Protocol {
     private final LiveHub hub;
     private final Request request;
     private final List<LiveCount> initialCounts;
-    private StreamedBody.BodyOutput out;
+    private StreamedBody.Output out;
     private LiveClient client;
 
     /**
@@ -28,7 +28,7 @@ final class EventStream implements StreamedBody, LiveClient.Protocol {
     }
 
     @Override
-    public void started(StreamedBody.BodyOutput stream) {
+    public void started(StreamedBody.Output stream) {
         out = stream;
         hub.counters().addStreams(1);
         client = new LiveClient(hub, request, out, this);

@@ -5,7 +5,6 @@ import dev.likewise.node.budget.Budget.Lease;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.feature.live.LiveHub.Cohort;
-import dev.likewise.node.feature.live.LiveHub.LiveTopic;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Sink;
 import java.util.HashMap;
@@ -54,7 +53,7 @@ final class LiveClient {
 
     /** The subscription to one post, and what was last sent for it. */
     private static final class Subscription {
-        private final LiveTopic topic;
+        private final LiveHub.Topic topic;
         private final Set<String> with;
         private boolean byDisplay;
         private LiveCount latest;
@@ -68,7 +67,7 @@ final class LiveClient {
         /** Whether a newer count arrived during that check. */
         private boolean recheckHidden;
 
-        Subscription(LiveTopic topic, Set<String> with) {
+        Subscription(LiveHub.Topic topic, Set<String> with) {
             this.topic = topic;
             this.with = with;
         }
@@ -150,7 +149,7 @@ final class LiveClient {
      *
      * @param countIsCurrent whether the topic already has that count; if not, the like is sent with the next count
      */
-    void ownLikeChanged(LiveTopic topic, boolean liked, boolean countIsCurrent) {
+    void ownLikeChanged(LiveHub.Topic topic, boolean liked, boolean countIsCurrent) {
         Subscription subscription = watched.get(topic.subject());
         if (subscription == null) {
             return;
@@ -186,7 +185,7 @@ final class LiveClient {
     }
 
     /** Records that a post may have changed. Nothing is sent until {@link #push}. */
-    void changed(LiveTopic topic) {
+    void changed(LiveHub.Topic topic) {
         Subscription subscription = watched.get(topic.subject());
         // A count without this client's extras was read before it subscribed. The next tick reads it again.
         LiveCount latest = subscription == null ? null : subscription.project(topic.latest());

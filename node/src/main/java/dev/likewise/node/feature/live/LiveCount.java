@@ -8,7 +8,6 @@ import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.service.Reactions;
-import dev.likewise.node.service.Reactions.ReactionTally;
 import dev.likewise.node.http.server.JsonBytes;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +34,7 @@ final class LiveCount {
     /** The extras that a client may subscribe to in addition to the number of likes. */
     static final List<String> EXTRAS = List.of(COMMENTS, REACTIONS);
 
-    private static final ReactionTally NO_REACTIONS = new ReactionTally(List.of(), List.of());
+    private static final Reactions.Tally NO_REACTIONS = new Reactions.Tally(List.of(), List.of());
 
     private final Reactions names;
     private final Subject subject;
@@ -43,7 +42,7 @@ final class LiveCount {
     private final boolean hidden;
     private final Set<String> with;
     private final long comments;
-    private final ReactionTally reactions;
+    private final Reactions.Tally reactions;
 
     /** Copies of this count with fewer extras, cached so that clients with the same extras share the encoded bytes. */
     private final Map<Set<String>, LiveCount> projections;
@@ -63,7 +62,7 @@ final class LiveCount {
             boolean hidden,
             Set<String> with,
             long comments,
-            ReactionTally reactions) {
+            Reactions.Tally reactions) {
         this.names = names;
         this.subject = subject;
         this.count = count;
@@ -82,7 +81,7 @@ final class LiveCount {
                 ? reader.counterEntries(Subject.comments(post)).count(CommentStatus.VISIBLE.kind())
                 : 0;
         Reactions names = shared.reactions();
-        ReactionTally reactions =
+        Reactions.Tally reactions =
                 with.contains(REACTIONS) ? names.read(reader, post, null, Session.EMPTY) : NO_REACTIONS;
         return new LiveCount(names, subject, count, reader.isHidden(subject, null), with, comments, reactions);
     }

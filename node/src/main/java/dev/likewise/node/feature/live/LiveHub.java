@@ -63,7 +63,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     private final Services services;
     private final LiveSettings settings;
     private final LiveCounters counters;
-    private final Map<Subject, LiveTopic> topics = new ConcurrentHashMap<>();
+    private final Map<Subject, Topic> topics = new ConcurrentHashMap<>();
     /** The cohorts of each event loop, one per slot. */
     private final Map<ScheduledExecutorService, List<Cohort>> cohorts = new ConcurrentHashMap<>();
 
@@ -72,14 +72,14 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     private int pushSlot;
 
     private int heartbeatSlot;
-    private final Queue<LiveTopic> dirty = new ConcurrentLinkedQueue<>();
+    private final Queue<Topic> dirty = new ConcurrentLinkedQueue<>();
     /** The sockets of identified users, by user. */
     private final Map<String, Set<LiveSocket>> sockets = new ConcurrentHashMap<>();
 
     private final Queue<OwnLike> ownLikes = new ConcurrentLinkedQueue<>();
 
     /** Topics that have changed after being idle. */
-    private final Queue<LiveTopic> woken = new ConcurrentLinkedQueue<>();
+    private final Queue<Topic> woken = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean immediatePushScheduled = new AtomicBoolean();
     private final long tickNanos;
@@ -88,7 +88,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     private final Runnable startHeartbeats;
 
     /** A change of a user's like, for one of that user's sockets. */
-    private record OwnLike(LiveSocket socket, LiveTopic topic, boolean liked) {}
+    private record OwnLike(LiveSocket socket, Topic topic, boolean liked) {}
 
     /** Creates a hub, which ticks only while it has clients. */
     public LiveHub(SharedServices shared, LiveSettings settings) {
@@ -123,7 +123,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     }
 
     /** @param topic {@code null} if nobody watches it */
-    private void changed(LiveTopic topic, Relation relation) {
+    private void changed(Topic topic, Relation relation) {
         if (topic == null || !topic.dependsOn(relation)) {
             return;
         }
@@ -140,7 +140,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     @Override
     public void changed(RegisterKey key, boolean present) {
         Set<LiveSocket> own = sockets.get(key.element());
-        LiveTopic topic = own == null ? null : topics.get(key.subject());
+        Topic topic = own == null ? null : topics.get(key.subject());
         if (topic != null && key.subject().relation() == Relation.LIKE) {
             own.forEach(socket -> ownLikes.add(new OwnLike(socket, topic, present)));
             scheduleImmediatePush();
@@ -159,7 +159,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     }
 
     /** Marks a topic as dirty. Returns false if it already was. */
-    private boolean markDirty(LiveTopic topic) {
+    private boolean markDirty(Topic topic) {
         boolean first = !topic.dirty.get() && topic.dirty.compareAndSet(false, true);
         if (first) {
             dirty.add(topic);
@@ -228,12 +228,12 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     /**
      * Subscribes a client to a post, starting with its cohort's next slot. Must be called on the client's event loop.
      */
-    LiveTopic watch(Subject subject, Set<String> with, Cohort cohort, LiveClient client) {
-        LiveTopic topic = topics.compute(subject, (id, existing) -> {
+    Topic watch(Subject subject, Set<String> with, Cohort cohort, LiveClient client) {
+        Topic topic = topics.compute(subject, (id, existing) -> {
             if (existing == null) {
                 shared.reader().follow(id, true);
             }
-            LiveTopic current = existing == null ? new LiveTopic(id) : existing;
+            Topic current = existing == null ? new Topic(id) : existing;
             current.watchers.incrementAndGet();
             current.addExtras(with);
             return current;
@@ -244,7 +244,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     }
 
     /** Reverses {@link #watch}. Must be called on the client's event loop. */
-    void leave(LiveTopic topic, Cohort cohort, LiveClient client) {
+    void leave(Topic topic, Cohort cohort, LiveClient client) {
         topic.clients.computeIfPresent(cohort, (at, all) -> all.remove(client) && all.isEmpty() ? null : all);
         topics.computeIfPresent(topic.subject(), (id, existing) -> {
             if (existing.watchers.decrementAndGet() > 0) {
@@ -256,7 +256,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     }
 
     private void push() {
-        for (LiveTopic topic = dirty.poll(); topic != null; topic = dirty.poll()) {
+        for (Topic topic = dirty.poll(); topic != null; topic = dirty.poll()) {
             // Any later change marks the topic again.
             topic.dirty.set(false);
             for (Cohort cohort : topic.clients.keySet()) {
@@ -265,7 +265,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         }
         pushOwnLikes();
         pushSlot = (pushSlot + 1) % slots;
-        Map<LiveTopic, Boolean> refreshed = new HashMap<>();
+        Map<Topic, Boolean> refreshed = new HashMap<>();
         cohorts.values()
                 .forEach(loopCohorts ->
                         loopCohorts.get(pushSlot).deliver(topic -> refreshed.computeIfAbsent(topic, this::refresh)));
@@ -273,12 +273,12 @@ public final class LiveHub implements CountWatch, AutoCloseable {
 
     private void pushImmediately() {
         immediatePushScheduled.set(false);
-        List<LiveTopic> due = new ArrayList<>();
-        for (LiveTopic topic = woken.poll(); topic != null; topic = woken.poll()) {
+        List<Topic> due = new ArrayList<>();
+        for (Topic topic = woken.poll(); topic != null; topic = woken.poll()) {
             due.add(topic);
         }
         pushOwnLikes();
-        for (LiveTopic topic : due) {
+        for (Topic topic : due) {
             if (refresh(topic)) {
                 topic.clients.keySet().forEach(cohort -> cohort.deliverNow(topic));
             }
@@ -303,7 +303,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     }
 
     /** Reads a topic's count. Returns false if the read failed. */
-    private boolean refresh(LiveTopic topic) {
+    private boolean refresh(Topic topic) {
         try {
             topic.update(LiveCount.read(shared, shared.reader(), topic.subject(), topic.with));
             return true;
@@ -320,7 +320,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     }
 
     /** A post, or a target of a named relation, with at least one subscriber. */
-    static final class LiveTopic {
+    static final class Topic {
         private final Subject subject;
         /** Each set is accessed only by its cohort's event loop. */
         private final Map<Cohort, Set<LiveClient>> clients = new ConcurrentHashMap<>();
@@ -336,7 +336,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         /** The {@link System#nanoTime} from which the post is idle. Modified only by the group commit. */
         private volatile long idleAt = System.nanoTime();
 
-        LiveTopic(Subject subject) {
+        Topic(Subject subject) {
             this.subject = subject;
         }
 
@@ -386,9 +386,9 @@ public final class LiveHub implements CountWatch, AutoCloseable {
      */
     static final class Cohort {
         /** Ticker thread only. */
-        private final Set<LiveTopic> changed = new HashSet<>();
+        private final Set<Topic> changed = new HashSet<>();
 
-        private final Set<LiveTopic> unsent = ConcurrentHashMap.newKeySet();
+        private final Set<Topic> unsent = ConcurrentHashMap.newKeySet();
         private final AtomicBoolean scheduled = new AtomicBoolean();
         private final ClientGroup<LiveClient> clients;
         private final ClientGroup<LiveClient>.Round pushes;
@@ -408,9 +408,9 @@ public final class LiveHub implements CountWatch, AutoCloseable {
          *
          * @param refresh reads a topic's count; if it fails, the topic is retried on the next call
          */
-        void deliver(Predicate<LiveTopic> refresh) {
-            for (Iterator<LiveTopic> next = changed.iterator(); next.hasNext(); ) {
-                LiveTopic topic = next.next();
+        void deliver(Predicate<Topic> refresh) {
+            for (Iterator<Topic> next = changed.iterator(); next.hasNext(); ) {
+                Topic topic = next.next();
                 if (refresh.test(topic)) {
                     next.remove();
                     unsent.add(topic);
@@ -420,7 +420,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         }
 
         /** Schedules a push of a freshly read topic, without waiting for this cohort's slot. */
-        void deliverNow(LiveTopic topic) {
+        void deliverNow(Topic topic) {
             unsent.add(topic);
             schedule();
         }
@@ -434,8 +434,8 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         private void push() {
             scheduled.set(false);
             Set<LiveClient> affected = new LinkedHashSet<>();
-            for (Iterator<LiveTopic> next = unsent.iterator(); next.hasNext(); ) {
-                LiveTopic topic = next.next();
+            for (Iterator<Topic> next = unsent.iterator(); next.hasNext(); ) {
+                Topic topic = next.next();
                 // Remove first, so that a change during the push adds the topic again.
                 next.remove();
                 for (LiveClient client : topic.clients.getOrDefault(this, Set.of())) {

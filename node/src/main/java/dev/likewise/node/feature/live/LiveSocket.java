@@ -386,7 +386,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
      * Called from any thread when the user likes or unlikes a post, on any connection or node; see {@link
      * LiveClient#ownLikeChanged}.
      */
-    void ownLikeChanged(LiveHub.LiveTopic topic, boolean liked, boolean countIsCurrent) {
+    void ownLikeChanged(LiveHub.Topic topic, boolean liked, boolean countIsCurrent) {
         executor().execute(() -> client.ownLikeChanged(topic, liked, countIsCurrent));
     }
 

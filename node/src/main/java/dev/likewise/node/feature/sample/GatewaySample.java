@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Counts are still shown while a cell is unavailable, so a sample then omits what it cannot read or check instead of
  * failing the page. Thread-safe.
  */
-public final class GatewaySample implements SampleExtra.SampleSource {
+public final class GatewaySample implements SampleExtra.Source {
     /** The approximate memory of one liker in a reply. */
     private static final int LIKER_BYTES = 120;
 

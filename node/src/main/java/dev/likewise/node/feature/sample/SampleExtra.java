@@ -34,22 +34,22 @@ public final class SampleExtra implements LikerSample {
     private static final byte[] FOLLOWED = JsonBytes.ascii(",\"followed\":true");
 
     /** Executes queries, as part of a read in the sense of {@link RegisterReader#runCold}. */
-    public interface SampleSource {
+    public interface Source {
         /** Returns the result of {@link Sampler#choose} for each post. */
         List<Optional<List<Liker>>> samples(RegisterReader reader, SampleQuery query, Client client);
     }
 
     private final SharedServices shared;
-    private final SampleSource source;
+    private final Source source;
 
     /** The viewer and the follows of one request. */
     private final SampleQuery viewer;
 
-    public SampleExtra(SharedServices shared, SampleSource source) {
+    public SampleExtra(SharedServices shared, Source source) {
         this(shared, source, SampleQuery.newBuilder().setFollows("").build());
     }
 
-    private SampleExtra(SharedServices shared, SampleSource source, SampleQuery viewer) {
+    private SampleExtra(SharedServices shared, Source source, SampleQuery viewer) {
         this.shared = shared;
         this.source = source;
         this.viewer = viewer;

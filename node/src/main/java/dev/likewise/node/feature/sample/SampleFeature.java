@@ -26,7 +26,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Samples of likers on a node, for its own clients and for gateways. Thread-safe. */
-public final class SampleFeature implements Feature, SampleExtra.SampleSource {
+public final class SampleFeature implements Feature, SampleExtra.Source {
     /** The internal route that returns one cell's candidates. */
     static final String CANDIDATES = InternalRoutes.path("sample-candidates");
 

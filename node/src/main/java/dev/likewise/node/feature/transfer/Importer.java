@@ -164,7 +164,7 @@ public final class Importer {
     private boolean isErased(DumpLine line, BackdatedWrite write) {
         List<Erasure> named = Erasure.namedBy(write.key());
         if (line.isAboutComment()) {
-            named.add(new Erasure(Erasure.ErasureKind.POST, line.post()));
+            named.add(new Erasure(Erasure.Kind.POST, line.post()));
         }
         return named.stream().anyMatch(erasure -> erasure.covers(reads, creationTime(write)))
                 || (!isComment(write) && isAuthorErased(write));
@@ -284,7 +284,7 @@ public final class Importer {
             Plan plan = plans.get(i);
             WriteResult result = results.get(i);
             if (plan.outcome == ImportOutcome.MISSING) {
-                boolean changed = result.kind() == WriteResult.WriteResultKind.CHANGED
+                boolean changed = result.kind() == WriteResult.Kind.CHANGED
                         || !result.register().body().equals(result.before().body());
                 plan.outcome = changed ? ImportOutcome.ADDED : compare(plan.write, result.register());
             }

@@ -36,9 +36,9 @@ final class RecordType {
     static final RecordType COMMENT = derivedFrom(Relation.COMMENT);
 
     /** An erasure request that is still open. The new cluster completes it. */
-    static final RecordType ERASE_USER = ofSubject("erase_user", Erasure.ErasureKind.USER.requests(), Field.USER);
+    static final RecordType ERASE_USER = ofSubject("erase_user", Erasure.Kind.USER.requests(), Field.USER);
 
-    static final RecordType ERASE_POST = ofSubject("erase_post", Erasure.ErasureKind.POST.requests(), Field.POST);
+    static final RecordType ERASE_POST = ofSubject("erase_post", Erasure.Kind.POST.requests(), Field.POST);
 
     /** The proof of a completed erasure. */
     private static final RecordType ERASED = ofSubject("erased", Erasure.PROOFS, Field.KEY);

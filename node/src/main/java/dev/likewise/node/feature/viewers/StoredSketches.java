@@ -197,7 +197,7 @@ public final class StoredSketches {
         Map<RegisterKey, RegisterMutator> changes = new LinkedHashMap<>();
         folds.forEach(fold -> changes.put(fold.key(), fold::apply));
         if (BackdatedWrites.change(writes, changes).stream()
-                .anyMatch(result -> result.kind() == WriteResult.WriteResultKind.SUPERSEDED)) {
+                .anyMatch(result -> result.kind() == WriteResult.Kind.SUPERSEDED)) {
             throw new BackdatedWrites.NotWrittenException("a peer removed a sketch while its update was queued");
         }
         folds.forEach(fold -> counters.writtenBytes().add(fold.body().size()));

@@ -129,7 +129,7 @@ final class AdoptRoute implements Route {
         /** Returns the tap that admits the move of a like. A move without a copy still writes the unlike. */
         TapRequest asTap() {
             return copy.map(backdated -> {
-                        Session.SessionTap original = new Session.SessionTap(
+                        Session.Tap original = new Session.Tap(
                                 Session.hashOf(removal.key().subject()), backdated.date(), true, backdated.kind());
                         return new TapRequest(
                                 backdated.key(), true, false, original, TapRequest.Age.now(), Optional.empty());
@@ -219,8 +219,8 @@ final class AdoptRoute implements Route {
 
         private void planMove(RegisterKey from, RegisterKey to) {
             LwwRegister register = reader.register(from);
-            Session.SessionTap last = isLike(from) ? recent.tapOn(from.subject()) : null;
-            Session.SessionTap own = isLike(to) ? session.tapOn(to.subject()) : null;
+            Session.Tap last = isLike(from) ? recent.tapOn(from.subject()) : null;
+            Session.Tap own = isLike(to) ? session.tapOn(to.subject()) : null;
             SessionOverlay state = SessionOverlay.of(register, last);
             HybridTimestamp time =
                     state.bySession() ? timeOf(last) : register.stamp().time();
@@ -240,7 +240,7 @@ final class AdoptRoute implements Route {
         }
 
         /** Caps the tap's time at the current time, because a session can be forged. */
-        private HybridTimestamp timeOf(Session.SessionTap tap) {
+        private HybridTimestamp timeOf(Session.Tap tap) {
             HybridTimestamp now = HybridTimestamp.ofMicros(
                     TimeUnit.MILLISECONDS.toMicros(services.clock().millis()));
             return HybridTimestamp.min(tap.time(), now);
@@ -338,11 +338,11 @@ final class AdoptRoute implements Route {
             return write.onCompletion(
                     responder.executor(),
                     (result, durability) -> {
-                        if (result.kind() == WriteResult.WriteResultKind.CLOCK_REFUSED) {
+                        if (result.kind() == WriteResult.Kind.CLOCK_REFUSED) {
                             failure = WriteErrors.clockRefused();
                         } else if (write.backdated().isPresent() && isLike(write.key())) {
                             LwwRegister now = result.register();
-                            session = session.after(new Session.SessionTap(
+                            session = session.after(new Session.Tap(
                                     Session.hashOf(write.key().subject()),
                                     now.stamp().time(),
                                     now.present(),

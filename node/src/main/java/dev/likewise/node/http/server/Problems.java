@@ -22,11 +22,11 @@ public final class Problems {
             HeaderBlock.of("Content-Type", "application/problem+json", "Cache-Control", "no-store");
     private static final int TYPICAL_BYTES = 256;
 
-    private static final Map<ErrorCode, ProblemType> TYPES =
+    private static final Map<ErrorCode, Type> TYPES =
             Stream.of(ErrorCode.values()).collect(Collectors.toUnmodifiableMap(Function.identity(), Problems::map));
 
     /** What all problems of one kind share. */
-    public record ProblemType(String uri, int status, String title) {}
+    public record Type(String uri, int status, String title) {}
 
     /** The errors that only HTTP has. */
     enum ProtocolError {
@@ -47,7 +47,7 @@ public final class Problems {
             this.title = title;
         }
 
-        private ProblemType type() {
+        private Type type() {
             return Problems.type(this, status, title);
         }
     }
@@ -55,7 +55,7 @@ public final class Problems {
     private Problems() {}
 
     /** A test compares this table with {@code docs/reference/http-conventions.md}. */
-    private static ProblemType map(ErrorCode code) {
+    private static Type map(ErrorCode code) {
         return switch (code) {
             case BAD_REQUEST -> type(code, 400, "The request is not valid");
             case DAMAGED_SESSION -> type(code, 400, "The session token is malformed");
@@ -93,21 +93,21 @@ public final class Problems {
         };
     }
 
-    private static ProblemType type(Enum<?> error, int status, String title) {
-        return new ProblemType(
+    private static Type type(Enum<?> error, int status, String title) {
+        return new Type(
                 "/problems/" + error.name().toLowerCase(Locale.ROOT).replace('_', '-'), status, title);
     }
 
     /** Returns all types, ordered by status. */
-    public static List<ProblemType> types() {
+    public static List<Type> types() {
         return Stream.concat(
                         Stream.of(ErrorCode.values()).map(TYPES::get),
                         Stream.of(ProtocolError.values()).map(ProtocolError::type))
-                .sorted(Comparator.comparingInt(ProblemType::status))
+                .sorted(Comparator.comparingInt(Type::status))
                 .toList();
     }
 
-    public static ProblemType typeOf(ServiceException problem) {
+    public static Type typeOf(ServiceException problem) {
         return violation(problem).map(ProtocolError::type).orElse(TYPES.get(problem.code()));
     }
 

@@ -48,7 +48,7 @@ public final class ReadPool implements AutoCloseable {
         ServiceException.throwIfPresent(threads.offer(client, () -> {
             if (waitsForItself && nanos.getAsLong() - deadline > 0) {
                 requester.refuse(
-                        ServiceException.of(new Rejection(Resource.QUEUED_READS, Rejection.RejectionCause.SHARE)));
+                        ServiceException.of(new Rejection(Resource.QUEUED_READS, Rejection.Cause.SHARE)));
             } else {
                 requester.guard(task);
             }

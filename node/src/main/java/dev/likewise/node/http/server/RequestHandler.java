@@ -605,7 +605,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Writes a streamed body, which becomes HTTP/1.1 chunks or DATA frames. */
-    private final class StreamOutput implements StreamedBody.BodyOutput {
+    private final class StreamOutput implements StreamedBody.Output {
         private final StreamedBody body;
         private boolean ended;
 

@@ -6,13 +6,13 @@ package dev.likewise.node.http.server;
  */
 public interface StreamedBody {
     /** Receives the chunks of the body. */
-    interface BodyOutput extends Sink {
+    interface Output extends Sink {
         /** Ends the body. */
         void end();
     }
 
     /** Called once the headers are written and chunks may follow. Not called if the client disconnected earlier. */
-    void started(BodyOutput out);
+    void started(Output out);
 
     /** Called when the client is reading again, see {@link Sink#isWritable}. */
     void writable();

@@ -147,7 +147,7 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
 
     /** {@code POST /v1/admin/audit}: starts an audit and responds with 202 immediately. */
     void startAudit(Request request, Responder responder) {
-        Audits.AuditRequest body = JsonBody.read(request.body(), Audits.AuditRequest.class);
+        Audits.Request body = JsonBody.read(request.body(), Audits.Request.class);
         JsonBody.checkedIds("posts", body.posts(), Audits.POSTS_MAX);
         Audits.Started started = audits.start(body);
         String location = auditPath(started.id());

@@ -130,7 +130,7 @@ public final class Auditor implements Audits, Monitored, AutoCloseable {
     }
 
     @Override
-    public synchronized Started start(AuditRequest request) {
+    public synchronized Started start(Audits.Request request) {
         Job first = waiting != null ? waiting : running;
         if (first != null && !first.findings.isBackground()) {
             return new Started(false, first.findings.id());
@@ -146,7 +146,7 @@ public final class Auditor implements Audits, Monitored, AutoCloseable {
         return new Started(true, waiting.findings.id());
     }
 
-    private Job job(AuditRequest request, boolean background, Scope scope) {
+    private Job job(Audits.Request request, boolean background, Scope scope) {
         begun++;
         Findings findings = new Findings(
                 idPrefix + begun,
@@ -240,7 +240,7 @@ public final class Auditor implements Audits, Monitored, AutoCloseable {
         if (running == null) {
             Scope scope = suspected.isEmpty() ? round.scope() : Scope.subjects(suspected);
             suspected.clear();
-            running = job(new AuditRequest(List.of(), false), true, scope);
+            running = job(new Audits.Request(List.of(), false), true, scope);
         }
         return running;
     }

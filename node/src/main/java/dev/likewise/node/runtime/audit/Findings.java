@@ -27,7 +27,7 @@ final class Findings {
     private static final int POSTS_MAX = 100_000;
 
     private final String id;
-    private final Audits.AuditRequest request;
+    private final Audits.Request request;
     private final boolean background;
     private final Instant startedAt;
     private final int shardsAll;
@@ -54,7 +54,7 @@ final class Findings {
 
     Findings(
             String id,
-            Audits.AuditRequest request,
+            Audits.Request request,
             boolean background,
             Instant startedAt,
             int shardsAll,
@@ -71,7 +71,7 @@ final class Findings {
         return id;
     }
 
-    Audits.AuditRequest request() {
+    Audits.Request request() {
         return request;
     }
 

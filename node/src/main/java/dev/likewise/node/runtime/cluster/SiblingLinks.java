@@ -46,7 +46,7 @@ public final class SiblingLinks implements Siblings, Region.Host, Monitored {
     private boolean tickScheduled;
 
     public SiblingLinks(
-            Region.RegionSettings settings,
+            Region.Settings settings,
             int shards,
             PeerLinks links,
             IdempotencyExchange.Disk idempotencyRecords,

@@ -390,7 +390,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
 
         private void report(LostWrites.LostWrite tap, WriteResult result, Optional<String> importLine) {
             try {
-                if (result.kind() != WriteResult.WriteResultKind.MISDIRECTED) {
+                if (result.kind() != WriteResult.Kind.MISDIRECTED) {
                     report.recordWrite(tap, result, importLine);
                 } else if (tap.finding() == LostWrites.Finding.UNREPLICATED) {
                     // The other cell has received all remaining writes of the moved users, which this cell has dropped.

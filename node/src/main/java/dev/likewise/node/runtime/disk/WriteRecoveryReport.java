@@ -141,8 +141,8 @@ final class WriteRecoveryReport implements AutoCloseable {
             importLine.ifPresent(this::unreplicated);
         } else if (tap.isWithheld(result)) {
             withheld(tap);
-        } else if (result.kind() == WriteResult.WriteResultKind.SUPERSEDED
-                || result.kind() == WriteResult.WriteResultKind.CLOCK_REFUSED) {
+        } else if (result.kind() == WriteResult.Kind.SUPERSEDED
+                || result.kind() == WriteResult.Kind.CLOCK_REFUSED) {
             superseded++;
             line(describe(tap, SUPERSEDED));
         } else {

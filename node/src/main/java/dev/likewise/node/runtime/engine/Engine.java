@@ -284,7 +284,7 @@ public final class Engine implements Monitored {
 
     private void report(int shard, ReplicaFault fault) {
         faults.report(shard, fault);
-        if (fault.kind() == ReplicaFault.ReplicaFaultKind.FORKED) {
+        if (fault.kind() == ReplicaFault.Kind.FORKED) {
             listeners.forEach(listener -> listener.forked(fault.origin()));
         }
         if (fault.kind().requiresQuarantine()) {

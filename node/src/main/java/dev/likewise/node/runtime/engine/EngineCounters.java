@@ -58,8 +58,8 @@ final class EngineCounters implements Monitored {
                 toggles.increment();
             }
         }
-        StepOutcome.StepCounts counts = outcome.tally();
-        if (!counts.equals(StepOutcome.StepCounts.NONE)) {
+        StepOutcome.Counts counts = outcome.tally();
+        if (!counts.equals(StepOutcome.Counts.NONE)) {
             corrections.add(counts.corrections());
             snapshotsServed.add(counts.served());
             snapshotsAbortedServing.add(counts.abortedServing());
@@ -73,7 +73,7 @@ final class EngineCounters implements Monitored {
     }
 
     private static boolean isToggle(WriteResult result) {
-        return result.kind() == WriteResult.WriteResultKind.CHANGED
+        return result.kind() == WriteResult.Kind.CHANGED
                 && !result.before().stamp().equals(Stamp.NEVER);
     }
 

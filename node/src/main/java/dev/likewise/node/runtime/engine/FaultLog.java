@@ -22,12 +22,12 @@ final class FaultLog implements Monitored {
     private static final long LOG_INTERVAL_MILLIS = 10_000;
 
     private final SystemClock clock;
-    private final EnumCounters<ReplicaFault.ReplicaFaultKind> counts =
-            new EnumCounters<>(ReplicaFault.ReplicaFaultKind.class);
-    private final Map<ReplicaFault.ReplicaFaultKind, Long> nextLogTicks =
-            new EnumMap<>(ReplicaFault.ReplicaFaultKind.class);
-    private final Map<ReplicaFault.ReplicaFaultKind, Long> suppressed =
-            new EnumMap<>(ReplicaFault.ReplicaFaultKind.class);
+    private final EnumCounters<ReplicaFault.Kind> counts =
+            new EnumCounters<>(ReplicaFault.Kind.class);
+    private final Map<ReplicaFault.Kind, Long> nextLogTicks =
+            new EnumMap<>(ReplicaFault.Kind.class);
+    private final Map<ReplicaFault.Kind, Long> suppressed =
+            new EnumMap<>(ReplicaFault.Kind.class);
 
     FaultLog(SystemClock clock) {
         this.clock = clock;
@@ -58,11 +58,11 @@ final class FaultLog implements Monitored {
         out.counter(
                         "likewise_digest_mismatches_total",
                         "Buckets of registers that differed from a peer's after applying the same deltas.")
-                .is(counts.get(ReplicaFault.ReplicaFaultKind.DIGEST_DIFFERS));
+                .is(counts.get(ReplicaFault.Kind.DIGEST_DIFFERS));
         out.counter(
                         "likewise_count_repairs_total",
                         "Repairs of wrong counter entries. One repair may cover many posts.")
-                .is(counts.get(ReplicaFault.ReplicaFaultKind.COUNT_REPAIRED));
+                .is(counts.get(ReplicaFault.Kind.COUNT_REPAIRED));
         out.counter("likewise_peer_faults_total", "Protocol violations by peers that this node rejected.")
                 .each("kind", counts);
     }

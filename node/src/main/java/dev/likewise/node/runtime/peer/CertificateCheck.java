@@ -80,7 +80,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
                         () -> {
                             if (state == State.WAITING) {
                                 refuse(new ConnectionFailure(
-                                        ConnectionFailure.FailureKind.TIMEOUT,
+                                        ConnectionFailure.Kind.TIMEOUT,
                                         "the TLS handshake timed out after " + waitMillis + " ms"));
                             }
                         },
@@ -123,7 +123,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         String wrong = "a certificate for " + CertifiedRegion.uris(certificate) + " (expected: " + self.uriPrefix()
                 + " and the region)";
         if (dialled) {
-            refuse(new ConnectionFailure(ConnectionFailure.FailureKind.TLS, "the other side has " + wrong));
+            refuse(new ConnectionFailure(ConnectionFailure.Kind.TLS, "the other side has " + wrong));
         } else {
             // The connection must be active to send the refusal.
             ctx.fireChannelActive();
@@ -192,9 +192,9 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         String reason = failure.reason();
         if (reason.endsWith(NO_CERTIFICATE)) {
             reason = "the other side presented no certificate from a CA in gossip-tls-ca-file";
-        } else if (failure.kind() == ConnectionFailure.FailureKind.NOT_TLS) {
+        } else if (failure.kind() == ConnectionFailure.Kind.NOT_TLS) {
             reason += " (expected: gossip-tls-cert-file and related settings on both nodes)";
-        } else if (failure.kind() == ConnectionFailure.FailureKind.REJECTED
+        } else if (failure.kind() == ConnectionFailure.Kind.REJECTED
                 && term.until().isBefore(connected)) {
             // The peer's TLS alert does not give the reason.
             reason = "this node's certificate expired at " + term.until() + ": renew "

@@ -167,7 +167,7 @@ final class LinkTable implements LinkDriver {
 
     /** Reports a failed TLS handshake. */
     void handshakeFailed(Connection connection, String reason) {
-        inbox.linkEvent(new LinkEvent(LinkEvent.LinkEventKind.REFUSED, connection.address(), reason));
+        inbox.linkEvent(new LinkEvent(LinkEvent.Kind.REFUSED, connection.address(), reason));
     }
 
     void opened(Connection connection) {

@@ -43,12 +43,12 @@ final class Values {
     private static final int STATE_VERSION = 3;
     private static final int IDEMPOTENCY_VERSION = 1;
     /** The index of a kind is its number on disk. */
-    private static final List<TapOutcome.TapEffect> KINDS = List.of(
-            TapOutcome.TapEffect.CHANGED,
-            TapOutcome.TapEffect.UNCHANGED,
-            TapOutcome.TapEffect.SUPERSEDED,
-            TapOutcome.TapEffect.NOT_LIKED,
-            TapOutcome.TapEffect.REACTED);
+    private static final List<TapOutcome.Effect> KINDS = List.of(
+            TapOutcome.Effect.CHANGED,
+            TapOutcome.Effect.UNCHANGED,
+            TapOutcome.Effect.SUPERSEDED,
+            TapOutcome.Effect.NOT_LIKED,
+            TapOutcome.Effect.REACTED);
 
     private static final int LIKED = 1;
     private static final int HAS_VERSION = 2;
@@ -267,7 +267,7 @@ final class Values {
             throw new IllegalArgumentException("version " + version + " (expected: " + IDEMPOTENCY_VERSION + ")");
         }
         long fingerprint = in.u64();
-        TapOutcome.TapEffect kind = kind(in.u8());
+        TapOutcome.Effect kind = kind(in.u8());
         int flags = in.u8();
         long count = in.zigzag();
         Stamp stamp = (flags & HAS_VERSION) == 0
@@ -277,7 +277,7 @@ final class Values {
         return new IdempotencyRecord(user, key, fingerprint, new TapOutcome(kind, (flags & LIKED) != 0, stamp, count));
     }
 
-    private static TapOutcome.TapEffect kind(int number) {
+    private static TapOutcome.Effect kind(int number) {
         if (number >= KINDS.size()) {
             throw new IllegalArgumentException("kind " + number + " (expected: 0 to " + (KINDS.size() - 1) + ")");
         }

@@ -190,7 +190,7 @@ class SplitTest {
             });
             assertThat(registers(node)).allMatch(one -> node.cell().range().contains(one.key()));
             String audit = node.audits()
-                    .start(new Audits.AuditRequest(List.of(), false))
+                    .start(new Audits.Request(List.of(), false))
                     .id();
             await().until(() -> node.audits().find(audit).orElseThrow().state() != AuditReport.AuditState.RUNNING);
             AuditReport report = node.audits().find(audit).orElseThrow();

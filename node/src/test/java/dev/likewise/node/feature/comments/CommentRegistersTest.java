@@ -91,7 +91,7 @@ class CommentRegistersTest {
         assertThat(send(eu, "GET", replies, "ann", "")).contains("\"mention\":\"leaver\"");
 
         us.erasures()
-                .erase(List.of(new Erasure(Erasure.ErasureKind.USER, "leaver")))
+                .erase(List.of(new Erasure(Erasure.Kind.USER, "leaver")))
                 .toCompletableFuture()
                 .get();
 

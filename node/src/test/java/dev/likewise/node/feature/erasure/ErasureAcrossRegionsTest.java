@@ -67,8 +67,8 @@ class ErasureAcrossRegionsTest {
     /** Appears in every comment text that must be erased. */
     private static final String TEXT = "Wq3nB8sVx1Ko";
 
-    private static final Erasure OF_USER = new Erasure(Erasure.ErasureKind.USER, USER);
-    private static final Erasure OF_POST = new Erasure(Erasure.ErasureKind.POST, POST);
+    private static final Erasure OF_USER = new Erasure(Erasure.Kind.USER, USER);
+    private static final Erasure OF_POST = new Erasure(Erasure.Kind.POST, POST);
     private static final List<Erasure> BOTH = List.of(OF_USER, OF_POST);
     private static final Duration DAY = Duration.ofDays(1);
 
@@ -141,7 +141,7 @@ class ErasureAcrossRegionsTest {
         send(ap, "POST", "/v1/posts/before/likes", USER, "");
 
         assertThat(us.erasures().status(BOTH).toCompletableFuture().get().erasures())
-                .extracting(Erasures.ErasureProgress::comments)
+                .extracting(Erasures.Progress::comments)
                 .containsExactly(2L, 1L);
         long stated = us.erasures().erase(BOTH).toCompletableFuture().get().goneWithinMs();
 
@@ -232,7 +232,7 @@ class ErasureAcrossRegionsTest {
         isolateAp(true);
         TestCluster.likes(ap, 1_000, 1_500);
         List<Erasure> bots = IntStream.range(500, 1_400)
-                .mapToObj(user -> new Erasure(Erasure.ErasureKind.USER, "u" + user))
+                .mapToObj(user -> new Erasure(Erasure.Kind.USER, "u" + user))
                 .toList();
 
         eu.erasures().erase(bots).toCompletableFuture().get();

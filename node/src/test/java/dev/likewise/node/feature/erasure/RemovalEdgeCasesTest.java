@@ -21,7 +21,6 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.feature.erasure.DataRemover.Remainder;
-import dev.likewise.node.feature.erasure.Erasure.ErasureKind;
 import dev.likewise.node.feature.erasure.ErasureRounds.PassContext;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
@@ -62,7 +61,7 @@ class RemovalEdgeCasesTest {
                 List.of(new Commit(0, registers, Map.of(), List.of(), Map.of(), List.of(), rows, ShardState.EMPTY)));
     }
 
-    private Remainder erase(ErasureKind kind, String id) {
+    private Remainder erase(Erasure.Kind kind, String id) {
         Erasure erasure = new Erasure(kind, id);
         RegisterScan scan = new RegisterScan(store, new ShardPlacement(1, 1), UserRange.ALL);
         return new DataRemover(scan, STAMP.time(), write -> written.add(write.key())).removeData(erasure, true);
@@ -77,7 +76,7 @@ class RemovalEdgeCasesTest {
                 new Comment(CommentStatus.VISIBLE, "bob", "hi").add(STAMP.time()));
         put(copy.key("c"), CountingRule.put(0, copy.body()));
 
-        assertThat(erase(ErasureKind.USER, "ann")).isEqualTo(Remainder.COPIES);
+        assertThat(erase(Erasure.Kind.USER, "ann")).isEqualTo(Remainder.COPIES);
         assertThat(written).containsExactly(copy.key("c"));
     }
 
@@ -89,7 +88,7 @@ class RemovalEdgeCasesTest {
         put(copy.key("c"), CountingRule.put(0, copy.body()));
         put(report, CountingRule.put(0, new CommentReport("says hello", 0).body()));
 
-        erase(ErasureKind.USER, "ann");
+        erase(Erasure.Kind.USER, "ann");
 
         assertThat(written).containsExactlyInAnyOrder(copy.key("c"), report);
     }
@@ -97,7 +96,7 @@ class RemovalEdgeCasesTest {
     /** A member can report a comment whose deletion, by someone else, this node had before the last round. */
     @Test
     void copyThatArrivesDuringTheLastRoundDelaysTheCompletion() {
-        Erasure erasure = new Erasure(ErasureKind.USER, "ann");
+        Erasure erasure = new Erasure(Erasure.Kind.USER, "ann");
         ReportedText copy = new ReportedText("ann", "hello");
         MemberTable members = MemberTable.EMPTY.with(STAMP.replica(), ClusterMember.UNKNOWN);
         ShardView view = new ShardView(
@@ -128,8 +127,8 @@ class RemovalEdgeCasesTest {
                 .orElseThrow();
         ElementRow.derivedFrom(COMMENT, earlier).forEach(this::putStrayRow);
 
-        assertThat(erase(ErasureKind.USER, "ann")).isEqualTo(Remainder.NOTHING);
-        assertThat(erase(ErasureKind.POST, "p1")).isEqualTo(Remainder.NOTHING);
+        assertThat(erase(Erasure.Kind.USER, "ann")).isEqualTo(Remainder.NOTHING);
+        assertThat(erase(Erasure.Kind.POST, "p1")).isEqualTo(Remainder.NOTHING);
         assertThat(written).containsExactly(COMMENT);
     }
 }

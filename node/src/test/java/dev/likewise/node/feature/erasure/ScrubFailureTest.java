@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A failed scrub is a health issue until one succeeds. No scheduled scrub becomes due during these tests. */
 @Slow
 class ScrubFailureTest {
-    private static final Erasure ERASURE = new Erasure(Erasure.ErasureKind.USER, "ann");
+    private static final Erasure ERASURE = new Erasure(Erasure.Kind.USER, "ann");
 
     @TempDir
     Path dir;

@@ -11,7 +11,7 @@ class LiveTopicTest {
     private static final long TICK = 100;
 
     private static long[] atOnce(long... changes) {
-        LiveHub.LiveTopic topic = new LiveHub.LiveTopic(Subject.post("p"));
+        LiveHub.Topic topic = new LiveHub.Topic(Subject.post("p"));
         long start = System.nanoTime();
         return LongStream.of(changes)
                 .filter(at -> topic.recordChange(start + at, TICK))

@@ -29,13 +29,13 @@ class TrendCounterTest {
     private final AtomicLong ticks = new AtomicLong(5_000);
     private final TrendCounter heat = new TrendCounter(ticks::get, () -> START_MICROS + 1_000 * ticks.get());
 
-    private static WriteReply tap(String post, WriteResult.WriteResultKind kind) {
+    private static WriteReply tap(String post, WriteResult.Kind kind) {
         Input.LocalWrite tap = new Input.LocalWrite(RegisterKey.like(post, "u"), true, HybridTimestamp.ZERO, 0);
         return new WriteReply(tap, new WriteResult(kind, LwwRegister.NEVER, LwwRegister.NEVER, PnVector.EMPTY));
     }
 
     private static List<WriteReply> taps(String post, int n) {
-        return Collections.nCopies(n, tap(post, WriteResult.WriteResultKind.UNCHANGED));
+        return Collections.nCopies(n, tap(post, WriteResult.Kind.UNCHANGED));
     }
 
     private static Trend tapped(String post, double perSecond) {
@@ -68,7 +68,7 @@ class TrendCounterTest {
 
     @Test
     void rejectedWritesAreNotCountedAsTaps() {
-        heat.add(List.of(tap("a", WriteResult.WriteResultKind.CLOCK_REFUSED)), List.of());
+        heat.add(List.of(tap("a", WriteResult.Kind.CLOCK_REFUSED)), List.of());
 
         assertThat(heat.trends().byTaps(1)).isEmpty();
     }

@@ -198,7 +198,7 @@ class StoredSketchesTest {
     void erasedPostLosesViewersIncludingLateOnes() throws Exception {
         HybridTimestamp before = inSeconds(-1);
         add(eu, 0, 10);
-        Erasure erasure = new Erasure(Erasure.ErasureKind.POST, post);
+        Erasure erasure = new Erasure(Erasure.Kind.POST, post);
 
         us.erasures().erase(List.of(erasure)).toCompletableFuture().get();
         eventually(() -> assertThat(

@@ -110,7 +110,7 @@ class ViewerInRegionsTest {
                 eventually(() -> assertThat(sketches(node, POST)).hasSize(1));
                 assertThat(sketches(node, POST).get(0).register().body().size()).isLessThan(8_500);
                 String audit = node.audits()
-                        .start(new Audits.AuditRequest(List.of(), false))
+                        .start(new Audits.Request(List.of(), false))
                         .id();
                 eventually(() -> assertThat(node.audits().find(audit))
                         .hasValueSatisfying(report -> assertThat(report).matches(AuditReport::isClean)));

@@ -410,7 +410,7 @@ class VisitorsTest {
         long micros = TimeUnit.MILLISECONDS.toMicros(
                 Instant.now().minus(Duration.ofHours(25)).toEpochMilli());
         Session old = Session.EMPTY.after(
-                new Session.SessionTap(SubjectHash.of("old"), HybridTimestamp.ofMicros(micros), true));
+                new Session.Tap(SubjectHash.of("old"), HybridTimestamp.ofMicros(micros), true));
 
         assertThat(adopt(us, "dora", token, SessionToken.encode(idOf(token), old), "old")
                         .adopted())

@@ -50,7 +50,7 @@ class AuditRoutesTest {
 
         assertThat(response.statusCode()).as(response.body()).isEqualTo(202);
         assertThat(response.headers().firstValue("Location")).hasValue("/v1/admin/audits/k3-1");
-        assertThat(running.audits.requests).containsExactly(new Audits.AuditRequest(List.of("p1", "p/2"), true));
+        assertThat(running.audits.requests).containsExactly(new Audits.Request(List.of("p1", "p/2"), true));
         assertThat(TestJson.object(response.body()))
                 .containsEntry("id", "k3-1")
                 .containsEntry("state", "running")
@@ -64,7 +64,7 @@ class AuditRoutesTest {
     void defaultIsToAuditEverythingAndRepairNothing() {
         running.audits.report = TestAudits.running(false);
         assertThat(post("{}").statusCode()).isEqualTo(202);
-        assertThat(running.audits.requests).containsExactly(new Audits.AuditRequest(List.of(), false));
+        assertThat(running.audits.requests).containsExactly(new Audits.Request(List.of(), false));
     }
 
     @Test

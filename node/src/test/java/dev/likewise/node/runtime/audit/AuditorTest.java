@@ -53,8 +53,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Background and requested audits, one at a time, on in-memory replicas. */
 @Slow
 class AuditorTest {
-    private static final Audits.AuditRequest ALL = new Audits.AuditRequest(List.of(), false);
-    private static final Audits.AuditRequest ACCEPT_LOSS = new Audits.AuditRequest(List.of(), true);
+    private static final Audits.Request ALL = new Audits.Request(List.of(), false);
+    private static final Audits.Request ACCEPT_LOSS = new Audits.Request(List.of(), true);
     private static final RegisterKey KEY = RegisterKey.like("p1", "u0");
 
     private final FakeAuditedNode node = new FakeAuditedNode();
@@ -91,7 +91,7 @@ class AuditorTest {
         }
     }
 
-    private AuditReport done(Audits.AuditRequest request) {
+    private AuditReport done(Audits.Request request) {
         Audits.Started started = auditor.start(request);
         assertThat(started.fresh()).isTrue();
         await().until(() -> report(started).finishedAt().isPresent());
@@ -352,7 +352,7 @@ class AuditorTest {
         node.deaf = false;
         assertThat(auditor.summary().driftPosts()).isEqualTo(4);
 
-        assertThat(done(new Audits.AuditRequest(List.of("p1"), false)).drift())
+        assertThat(done(new Audits.Request(List.of("p1"), false)).drift())
                 .allMatch(AuditFinding::repaired)
                 .filteredOn(finding -> finding.kind() == FindingKind.OWN_ENTRY)
                 .extracting(finding -> finding.post().orElseThrow().id() + " " + finding.of())
@@ -513,10 +513,10 @@ class AuditorTest {
         auditor(0);
         String first = done(ALL).id();
         for (int i = 0; i < 63; i++) {
-            done(new Audits.AuditRequest(List.of("p1"), false));
+            done(new Audits.Request(List.of("p1"), false));
         }
         assertThat(auditor.find(first)).isPresent();
-        done(new Audits.AuditRequest(List.of("p1"), false));
+        done(new Audits.Request(List.of("p1"), false));
         assertThat(auditor.find(first)).isEmpty();
     }
 }

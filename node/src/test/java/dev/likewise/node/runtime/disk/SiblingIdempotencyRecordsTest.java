@@ -48,7 +48,7 @@ class SiblingIdempotencyRecordsTest {
     private static IdempotencyRecord idempotencyRecord(String user, long micros) {
         Stamp version = new Stamp(HybridTimestamp.ofMicros(micros), ReplicaId.parse("eu/a/1"));
         return new IdempotencyRecord(
-                user, IdempotencyKey.of("k"), 7, new TapOutcome(TapOutcome.TapEffect.CHANGED, true, version, 1));
+                user, IdempotencyKey.of("k"), 7, new TapOutcome(TapOutcome.Effect.CHANGED, true, version, 1));
     }
 
     private static List<IdempotencyPageFrame> pages(RocksNodeStore store) {

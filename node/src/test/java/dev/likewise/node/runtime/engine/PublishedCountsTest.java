@@ -133,7 +133,7 @@ class PublishedCountsTest {
                 laneEntries,
                 view,
                 List.of(),
-                StepOutcome.StepCounts.NONE,
+                StepOutcome.Counts.NONE,
                 false));
     }
 

@@ -119,8 +119,8 @@ class GossipTlsTest {
 
     private static void awaitRefusal(TestNode node, String... parts) {
         await().untilAsserted(() -> assertThat(node.notes)
-                .filteredOn(note -> note.kind() == LinkEvent.LinkEventKind.REFUSED
-                        || note.kind() == LinkEvent.LinkEventKind.REFUSED_BY_PEER)
+                .filteredOn(note -> note.kind() == LinkEvent.Kind.REFUSED
+                        || note.kind() == LinkEvent.Kind.REFUSED_BY_PEER)
                 .anySatisfy(note -> assertThat(note.detail()).contains(parts)));
     }
 
@@ -133,8 +133,8 @@ class GossipTlsTest {
     }
 
     private static void assertNeverConnected(TestNode one, TestNode other) {
-        assertThat(one.noted(LinkEvent.LinkEventKind.UP)).isZero();
-        assertThat(other.noted(LinkEvent.LinkEventKind.UP)).isZero();
+        assertThat(one.noted(LinkEvent.Kind.UP)).isZero();
+        assertThat(other.noted(LinkEvent.Kind.UP)).isZero();
     }
 
     @Test

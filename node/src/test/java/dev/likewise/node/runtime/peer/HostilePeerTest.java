@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.link.LinkDriver.LinkEvent.LinkEventKind;
+import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.proto.DeltasFrame;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.RefusalFrame;
@@ -46,7 +46,7 @@ class HostilePeerTest {
             assertThat(response.body()).contains("gossip port");
             await().until(() -> eu.links.openConnections() == 0);
             assertThat(eu.notes)
-                    .anyMatch(note -> note.kind() == LinkEventKind.REFUSED
+                    .anyMatch(note -> note.kind() == LinkEvent.Kind.REFUSED
                             && note.detail().contains("HTTP"));
         }
     }
@@ -88,7 +88,7 @@ class HostilePeerTest {
             eu.sendDeltas(us, 100, 1);
             await().until(() -> us.received().size() == 1);
             await().until(() -> eu.links.openConnections() == 1);
-            assertThat(eu.noted(LinkEventKind.DOWN)).isZero();
+            assertThat(eu.noted(LinkEvent.Kind.DOWN)).isZero();
         }
     }
 
@@ -98,7 +98,7 @@ class HostilePeerTest {
         try (TestNode eu = TestNode.start("eu/eu-1/a", TestNode.HASTY, TestNode.settings());
                 TestNode ap = TestNode.start("ap/ap-1/c", TestNode.HASTY, TestNode.settings(), eu.address);
                 RawPeer peer = new RawPeer(eu).hello(deaf.toString())) {
-            await().until(() -> eu.noted(LinkEventKind.UP) == 2);
+            await().until(() -> eu.noted(LinkEvent.Kind.UP) == 2);
             long before = directBytes();
 
             int deltas = 5_000;
@@ -144,7 +144,7 @@ class HostilePeerTest {
     void readingPausesWhileTheWritersAreFarBehind() throws IOException {
         try (TestNode eu = TestNode.start("eu/eu-1/a", TestNode.HASTY, TestNode.settings(8, 1_000));
                 RawPeer peer = new RawPeer(eu).hello("us/us-1/b")) {
-            await().until(() -> eu.noted(LinkEventKind.UP) == 1);
+            await().until(() -> eu.noted(LinkEvent.Kind.UP) == 1);
             eu.pendingBytes.set(1_001);
 
             int sent = sendUntilBlocked(peer);

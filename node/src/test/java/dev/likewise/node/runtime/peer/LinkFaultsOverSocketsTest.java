@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.Faults.LinkFault.Direction;
 import dev.likewise.replication.link.GossipSettings;
-import dev.likewise.replication.link.LinkDriver.LinkEvent.LinkEventKind;
+import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.testkit.Slow;
 import io.netty.util.LeakPresenceDetector;
 import java.time.Duration;
@@ -43,7 +43,7 @@ class LinkFaultsOverSocketsTest {
     private static void awaitLinkTimeout(TestNode node) {
         await().until(() -> {
             node.aheadMillis.addAndGet(TestNode.TIMEOUT_MILLIS);
-            return node.noted(LinkEventKind.DOWN) == 1;
+            return node.noted(LinkEvent.Kind.DOWN) == 1;
         });
     }
 
@@ -86,7 +86,7 @@ class LinkFaultsOverSocketsTest {
         await().during(Duration.ofSeconds(2)).until(() -> {
             eu.aheadMillis.addAndGet(TestNode.TIMEOUT_MILLIS / 10);
             us.aheadMillis.addAndGet(TestNode.TIMEOUT_MILLIS / 10);
-            return eu.noted(LinkEventKind.UP) == 1 && us.noted(LinkEventKind.UP) == 1;
+            return eu.noted(LinkEvent.Kind.UP) == 1 && us.noted(LinkEvent.Kind.UP) == 1;
         });
         eu.links.faults().heal("us");
 
@@ -114,12 +114,12 @@ class LinkFaultsOverSocketsTest {
     @Test
     void shortPartitionHealsOnANewConnection() {
         connect(TestNode.HASTY);
-        long ups = us.noted(LinkEventKind.UP);
+        long ups = us.noted(LinkEvent.Kind.UP);
         eu.links.faults().put("us", partition(Direction.OUT, 0));
         loseDelta(eu, us);
         eu.links.faults().heal("us");
 
-        await().until(() -> us.noted(LinkEventKind.UP) > ups && us.isUpTo(eu) && eu.isUpTo(us));
+        await().until(() -> us.noted(LinkEvent.Kind.UP) > ups && us.isUpTo(eu) && eu.isUpTo(us));
         assertOnlyLaterDeltasArrive(eu, us);
     }
 
@@ -131,7 +131,7 @@ class LinkFaultsOverSocketsTest {
         assertThat(us.links.faults().active()).containsOnlyKeys("eu/eu-1");
 
         us.aheadMillis.addAndGet(TestNode.TIMEOUT_MILLIS / 2);
-        await().until(() -> eu.noted(LinkEventKind.UP) >= 2 && us.isUpTo(eu) && eu.isUpTo(us));
+        await().until(() -> eu.noted(LinkEvent.Kind.UP) >= 2 && us.isUpTo(eu) && eu.isUpTo(us));
         assertThat(us.links.faults().active()).isEmpty();
         assertOnlyLaterDeltasArrive(us, eu);
     }
@@ -151,7 +151,7 @@ class LinkFaultsOverSocketsTest {
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofMillis(80));
         assertThat(us.received()).isEqualTo(sent);
         await().until(() -> eu.statusOf(us).roundTripMicros() >= 160_000);
-        assertThat(eu.noted(LinkEventKind.DOWN)).isZero();
+        assertThat(eu.noted(LinkEvent.Kind.DOWN)).isZero();
     }
 
     @Test
@@ -167,6 +167,6 @@ class LinkFaultsOverSocketsTest {
         await().until(() -> us.received().contains(1_000L));
         assertThat(us.received().size()).isBetween(100, 401);
         assertThat(us.received()).isSorted();
-        assertThat(eu.noted(LinkEventKind.DOWN)).isZero();
+        assertThat(eu.noted(LinkEvent.Kind.DOWN)).isZero();
     }
 }

@@ -7,7 +7,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
-import dev.likewise.replication.link.LinkDriver.LinkEvent.LinkEventKind;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -49,7 +48,7 @@ class LinkLogTest {
     }
 
     private void refused(String peer, String reason) {
-        log.logEvent(new LinkEvent(LinkEventKind.REFUSED, peer, reason));
+        log.logEvent(new LinkEvent(LinkEvent.Kind.REFUSED, peer, reason));
     }
 
     @Test
@@ -91,7 +90,7 @@ class LinkLogTest {
                         "INFO Dialling 127.0.0.1:9081 failed: connection refused",
                         "INFO Dialling 127.0.0.1:9081 failed: no route to host");
 
-        log.logEvent(new LinkEvent(LinkEventKind.UP, EU, ADDRESS));
+        log.logEvent(new LinkEvent(LinkEvent.Kind.UP, EU, ADDRESS));
         log.dialFailed(ADDRESS, "connection refused");
         assertThat(logged())
                 .containsExactly(
@@ -103,9 +102,9 @@ class LinkLogTest {
     @Test
     void flappingLinkIsNotLoggedAgainUntilItIsStable() {
         for (int i = 0; i < 20; i++) {
-            log.logEvent(new LinkEvent(LinkEventKind.UP, EU, ADDRESS));
-            log.logEvent(new LinkEvent(LinkEventKind.REFUSED_BY_PEER, EU, "a certificate for another"));
-            log.logEvent(new LinkEvent(LinkEventKind.DOWN, EU, "refused by the peer: a certificate for another"));
+            log.logEvent(new LinkEvent(LinkEvent.Kind.UP, EU, ADDRESS));
+            log.logEvent(new LinkEvent(LinkEvent.Kind.REFUSED_BY_PEER, EU, "a certificate for another"));
+            log.logEvent(new LinkEvent(LinkEvent.Kind.DOWN, EU, "refused by the peer: a certificate for another"));
             ticks += 600;
         }
         assertThat(logged())
@@ -116,17 +115,17 @@ class LinkLogTest {
                         "INFO Link to eu/eu-1/a UP 127.0.0.1:9081");
 
         ticks += 10_000;
-        log.logEvent(new LinkEvent(LinkEventKind.UP, EU, ADDRESS));
+        log.logEvent(new LinkEvent(LinkEvent.Kind.UP, EU, ADDRESS));
         ticks += 10_000;
-        log.logEvent(new LinkEvent(LinkEventKind.DOWN, EU, "closed"));
-        log.logEvent(new LinkEvent(LinkEventKind.UP, EU, ADDRESS));
+        log.logEvent(new LinkEvent(LinkEvent.Kind.DOWN, EU, "closed"));
+        log.logEvent(new LinkEvent(LinkEvent.Kind.UP, EU, ADDRESS));
         assertThat(logged()).hasSize(3);
     }
 
     @Test
     void stoppingPeerCausesNoWarning() {
-        log.logEvent(new LinkEvent(LinkEventKind.PEER_STOPPING, EU, EU + " is shutting down"));
-        log.logEvent(new LinkEvent(LinkEventKind.DOWN, EU, "refused by the peer: " + EU + " is shutting down"));
+        log.logEvent(new LinkEvent(LinkEvent.Kind.PEER_STOPPING, EU, EU + " is shutting down"));
+        log.logEvent(new LinkEvent(LinkEvent.Kind.DOWN, EU, "refused by the peer: " + EU + " is shutting down"));
 
         assertThat(logged())
                 .containsExactly("INFO Link to eu/eu-1/a DOWN: refused by the peer: eu/eu-1/a is shutting down");

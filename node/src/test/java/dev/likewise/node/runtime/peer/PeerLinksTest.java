@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.replication.link.GossipSettings;
-import dev.likewise.replication.link.LinkDriver.LinkEvent.LinkEventKind;
+import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
@@ -103,10 +103,10 @@ class PeerLinksTest {
             eu.sendDeltas(us, 10_000, many);
             eu.links.stop(Waits.TIMEOUT.toMillis());
 
-            await().until(() -> us.noted(LinkEventKind.DOWN) == 1);
+            await().until(() -> us.noted(LinkEvent.Kind.DOWN) == 1);
             assertThat(us.received()).hasSize(many.length);
             assertThat(us.notes)
-                    .anyMatch(note -> note.kind() == LinkEventKind.PEER_STOPPING
+                    .anyMatch(note -> note.kind() == LinkEvent.Kind.PEER_STOPPING
                             && note.detail().contains("is shutting down"));
         }
     }
@@ -191,7 +191,7 @@ class PeerLinksTest {
             }
 
             await().until(() ->
-                    eu.noted(LinkEventKind.UP) == eu.noted(LinkEventKind.DOWN) && eu.links.openConnections() == 0);
+                    eu.noted(LinkEvent.Kind.UP) == eu.noted(LinkEvent.Kind.DOWN) && eu.links.openConnections() == 0);
         }
     }
 
@@ -202,13 +202,13 @@ class PeerLinksTest {
         try (TestNode eu = TestNode.start("eu/eu-1/a", TestNode.NO_REDIALS, TestNode.settings())) {
             for (int i = 0; i < 100; i++) {
                 try (TestNode us = TestNode.start("us/us-" + i + "/b", eu.address)) {
-                    await().pollInterval(1, TimeUnit.MILLISECONDS).until(() -> us.noted(LinkEventKind.UP) == 1);
+                    await().pollInterval(1, TimeUnit.MILLISECONDS).until(() -> us.noted(LinkEvent.Kind.UP) == 1);
                 }
             }
 
             await().until(() -> eu.links.openConnections() == 0);
-            assertThat(eu.noted(LinkEventKind.UP)).isEqualTo(100);
-            assertThat(eu.noted(LinkEventKind.DOWN)).isEqualTo(100);
+            assertThat(eu.noted(LinkEvent.Kind.UP)).isEqualTo(100);
+            assertThat(eu.noted(LinkEvent.Kind.DOWN)).isEqualTo(100);
         }
     }
 }

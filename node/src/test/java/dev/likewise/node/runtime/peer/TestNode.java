@@ -84,7 +84,7 @@ final class TestNode implements AutoCloseable, ShardInbox {
                 new SplittableRandom(1),
                 driver,
                 new Region(
-                        Region.RegionSettings.STANDARD, self, gossip.placement().shards(), new FakeHost(() -> views)));
+                        Region.Settings.STANDARD, self, gossip.placement().shards(), new FakeHost(() -> views)));
         try {
             this.address = Addresses.text(links.start(protocol, () -> ""));
         } catch (IOException e) {
@@ -197,7 +197,7 @@ final class TestNode implements AutoCloseable, ShardInbox {
                 .orElseThrow();
     }
 
-    long noted(LinkEvent.LinkEventKind kind) {
+    long noted(LinkEvent.Kind kind) {
         return notes.stream().filter(note -> note.kind() == kind).count();
     }
 

@@ -72,7 +72,7 @@ class GoldenFormatTest {
             "ü",
             IdempotencyKey.of("k"),
             -2,
-            new TapOutcome(TapOutcome.TapEffect.SUPERSEDED, true, new Stamp(TIME, B), 300));
+            new TapOutcome(TapOutcome.Effect.SUPERSEDED, true, new Stamp(TIME, B), 300));
     private static final IdempotencyRecord NOT_LIKED =
             new IdempotencyRecord("ü", IdempotencyKey.of("k"), 1, TapOutcome.NOT_LIKED);
 

@@ -48,13 +48,13 @@ class IdempotencyRecordsTest {
         store = StoreFiles.open(dir);
     }
 
-    private static IdempotencyRecord idempotencyRecord(String user, String key, TapOutcome.TapEffect kind) {
-        Stamp version = kind == TapOutcome.TapEffect.NOT_LIKED ? Stamp.NEVER : VERSION;
+    private static IdempotencyRecord idempotencyRecord(String user, String key, TapOutcome.Effect kind) {
+        Stamp version = kind == TapOutcome.Effect.NOT_LIKED ? Stamp.NEVER : VERSION;
         return new IdempotencyRecord(
                 user,
                 IdempotencyKey.of(key),
                 -7,
-                new TapOutcome(kind, kind == TapOutcome.TapEffect.CHANGED, version, 300));
+                new TapOutcome(kind, kind == TapOutcome.Effect.CHANGED, version, 300));
     }
 
     private void keep(IdempotencyRecord idempotencyRecord, long wallMillis) {
@@ -67,8 +67,8 @@ class IdempotencyRecordsTest {
 
     @Test
     void inMemoryCheckHasNoFalseNegatives() {
-        keep(idempotencyRecord("u", "old", TapOutcome.TapEffect.CHANGED), NOON);
-        keep(idempotencyRecord("u", "new", TapOutcome.TapEffect.CHANGED), NOON + DAY);
+        keep(idempotencyRecord("u", "old", TapOutcome.Effect.CHANGED), NOON);
+        keep(idempotencyRecord("u", "new", TapOutcome.Effect.CHANGED), NOON + DAY);
         assertThat(store.lacksIdempotencyRecord("u", IdempotencyKey.of("another")))
                 .isTrue();
         for (int round = 0; round < 2; round++) {
@@ -82,12 +82,12 @@ class IdempotencyRecordsTest {
 
     @Test
     void everyKindRoundTrips() {
-        for (TapOutcome.TapEffect kind : TapOutcome.TapEffect.values()) {
+        for (TapOutcome.Effect kind : TapOutcome.Effect.values()) {
             keep(idempotencyRecord("u", kind.name(), kind), NOON);
         }
         reopen();
 
-        for (TapOutcome.TapEffect kind : TapOutcome.TapEffect.values()) {
+        for (TapOutcome.Effect kind : TapOutcome.Effect.values()) {
             assertThat(store.idempotencyRecord("u", IdempotencyKey.of(kind.name())))
                     .contains(idempotencyRecord("u", kind.name(), kind));
         }
@@ -100,7 +100,7 @@ class IdempotencyRecordsTest {
         CommitBuilder draft = CommitBuilder.of(store, 0)
                 .put(RegisterKey.like("p", "u"), CommitBuilder.liked(A, 1))
                 .delta(A, 100);
-        store.commit(List.of(draft.build()), List.of(idempotencyRecord("u", "k", TapOutcome.TapEffect.CHANGED)), NOON);
+        store.commit(List.of(draft.build()), List.of(idempotencyRecord("u", "k", TapOutcome.Effect.CHANGED)), NOON);
         store.sync();
         reopen();
 
@@ -115,22 +115,22 @@ class IdempotencyRecordsTest {
 
     @Test
     void oldDayExpiresWhenALaterOneBegins() {
-        keep(idempotencyRecord("u", "first", TapOutcome.TapEffect.CHANGED), NOON);
-        keep(idempotencyRecord("u", "second", TapOutcome.TapEffect.CHANGED), NOON + DAY);
+        keep(idempotencyRecord("u", "first", TapOutcome.Effect.CHANGED), NOON);
+        keep(idempotencyRecord("u", "second", TapOutcome.Effect.CHANGED), NOON + DAY);
         assertThat(isKept("first")).as("up to a day old").isTrue();
-        keep(idempotencyRecord("u", "third", TapOutcome.TapEffect.CHANGED), NOON + 2 * DAY);
+        keep(idempotencyRecord("u", "third", TapOutcome.Effect.CHANGED), NOON + 2 * DAY);
 
         assertThat(List.of(isKept("first"), isKept("second"), isKept("third"))).containsExactly(false, true, true);
         reopen();
         assertThat(List.of(isKept("first"), isKept("second"), isKept("third"))).containsExactly(false, true, true);
-        keep(idempotencyRecord("u", "later", TapOutcome.TapEffect.CHANGED), NOON + 9 * DAY);
+        keep(idempotencyRecord("u", "later", TapOutcome.Effect.CHANGED), NOON + 9 * DAY);
         assertThat(isKept("third")).isFalse();
     }
 
     @Test
     void recordsAreFoundAfterTheClockIsSetBack() {
-        keep(idempotencyRecord("u", "of tomorrow", TapOutcome.TapEffect.CHANGED), NOON + DAY);
-        keep(idempotencyRecord("u", "of today", TapOutcome.TapEffect.CHANGED), NOON);
+        keep(idempotencyRecord("u", "of tomorrow", TapOutcome.Effect.CHANGED), NOON + DAY);
+        keep(idempotencyRecord("u", "of today", TapOutcome.Effect.CHANGED), NOON);
 
         assertThat(isKept("of tomorrow")).isTrue();
         reopen();

@@ -70,7 +70,7 @@ class KilledProcessTest {
                     "user-" + n,
                     IdempotencyKey.of("key"),
                     n,
-                    new TapOutcome(TapOutcome.TapEffect.CHANGED, true, new Stamp(TIME, A), n));
+                    new TapOutcome(TapOutcome.Effect.CHANGED, true, new Stamp(TIME, A), n));
             store.commit(
                     List.of(first.build(), second.build()),
                     List.of(idempotencyRecord),

@@ -109,7 +109,7 @@ paths:
         "403":
           $ref: "#/components/responses/Filtered"
         "409":
-          $ref: "#/components/responses/TapRefused"
+          $ref: "#/components/responses/TapRejected"
         "422":
           $ref: "#/components/responses/Problem"
         "401":
@@ -140,7 +140,7 @@ paths:
         "401":
           $ref: "#/components/responses/Unauthorized"
         "409":
-          $ref: "#/components/responses/TapRefused"
+          $ref: "#/components/responses/TapRejected"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -918,7 +918,7 @@ paths:
       description: >-
         Also moves the visitor's relations and settings.
         Repeat the request while `more` is true and after a 503; repeating it is safe. If another account has already
-        adopted the visitor, `adopted` is 0. Whatever the filter hook refuses or holds stays with the visitor. The
+        adopted the visitor, `adopted` is 0. Whatever the filter hook rejects or holds stays with the visitor. The
         response is 404 unless the setting `auth` includes `visitor`.
       parameters:
         - $ref: "#/components/parameters/user"
@@ -1178,7 +1178,7 @@ paths:
         "403":
           $ref: "#/components/responses/Filtered"
         "409":
-          $ref: "#/components/responses/TapRefused"
+          $ref: "#/components/responses/TapRejected"
         "422":
           $ref: "#/components/responses/Problem"
         "401":
@@ -1209,7 +1209,7 @@ paths:
         "401":
           $ref: "#/components/responses/Unauthorized"
         "409":
-          $ref: "#/components/responses/TapRefused"
+          $ref: "#/components/responses/TapRejected"
         "400":
           $ref: "#/components/responses/Problem"
         "422":
@@ -1284,7 +1284,7 @@ paths:
         "403":
           $ref: "#/components/responses/Filtered"
         "409":
-          $ref: "#/components/responses/TapRefused"
+          $ref: "#/components/responses/TapRejected"
         "422":
           $ref: "#/components/responses/Problem"
         "401":
@@ -1311,7 +1311,7 @@ paths:
         "401":
           $ref: "#/components/responses/Unauthorized"
         "409":
-          $ref: "#/components/responses/TapRefused"
+          $ref: "#/components/responses/TapRejected"
         "400":
           $ref: "#/components/responses/Problem"
         "422":
@@ -1652,7 +1652,7 @@ paths:
         "400":
           $ref: "#/components/responses/Problem"
         "403":
-          $ref: "#/components/responses/CommentRefused"
+          $ref: "#/components/responses/CommentRejected"
         "404":
           $ref: "#/components/responses/NoComment"
         "409":
@@ -1743,7 +1743,7 @@ paths:
         "400":
           $ref: "#/components/responses/Problem"
         "403":
-          $ref: "#/components/responses/CommentRefused"
+          $ref: "#/components/responses/CommentRejected"
         "404":
           $ref: "#/components/responses/NoComment"
         "429":
@@ -1768,7 +1768,7 @@ paths:
         "400":
           $ref: "#/components/responses/Problem"
         "403":
-          $ref: "#/components/responses/CommentRefused"
+          $ref: "#/components/responses/CommentRejected"
         "404":
           $ref: "#/components/responses/NoComment"
         "503":
@@ -1832,7 +1832,7 @@ paths:
         "404":
           $ref: "#/components/responses/NoComment"
         "409":
-          $ref: "#/components/responses/TapRefused"
+          $ref: "#/components/responses/TapRejected"
         "422":
           $ref: "#/components/responses/Problem"
         "503":
@@ -1852,7 +1852,7 @@ paths:
         "400":
           $ref: "#/components/responses/Problem"
         "409":
-          $ref: "#/components/responses/TapRefused"
+          $ref: "#/components/responses/TapRejected"
         "422":
           $ref: "#/components/responses/Problem"
         "503":
@@ -3993,7 +3993,7 @@ components:
         application/problem+json:
           schema:
             $ref: "#/components/schemas/Problem"
-    TapRefused:
+    TapRejected:
       description: >-
         `not-liked` for a strict unlike without a like, or `tap-in-flight` if the request should be retried.
       headers:
@@ -4009,7 +4009,7 @@ components:
             $ref: "#/components/schemas/Problem"
     Filtered:
       description: >-
-        Only with `filter-taps`: `refused-by-filter`, or `held-by-filter` if the site may add the like later. Nothing
+        Only with `filter-taps`: `rejected-by-filter`, or `held-by-filter` if the site may add the like later. Nothing
         was written.
       content:
         application/problem+json:
@@ -4062,9 +4062,9 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/Comment"
-    CommentRefused:
+    CommentRejected:
       description: >-
-        `comments-closed`: the user may not comment on this post. `refused-by-filter`: the site's filter rejected the
+        `comments-closed`: the user may not comment on this post. `rejected-by-filter`: the site's filter rejected the
         text. `not-allowed`: the comment belongs to another user or can no longer be edited. `insufficient-scope`: the
         user is a visitor, or set `follower` without the scope `posts:write`.
       headers:
@@ -5274,7 +5274,7 @@ components:
           type: string
         state:
           type: string
-          enum: [up, down, refused]
+          enum: [up, down, rejected]
         reason:
           type: string
         dialled:
@@ -5587,7 +5587,7 @@ components:
             - /problems/work-required
             - /problems/not-allowed
             - /problems/comments-closed
-            - /problems/refused-by-filter
+            - /problems/rejected-by-filter
             - /problems/held-by-filter
             - /problems/not-found
             - /problems/method-not-allowed
@@ -5598,9 +5598,9 @@ components:
             - /problems/conflict
             - /problems/audit-running
             - /problems/retire-elsewhere
-            - /problems/split-refused
+            - /problems/split-rejected
             - /problems/backup-running
-            - /problems/backup-refused
+            - /problems/backup-rejected
             - /problems/wrong-cluster
             - /problems/events-gone
             - /problems/content-too-large
@@ -5617,7 +5617,7 @@ components:
             - /problems/not-writable
             - /problems/not-readable
             - /problems/outcome-unknown
-            - /problems/clock-refused
+            - /problems/clock-rejected
             - /problems/backup-failed
             - /problems/version-not-supported
         title:
@@ -6481,13 +6481,13 @@ components:
     LinkStates:
       description: The number of links in each state.
       type: object
-      required: [up, down, refused]
+      required: [up, down, rejected]
       properties:
         up:
           type: integer
         down:
           type: integer
-        refused:
+        rejected:
           type: integer
     MemberStates:
       type: object

@@ -27,7 +27,7 @@ export function neverCalled(client: web.Likewise) {
   client.like(7, '❤️');
   // @ts-expect-error: no such text
   web.defineCommentList(client, { words: { answer: 'Antworten' } });
-  document.addEventListener('likewise-refused', ({ detail }) => detail.status);
+  document.addEventListener('likewise-rejected', ({ detail }) => detail.status);
   // @ts-expect-error: no such option
   new web.Likewise({ debounce: 3 });
   // @ts-expect-error: a count may be null

@@ -210,7 +210,7 @@ export interface CommentWords extends Record<CommentText, string> {
   /** "5 minutes ago". Both times are milliseconds since 1970. */
   time(at: number, now: number): string;
   /** Explains why a request failed. The problem is empty if no node responded. */
-  refusal(problem: Problem): string;
+  rejection(problem: Problem): string;
 }
 
 export interface CommentListOptions {
@@ -246,6 +246,6 @@ export function isApproximate(count: number): boolean;
 
 declare global {
   interface GlobalEventHandlersEventMap {
-    'likewise-refused': CustomEvent<Problem>;
+    'likewise-rejected': CustomEvent<Problem>;
   }
 }

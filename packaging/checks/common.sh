@@ -34,8 +34,8 @@ says() {
     return 1
 }
 
-# refuses PATTERN COMMAND…: the command fails, and a line of its output matches the pattern.
-refuses() {
+# rejects PATTERN COMMAND…: the command fails, and a line of its output matches the pattern.
+rejects() {
     local pattern=$1 output
     shift
     if ! output=$("$@" 2>&1) && grep -qE -- "$pattern" <<<"$output"; then return; fi

@@ -66,7 +66,7 @@ export class Comment {
     this.#buttons.like.append(icon(HEART), h('span'));
     this.#like = new Toggle(list.internals, list.post, `/v1/posts/${encodeURIComponent(list.post)}/${this.#path}/like`, {
       accepted: ({ current, liked, count }) => Object.assign(this.data, { liked: current ?? liked, likes: count }),
-      refused: (problem) => this.#showNote(list.refused(new RequestError(problem)), true),
+      rejected: (problem) => this.#showNote(list.rejected(new RequestError(problem)), true),
       changed: () => {
         if (this.#like.tap?.attempts > 0) this.#showNote(list.words.delayed);
         else if (this.#like.tap || p.note.textContent === list.words.delayed) this.#showNote('');
@@ -168,7 +168,7 @@ export class Comment {
     if (this.#isBusy) return;
     this.#isBusy = true;
     this.#showNote('');
-    await action().catch((refusal) => this.#showNote(this.#list.refused(refusal), true));
+    await action().catch((rejection) => this.#showNote(this.#list.rejected(rejection), true));
     this.#isBusy = false;
   }
 
@@ -234,8 +234,8 @@ export class Comment {
       this.#showNote('');
       this.render();
       if (hadFocus) (this.#replies.get(first?.id) ?? this).focus();
-    } catch (refusal) {
-      this.#showNote(this.#list.refused(refusal), true);
+    } catch (rejection) {
+      this.#showNote(this.#list.rejected(rejection), true);
     }
     this.#isReading = false;
   }
@@ -294,10 +294,10 @@ export class Comment {
 
   async #approve() {
     const body = { status: 'visible', version: this.data.version };
-    const data = await this.#call('PUT', '/status', { body, expects: 'id' }).catch(async (refusal) => {
+    const data = await this.#call('PUT', '/status', { body, expects: 'id' }).catch(async (rejection) => {
       // The text was edited or a moderator has intervened, so show the current state of the comment.
-      if ([403, 409].includes(refusal.problem?.status)) this.update(await this.#call('GET', '', { expects: 'id' }));
-      throw refusal;
+      if ([403, 409].includes(rejection.problem?.status)) this.update(await this.#call('GET', '', { expects: 'id' }));
+      throw rejection;
     });
     if (this.#buttons.approve.matches(':focus')) this.focus();
     this.#changed(data);

@@ -137,11 +137,11 @@ class CommentList {
   }
 
   /** Reports a failed request to the page, and returns the message for the user. */
-  refused(refusal) {
-    if (!(refusal instanceof RequestError)) globalThis.reportError(refusal);
-    const { problem = {} } = refusal;
-    fire(this.#element, 'likewise-refused', problem);
-    return this.words.refusal(problem);
+  rejected(rejection) {
+    if (!(rejection instanceof RequestError)) globalThis.reportError(rejection);
+    const { problem = {} } = rejection;
+    fire(this.#element, 'likewise-rejected', problem);
+    return this.words.rejection(problem);
   }
 
   markChanged() {
@@ -193,7 +193,7 @@ class CommentList {
     this.#hasAccount = null;
     await this.#read(); // by then the client has fetched a token from the page
     const hasAccount = this.internals.hasAccount();
-    const me = hasAccount ? await settings('/v1/me/settings', 'user').catch((refusal) => refusal) : {};
+    const me = hasAccount ? await settings('/v1/me/settings', 'user').catch((rejection) => rejection) : {};
     const [{ author }, allowed] = await ofPost;
     if (!this.#cleanups) return;
     if (this.#retry || (me instanceof RequestError && me.problem.status !== 401)) this.#retry = () => this.#load();

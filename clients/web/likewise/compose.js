@@ -74,15 +74,15 @@ export class Requests {
     let comment;
     try {
       comment = await this.call('POST', 'comments', { body: { id: draft.id, text, parent }, expects: 'id', delayed });
-    } catch (refusal) {
+    } catch (rejection) {
       // The id has become too old, or another user has already sent the draft.
-      if (!(refusal.problem?.field === 'id' || refusal.problem?.status === 409)) throw refusal;
+      if (!(rejection.problem?.field === 'id' || rejection.problem?.status === 409)) throw rejection;
       comment = await this.call('GET', `comments/${draft.id}`, { expects: 'id' }).catch((other) => {
         if (other.problem?.status !== 404) throw other;
       });
       if (!comment || comment.author !== draft.user) {
         draft.id = null;
-        if (!isRetry) throw refusal;
+        if (!isRetry) throw rejection;
         return this.add(draft, text, parent, delayed);
       }
     }
@@ -145,8 +145,8 @@ export function makeForm(list, { label, question, action, draft = {}, bytesMax, 
       Object.assign(draft, { text: undefined, id: null });
       field.value = '';
       showNote('');
-    } catch (refusal) {
-      showNote(list.refused(refusal), true);
+    } catch (rejection) {
+      showNote(list.rejected(rejection), true);
     } finally {
       setBusy(false);
     }

@@ -110,7 +110,7 @@ let sheet;
 
 /**
  * Defines `<like-button post="…">`, a toggle button whose accessible name includes the count. The attribute `label`
- * replaces the word "Like" in that name. If a tap is rolled back, the button shows a note and fires `likewise-refused`
+ * replaces the word "Like" in that name. If a tap is rolled back, the button shows a note and fires `likewise-rejected`
  * with the problem. Calling this again rebinds the existing buttons to the new client. `options` may override each of
  * `words`.
  */
@@ -128,7 +128,7 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
     root.append(button, likedBy, note);
     button.addEventListener('click', async () => {
       const { error: detail } = await currentClient().toggle(element.getAttribute('post'));
-      if (detail) element.dispatchEvent(new CustomEvent('likewise-refused', { bubbles: true, composed: true, detail }));
+      if (detail) element.dispatchEvent(new CustomEvent('likewise-rejected', { bubbles: true, composed: true, detail }));
     });
     return (post, client, options) => {
       let current = null;

@@ -30,7 +30,7 @@ function parseFrame(data) {
 
 /**
  * A WebSocket that subscribes to the posts of `hooks.posts()`. It reconnects when the connection is lost, and pauses
- * when the node refuses it.
+ * when the node rejects it.
  */
 export class LiveSocket {
   #options;
@@ -165,11 +165,11 @@ export class LiveSocket {
     this.#drop();
     const lacksToken = code === 4401 && !this.#hooks.expired();
     this.#attempts += 1;
-    const refused = lacksToken || code === 1008 || code === 4403;
-    const pauses = refused || this.#attempts > 3;
+    const rejected = lacksToken || code === 1008 || code === 4403;
+    const pauses = rejected || this.#attempts > 3;
     if (pauses) this.#attempts = 3; // one more failure starts a long pause
     // The clients of a killed server all fail until the load balancer notices, so spread their return over a minute.
-    const pause = this.#wasStable && !refused ? MINUTE_MS * (0.5 + this.#options.random()) : BLOCKED_PAUSE_MS;
+    const pause = this.#wasStable && !rejected ? MINUTE_MS * (0.5 + this.#options.random()) : BLOCKED_PAUSE_MS;
     // Wait 0.5 to 1.5 times the requested delay, because a stopping node sends `bye` to all clients at once.
     const wait = Math.max(pauses ? pause : backoff(this.#options, this.#attempts), requestedDelay * (0.5 + this.#options.random()));
     this.#reconnectTimer = this.#options.setTimeout(() => {

@@ -106,11 +106,11 @@ class Reactions {
     return Math.max(own, this.#serverCount(name) + own - Number(name === this.#serverReaction));
   }
 
-  /** Calls `refused` with the problem if the tap is rolled back. */
-  async toggle(name, refused) {
+  /** Calls `rejected` with the problem if the tap is rolled back. */
+  async toggle(name, rejected) {
     const { id } = this.#post;
     const { error } = await (this.isMine(name) ? this.#client.unlike(id) : this.#client.like(id, name));
-    if (error) refused(error);
+    if (error) rejected(error);
   }
 }
 
@@ -163,7 +163,7 @@ function show(element, id, client, options, names) {
   const words = { ...WORDS, ...options.reactionWords };
   const reactions = new Reactions(client, id, names);
   const heart = root.querySelector('[part=button]');
-  const toggle = (name) => reactions.toggle(name, (problem) => fire(element, 'likewise-refused', problem));
+  const toggle = (name) => reactions.toggle(name, (problem) => fire(element, 'likewise-rejected', problem));
   const chips = names.map((name) => h('button', { type: 'button', onclick: () => toggle(name) }, emojiOf(name), h('span')));
   const { opener, menu, items } = makeMenu(names, words.choose(), toggle);
   const row = h('span', { class: 'chips' });

@@ -62,7 +62,7 @@ export class Relation {
         write.toggle = new Toggle(this.#internals, null, `/v1/me/relations/${this.#name}/${target}`, {
           isValid: ({ active }) => typeof active === 'boolean',
           accepted: (body) => { settle = () => resolve(body); },
-          refused: (problem) => { settle = () => reject(new RequestError(problem)); },
+          rejected: (problem) => { settle = () => reject(new RequestError(problem)); },
           changed: () => {
             if (write.toggle.tap) return;
             this.#writes.delete(target);

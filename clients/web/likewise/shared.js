@@ -66,7 +66,7 @@ export class Toggle {
   #path;
   #hooks;
 
-  /** `hooks.isValid` checks a body, `accepted` applies it, `refused` receives a problem, and `changed` renders. */
+  /** `hooks.isValid` checks a body, `accepted` applies it, `rejected` receives a problem, and `changed` renders. */
   constructor(internals, post, path, hooks) {
     this.#internals = internals;
     this.#post = post;
@@ -98,7 +98,7 @@ export class Toggle {
         if (tap !== this.tap) Object.assign(this.tap, internals.timestamp());
       } else {
         this.tap = null;
-        if (!(response?.status < 300)) this.#hooks.refused(response?.body ?? { title: 'No region accepted the tap.' });
+        if (!(response?.status < 300)) this.#hooks.rejected(response?.body ?? { title: 'No region accepted the tap.' });
       }
       this.#hooks.changed();
     }

@@ -59,9 +59,9 @@ export const WORDS = {
     return new Intl.RelativeTimeFormat('en').format(-Math.floor(seconds / size), unit);
   },
 
-  refusal({ status, type = '', field, detail, retry_after: seconds }) {
+  rejection({ status, type = '', field, detail, retry_after: seconds }) {
     if (type.endsWith('/comments-closed')) return 'You cannot comment on this post.';
-    if (type.endsWith('/refused-by-filter')) return 'This was not accepted. Please use other words.';
+    if (type.endsWith('/rejected-by-filter')) return 'This was not accepted. Please use other words.';
     if (status === 401) return 'Please sign in, and try again.';
     if (status === 404) return 'This comment is no longer there.';
     if (status === 409 && field === 'version') return 'This comment was edited. Please read it again.';

@@ -340,7 +340,7 @@ groups:
       - alert: LikewiseUnknownTokenKeys
         # A node with one secret cannot tell an unknown key from a wrong signature, so both count.
         # The window is shorter than `for`, so that one burst of forged tokens causes no alert.
-        expr: sum by (instance) (increase(likewise_tokens_refused_total{reason=~"key|signature"}[2m])) >= 10
+        expr: sum by (instance) (increase(likewise_tokens_rejected_total{reason=~"key|signature"}[2m])) >= 10
         for: 5m
         labels:
           severity: warning
@@ -424,7 +424,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} refuses to replicate with another cluster, or a diverged part of its own"
+          summary: "{{ $labels.instance }} cannot replicate with another cluster, or a diverged part of its own"
           description: "Each side has likes that the other lacks, so keep the disks of both. Separate the two, or let one side join the other."
           runbook_url: docs/how-to/operate/runbooks/membership.md#likewiseclusterconflict
 

@@ -6,11 +6,11 @@ tests:
   - name: us-1 lacks a new key; eu-1 sees only expired tokens, and one burst of forged ones
     interval: 30s
     input_series:
-      - series: 'likewise_tokens_refused_total{instance="us-1",reason="key"}'
+      - series: 'likewise_tokens_rejected_total{instance="us-1",reason="key"}'
         values: '0+10x30 300x30'
-      - series: 'likewise_tokens_refused_total{instance="eu-1",reason="expired"}'
+      - series: 'likewise_tokens_rejected_total{instance="eu-1",reason="expired"}'
         values: '0+100x60'
-      - series: 'likewise_tokens_refused_total{instance="eu-1",reason="signature"}'
+      - series: 'likewise_tokens_rejected_total{instance="eu-1",reason="signature"}'
         values: '0x12 5000x48'
     alert_rule_test:
       - eval_time: 4m

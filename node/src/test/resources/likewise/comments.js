@@ -47,12 +47,12 @@ export const tests = {
     ok(Math.abs(parseInt(id.replace('-', '').slice(0, 12), 16) - NODES_TIME) < 5_000, `the time of ${id}`);
   },
 
-  async 'an approval names the version on screen, and a refused one shows the current comment'() {
+  async 'an approval names the version on screen, and a rejected one shows the current comment'() {
     const waiting = commentOf('c1', 'harmless', { author: 'u2', status: 'restricted', version: 'v1' });
     const isSettings = ({ path }) => path === '/v1/posts/p1/settings';
     const before = (net) => net.rules.push((request) => (isSettings(request) ? response(200, { author: 'u1' }) : undefined));
     const { net, node, clock, element, one, texts } = await listing({ comments: [waiting], before, ready: 'approve' });
-    const refuse = async (status, details, current) => {
+    const reject = async (status, details, current) => {
       node.first = ({ method, path }) => {
         if (method === 'PUT') return response(status, { status, ...details });
         return path.endsWith('/c1') ? response(200, { ...waiting, ...current }) : undefined;
@@ -61,10 +61,10 @@ export const tests = {
       await clock.advance(1_000);
     };
 
-    await refuse(409, { field: 'version' }, { text: 'edited', version: 'v2' });
+    await reject(409, { field: 'version' }, { text: 'edited', version: 'v2' });
     equal(texts(), ['edited']);
     equal(element.shadowRoot.querySelector('article [part=note]').textContent, 'This comment was edited. Please read it again.');
-    await refuse(403, { detail: 'locked' }, { text: 'edited', version: 'v2', locked: true });
+    await reject(403, { detail: 'locked' }, { text: 'edited', version: 'v2', locked: true });
     equal([one('approve'), one('status').textContent], [null, 'Hidden by a moderator.']);
     equal(net.requests.filter(({ method }) => method === 'PUT').map(({ body }) => JSON.parse(body).version), ['v1', 'v2']);
   },
@@ -85,13 +85,13 @@ export const tests = {
 
   async 'each error has its own message, and keeps the draft'() {
     const { net, node, one, send } = await listing();
-    for (const [refusal, words] of [
+    for (const [rejection, words] of [
       [problem(403, 'comments-closed'), 'You cannot comment on this post.'],
-      [problem(403, 'refused-by-filter'), 'This was not accepted. Please use other words.'],
+      [problem(403, 'rejected-by-filter'), 'This was not accepted. Please use other words.'],
       [problem(401, 'unauthorized'), 'Please sign in, and try again.'],
       [problem(429, 'too-many-requests', { 'Retry-After': '7' }), 'That was too fast. Try again in 7 seconds.'],
     ]) {
-      node.first = (request) => (isAdd(request) ? refusal : undefined);
+      node.first = (request) => (isAdd(request) ? rejection : undefined);
       await send('mine');
       equal([one('field').value, one('note').textContent], ['mine', words]);
     }

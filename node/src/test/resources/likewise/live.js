@@ -269,7 +269,7 @@ export const tests = {
     }
   },
 
-  async pollsIfSocketsAreRefused() {
+  async pollsIfSocketsAreRejected() {
     for (const closeAll of [async (all) => { all.opened[0].close(4403); }, async (all) => { all.opened[0].close(1008); }, async (all) => {
       for (let i = 0; i < 4; i += 1) {
         all.opened.at(-1).close(1006);

@@ -50,8 +50,8 @@ export const tests = {
   async 'a rejected reaction is rolled back and reported to the page'() {
     const { clock, net, element, all, shown, pick } = await reacting({ liked: true, mine: ['❤️'] });
     const received = [];
-    element.addEventListener('likewise-refused', ({ detail }) => received.push(detail.status));
-    net.once(isTap, () => problem(403, 'refused-by-filter'));
+    element.addEventListener('likewise-rejected', ({ detail }) => received.push(detail.status));
+    net.once(isTap, () => problem(403, 'rejected-by-filter'));
     pick('👍');
     equal(shown(), '👍3*');
     await clock.advance(1_000);

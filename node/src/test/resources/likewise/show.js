@@ -276,9 +276,9 @@ export const tests = {
   async buttonWithoutPostSendsNothing() {
     const all = await button({});
     all.host.removeAttribute('post');
-    const refused = new Promise((resolve) => all.host.addEventListener('likewise-refused', resolve, { once: true }));
+    const rejected = new Promise((resolve) => all.host.addEventListener('likewise-rejected', resolve, { once: true }));
     all.button.click();
-    ok((await refused).detail.title.startsWith('post: '), 'the error gives the reason');
+    ok((await rejected).detail.title.startsWith('post: '), 'the error gives the reason');
     await all.clock.advance(1_000);
     equal(all.net.taps.length, 0, 'taps');
   },
@@ -286,10 +286,10 @@ export const tests = {
   async buttonReportsRejectedTap() {
     const all = await button({ p: 1 });
     all.net.once(isTap, () => problem(403, 'insufficient-scope'));
-    const refused = new Promise((resolve) => document.addEventListener('likewise-refused', resolve, { once: true }));
+    const rejected = new Promise((resolve) => document.addEventListener('likewise-rejected', resolve, { once: true }));
     all.button.click();
     await all.clock.advance(300);
-    equal((await refused).detail.status, 403, 'status');
+    equal((await rejected).detail.status, 403, 'status');
     equal(part(all, 'note'), 'Not counted. Please try again later.');
     equal(label(all), ['Like, 1 like', 'false']);
   },

@@ -107,8 +107,8 @@ export const tests = {
   },
 
   async withoutStorageVisitorLastsAsLongAsPage() {
-    const refuse = () => { throw new DOMException('blocked', 'SecurityError'); };
-    const all = await visited({ storage: { getItem: refuse, setItem: refuse, removeItem: refuse }, locks: { request: async () => refuse() } });
+    const reject = () => { throw new DOMException('blocked', 'SecurityError'); };
+    const all = await visited({ storage: { getItem: reject, setItem: reject, removeItem: reject }, locks: { request: async () => reject() } });
     all.client.unlike('p');
     await all.clock.advance(1_000);
     equal([all.made, all.net.taps.map(bearer), all.client.state('p').count], [1, ['v1'], 7]);
@@ -231,7 +231,7 @@ export const tests = {
     await clock.advance(100);
     opened[0].close(4401);
     await clock.advance(60_000);
-    equal(opened.length, 1, 'sockets of a reader whom the node refuses');
+    equal(opened.length, 1, 'sockets of a reader whom the node rejects');
     client.like('p');
     await clock.advance(100);
     equal([opened.at(-1).protocols, opened.at(-1).open()], [['likewise.v1'], 'v1']);
@@ -285,13 +285,13 @@ export const tests = {
   },
 
   async onlyInvalidVisitorTokenDiscardsVisitor() {
-    const refusals = [[problem(401, 'unauthorized'), 's1'], [response(400, { field: 'visitor_token' }), null]];
-    for (const [refusal, session] of refusals) {
+    const rejections = [[problem(401, 'unauthorized'), 's1'], [response(400, { field: 'visitor_token' }), null]];
+    for (const [rejection, session] of rejections) {
       const all = await visited();
-      all.first(isAdopt, () => refusal);
+      all.first(isAdopt, () => rejection);
       all.again({ token: () => 'account' }).watch('p', () => {});
       await all.clock.advance(HOUR / 10);
-      equal(all.client.session, session, `after ${refusal.status}`);
+      equal(all.client.session, session, `after ${rejection.status}`);
       ok(all.net.requests.filter(isAdopt).length <= 2, 'no more attempts');
     }
   },

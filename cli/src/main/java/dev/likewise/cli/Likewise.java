@@ -61,7 +61,7 @@ import picocli.CommandLine.ParseResult;
         description = Likewise.DESCRIPTION,
         footer = {
             "",
-            "Exit status: 0 success, 1 negative result, 2 usage error, 3 no node reachable, 4 request refused,"
+            "Exit status: 0 success, 1 negative result, 2 usage error, 3 no node reachable, 4 request rejected,"
                     + " 70 internal error, 75 a service cannot start now.",
             "",
             "Examples:",

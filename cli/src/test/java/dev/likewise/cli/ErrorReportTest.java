@@ -19,7 +19,7 @@ class ErrorReportTest {
 
     @Test
     void aFailureIsOneSentenceAndItsExitCode() {
-        assertThat(run(Failure.refused("no"))).isEqualTo(ExitCode.REFUSED);
+        assertThat(run(Failure.rejected("no"))).isEqualTo(ExitCode.REJECTED);
         assertThat(err).hasToString("likewise: no\n");
     }
 
@@ -40,7 +40,7 @@ class ErrorReportTest {
     }
 
     @Test
-    void debugWorksForRefusalsToo() {
+    void debugWorksForRejectionsToo() {
         CommandRun run = CommandRun.of("count", "p1", "--debug", "--url", "http://127.0.0.1:1");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);

@@ -64,7 +64,7 @@ class MainTest {
 
     /** Java decodes unsupported characters like this, so different ids would become equal. */
     @Test
-    void anArgumentThatTheLocaleCannotHoldIsRefused() {
+    void anArgumentThatTheLocaleCannotHoldIsRejected() {
         assertThat(run(new ByteArrayOutputStream(), "like", "p\uFFFDst", "--user", "u1"))
                 .isEqualTo(ExitCode.USAGE);
         assertThat(err.toString()).contains("has characters that this locale does not", "LC_ALL=C.UTF-8");

@@ -132,7 +132,7 @@ class CellMapTest {
     }
 
     @Test
-    void aUrlWithAPathIsRefused() {
+    void aUrlWithAPathIsRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TWO.withUrls("a", List.of("http://a:7080/v1")))
                 .withMessageContaining("without a path");

@@ -237,7 +237,7 @@ class CommentTest {
     }
 
     @Test
-    void theLongestCommentFitsABodyAndALongerOneIsRefusedBeforeTheStep() {
+    void theLongestCommentFitsABodyAndALongerOneIsRejectedBeforeTheStep() {
         String id = "x".repeat(Ids.MAX_BYTES);
         String text = "é".repeat(Comment.TEXT_BYTES_MAX / 2);
         Comment longest = new Comment(CommentStatus.VISIBLE, id, text, id, Long.MAX_VALUE);

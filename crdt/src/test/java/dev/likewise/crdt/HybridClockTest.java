@@ -104,7 +104,7 @@ class HybridClockTest {
     }
 
     @Test
-    void aBoundBelowZeroIsRefused() {
+    void aBoundBelowZeroIsRejected() {
         assertThatIllegalArgumentException().isThrownBy(() -> new HybridClock(-1, HybridTimestamp.ZERO));
     }
 }

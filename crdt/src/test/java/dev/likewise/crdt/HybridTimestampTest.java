@@ -38,14 +38,14 @@ class HybridTimestampTest {
 
     @ParameterizedTest
     @ValueSource(longs = {-1, HybridTimestamp.MAX_MICROS + 1, Long.MIN_VALUE, Long.MAX_VALUE})
-    void microsecondsOutOfRangeAreRefused(long micros) {
+    void microsecondsOutOfRangeAreRejected(long micros) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> HybridTimestamp.ofMicros(micros))
                 .withMessageContaining("micros: " + micros);
     }
 
     @Test
-    void aNegativeTimestampIsRefused() {
+    void aNegativeTimestampIsRejected() {
         assertThatIllegalArgumentException().isThrownBy(() -> new HybridTimestamp(-1));
     }
 

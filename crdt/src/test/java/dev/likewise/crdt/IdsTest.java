@@ -85,7 +85,7 @@ class IdsTest {
     }
 
     @Test
-    void anEmptyIdIsRefused() {
+    void anEmptyIdIsRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Ids.check("user", ""))
                 .withMessage("user: 0 bytes of UTF-8 (expected: 1 to 128)");
@@ -93,14 +93,14 @@ class IdsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\0", "a\n", "a\tb", "\u001f", "\u007f", "a\u0085", "\u009f"})
-    void controlCharactersAreRefused(String id) {
+    void controlCharactersAreRejected(String id) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Ids.check("user", id))
                 .withMessageContaining("control character");
     }
 
     @Test
-    void halvesOfSurrogatePairsAreRefused() {
+    void halvesOfSurrogatePairsAreRejected() {
         for (String id :
                 new String[] {"\ud83d", "\udc4d", "\udc4d\ud83d", "\ud83d\ud83d\udc4d", "\ud83dx", "x\udc4d"}) {
             assertThatIllegalArgumentException()

@@ -13,7 +13,7 @@ class LwwRegisterTest {
     private static final Stamp SECOND = new Stamp(HybridTimestamp.ofMicros(1), US);
 
     @Test
-    void creditsThatDoNotAddUpAreRefused() {
+    void creditsThatDoNotAddUpAreRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new LwwRegister(FIRST, true, Credits.NONE))
                 .withMessage("credits of a present register add up to 0");
@@ -23,7 +23,7 @@ class LwwRegisterTest {
     }
 
     @Test
-    void creditsThatWouldAddUpIfTheyWrappedAreRefused() {
+    void creditsThatWouldAddUpIfTheyWrappedAreRejected() {
         // Four times the largest and 5 are 2^32 + 1.
         Credits credits = Credits.of(EU, 5);
         for (int i = 0; i < 4; i++) {
@@ -89,14 +89,14 @@ class LwwRegisterTest {
     }
 
     @Test
-    void aTapThatIsNotAfterTheRegisterIsRefused() {
+    void aTapThatIsNotAfterTheRegisterIsRejected() {
         LwwRegister written = CountingRule.tap(LwwRegister.NEVER, true, FIRST);
 
         assertThatIllegalArgumentException().isThrownBy(() -> CountingRule.tap(written, false, FIRST));
     }
 
     @Test
-    void creditsThatCountTwoKindsAreRefused() {
+    void creditsThatCountTwoKindsAreRejected() {
         Credits both = Credits.of(EU.forKind(1), 1).plus(EU.forKind(2), 1).plus(US, -1);
         Credits owed = Credits.of(EU.forKind(1), 1).plus(US, -1);
 

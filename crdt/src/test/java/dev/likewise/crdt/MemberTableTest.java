@@ -72,7 +72,7 @@ class MemberTableTest {
     }
 
     @Test
-    void anAddressVersionBelowZeroIsRefused() {
+    void anAddressVersionBelowZeroIsRejected() {
         assertThatIllegalArgumentException().isThrownBy(() -> new ClusterMember(-1, List.of(), List.of(), false));
     }
 

@@ -77,7 +77,7 @@ class PnVectorTest {
     }
 
     @Test
-    void aSumThatOverflowsIsRefused() {
+    void aSumThatOverflowsIsRejected() {
         PnVector largest = PnVector.EMPTY.with(EU, new CounterEntry(Long.MAX_VALUE, 0));
 
         assertThatThrownBy(() -> PnVector.sum(largest, largest)).isInstanceOf(ArithmeticException.class);

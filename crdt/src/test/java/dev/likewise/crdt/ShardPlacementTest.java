@@ -60,7 +60,7 @@ class ShardPlacementTest {
 
     @ParameterizedTest
     @CsvSource({"0, 1", "1025, 1", "-1, 1", "16, 0", "16, 17", "16, -1"})
-    void numbersOutOfRangeAreRefused(int shards, int spread) {
+    void numbersOutOfRangeAreRejected(int shards, int spread) {
         assertThatIllegalArgumentException().isThrownBy(() -> new ShardPlacement(shards, spread));
     }
 }

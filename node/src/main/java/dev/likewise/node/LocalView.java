@@ -56,7 +56,7 @@ record LocalView(NodeConfig config, Engine engine, PeerLinks links, SiblingLinks
 
     @Override
     public Optional<String> notReadable() {
-        return engine.readRefusal();
+        return engine.readRejection();
     }
 
     @Override

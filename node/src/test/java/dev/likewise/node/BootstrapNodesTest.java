@@ -58,7 +58,7 @@ class BootstrapNodesTest {
                 assertThat(partitioned.statusCode()).isEqualTo(503);
                 assertThat(partitioned.headers().firstValue("Cache-Control").orElse("no-store"))
                         .contains("no-store");
-                assertThat(eu.writes().refusal())
+                assertThat(eu.writes().rejection())
                         .hasValueSatisfying(why -> assertThat(why).contains("has not reached a peer with data"));
                 us.faults().orElseThrow().healLink("eu/eu-1");
 

@@ -206,9 +206,9 @@ class CellTest {
                 .extracting(PresentElement::element)
                 .containsExactlyInAnyOrderElementsOf(users(LOWER, 3));
         for (String method : List.of("GET", "PUT")) {
-            HttpResponse<String> refused = call(eu.httpAddress(), method, "/v1/me/likes/p?user=" + foreign, "");
-            assertThat(refused.statusCode()).isEqualTo(421);
-            assertThat(refused.body()).contains("\"map_version\":2");
+            HttpResponse<String> rejected = call(eu.httpAddress(), method, "/v1/me/likes/p?user=" + foreign, "");
+            assertThat(rejected.statusCode()).isEqualTo(421);
+            assertThat(rejected.body()).contains("\"map_version\":2");
         }
         String batch = "{\"user\":\"" + foreign + "\",\"post\":\"q\",\"action\":\"like\"}\n";
         assertThat(call(eu.httpAddress(), "POST", "/v1/likes:batch", batch + batch.replace(foreign, own))

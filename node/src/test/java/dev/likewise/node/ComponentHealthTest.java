@@ -88,7 +88,7 @@ class ComponentHealthTest {
             _shed_total reason=rate 999; _shed_total reason=writes ? | 60 | 180 | shedding 3 requests per second: writes
             _budget_rejections_total resource=connections cause=limit ? | 0 | 1 | exhausted its budget for connections
             _budget_rejections_total resource=body_bytes cause=share ? | 0 | 1 | exceeds its share of body_bytes
-            _tokens_refused_total reason=expired 99; _tokens_refused_total reason=key ? | 4 | 5 | an unknown key
+            _tokens_rejected_total reason=expired 99; _tokens_rejected_total reason=key ? | 4 | 5 | an unknown key
             _forwards_total outcome=responded 75; _forwards_total outcome=full ? | 19 | 25 | no response to 25%
             :taps outcome=good 0; :taps outcome=failed ? | 19 | 20 | an error to 100% of its taps
             :reads outcome=good ?; :reads outcome=failed 20 | 99980 | 9980 | an error to 0.2% of its reads
@@ -122,10 +122,10 @@ class ComponentHealthTest {
 
     @Test
     void ratesCoverOnlyTheLastMinute() {
-        List<MetricSample> refused = metrics("_tokens_refused_total reason=key ?", "500");
+        List<MetricSample> rejected = metrics("_tokens_rejected_total reason=key ?", "500");
         samples.add(0, List.of());
-        samples.add(2_000, refused);
-        samples.add(61_000, refused);
+        samples.add(2_000, rejected);
+        samples.add(61_000, rejected);
 
         assertThat(issues()).isEmpty();
     }

@@ -51,13 +51,13 @@ class DiskFaultTest {
         assertThatThrownBy(lost::get)
                 .isInstanceOf(ExecutionException.class)
                 .hasMessageContainingAll("the store cannot", "injected disk fault");
-        assertThat(node.writes().refusal())
+        assertThat(node.writes().rejection())
                 .hasValueSatisfying(why -> assertThat(why).contains("injected disk fault"));
         assertThat(TestCluster.total(node)).isEqualTo(20);
         assertThat(node.view().notReadable()).as("the node remains readable").isEmpty();
 
         put(DiskFault.NONE);
-        await().until(() -> node.writes().refusal().isEmpty());
+        await().until(() -> node.writes().rejection().isEmpty());
         TestCluster.tap(node, "p0", "found", true).get();
         assertThat(TestCluster.total(node)).isEqualTo(21);
     }
@@ -71,7 +71,7 @@ class DiskFaultTest {
                 .get();
 
         // Recovery has hit the fault too, not only the tap, and it did so without closing the store.
-        await().until(() -> node.writes().refusal().orElse("").contains("disk failure: injected disk fault"));
+        await().until(() -> node.writes().rejection().orElse("").contains("disk failure: injected disk fault"));
         assertThat(TestCluster.total(node)).isEqualTo(20);
     }
 
@@ -102,6 +102,6 @@ class DiskFaultTest {
         assertDelayed(tap);
         put(new DiskFault(0, true));
         assertThatThrownBy(tap::get).isInstanceOf(ExecutionException.class);
-        assertThat(node.writes().refusal()).isPresent();
+        assertThat(node.writes().rejection()).isPresent();
     }
 }

@@ -77,7 +77,7 @@ class LoadBalancerTest {
                         .orElseThrow());
             }
             assertThat(responders).containsExactlyInAnyOrder("us-1", "us-2");
-            requireRefusalsPass();
+            requireRejectionsPass();
 
             CompletableFuture<Void> stopped = CompletableFuture.runAsync(nodes.get(0)::close);
             while (!stopped.isDone()) {
@@ -102,12 +102,12 @@ class LoadBalancerTest {
         assertThat(send(request(LIKES).header("X-User-Id", user)).body()).contains("\"liked\":true");
     }
 
-    /** Requests that all nodes refuse with 503 must not close the region for other requests. */
-    private void requireRefusalsPass() throws IOException, InterruptedException {
+    /** Requests that all nodes reject with 503 must not close the region for other requests. */
+    private void requireRejectionsPass() throws IOException, InterruptedException {
         for (int i = 0; i < ROUNDS; i++) {
-            HttpResponse<String> refusal = send(request("/v1/changes").header("Accept", "text/event-stream"));
-            assertThat(refusal.statusCode()).isEqualTo(503);
-            assertThat(refusal.headers().firstValue("Retry-After")).isPresent();
+            HttpResponse<String> rejection = send(request("/v1/changes").header("Accept", "text/event-stream"));
+            assertThat(rejection.statusCode()).isEqualTo(503);
+            assertThat(rejection.headers().firstValue("Retry-After")).isPresent();
         }
         likeAndRead();
     }

@@ -68,7 +68,7 @@ class LoggedReplicationTest {
             CompletableFuture<WriteResult> lost = tap(eu, POST, USER, false);
             assertThatThrownBy(lost::get).isInstanceOf(ExecutionException.class);
             eu.faults().orElseThrow().putDiskFault(DiskFault.NONE);
-            await().until(() -> eu.writes().refusal().isEmpty());
+            await().until(() -> eu.writes().rejection().isEmpty());
             cluster.awaitConverged();
             cluster.stop("us");
             try (Tampering tampering = Tampering.with(dir.resolve("us"))) {

@@ -300,7 +300,7 @@ class NodeTest {
                 Node eu = cluster.start(lonely);
                 assertThat(eu.view().notReady())
                         .hasValueSatisfying(why -> assertThat(why).contains("joining"));
-                assertThat(eu.writes().refusal()).isPresent();
+                assertThat(eu.writes().rejection()).isPresent();
                 assertThat(eu.view().isJoining()).isTrue();
                 assertThat(eu.view().freshness().asOf()).isEqualTo(Instant.EPOCH);
                 await().until(() -> log.list.stream()

@@ -109,7 +109,7 @@ class RetireTest {
             await().until(() -> !eu.view().self().equals(gone));
             await().until(() -> total(us) == 70);
             cluster.awaitConverged();
-            await().until(() -> eu.writes().refusal().isEmpty());
+            await().until(() -> eu.writes().rejection().isEmpty());
             likes(eu, 70, 80);
             cluster.awaitConverged();
             assertThat(total(us)).isEqualTo(80);

@@ -21,18 +21,18 @@ class StartTest {
 
     @Test
     void emptyDirectoryRequiresBootstrapOrPeers() {
-        assertRefused(config().with("bootstrap"), "is empty (expected: --bootstrap");
+        assertRejected(config().with("bootstrap"), "is empty (expected: --bootstrap");
     }
 
     @Test
     void directoryOfAnotherNodeIsRejected() {
         Node.start(config()).close();
 
-        assertRefused(config().with("cluster", "other"), "belongs to cluster 'test', not 'other'");
-        assertRefused(config().with("shards", "8"), "was created with 4 shards");
-        assertRefused(config().with("spread", "2"), "spread 1");
-        assertRefused(config().with("region", "us"), "(expected: us/eu-1)");
-        assertRefused(config().with("name", "eu-2"), "(expected: eu/eu-2)");
+        assertRejected(config().with("cluster", "other"), "belongs to cluster 'test', not 'other'");
+        assertRejected(config().with("shards", "8"), "was created with 4 shards");
+        assertRejected(config().with("spread", "2"), "spread 1");
+        assertRejected(config().with("region", "us"), "(expected: us/eu-1)");
+        assertRejected(config().with("name", "eu-2"), "(expected: eu/eu-2)");
         Node.start(config()).close();
     }
 
@@ -40,7 +40,7 @@ class StartTest {
     void directoryInUseIsRejected() {
         try (Node first = Node.start(config())) {
             assertThat(first.view().notReady()).isEmpty();
-            assertRefused(config(), "in use");
+            assertRejected(config(), "in use");
         }
     }
 
@@ -51,7 +51,7 @@ class StartTest {
 
             await().untilAsserted(() -> assertThat(node.view().notReady())
                     .hasValueSatisfying(reason -> assertThat(reason).contains("was deleted or replaced")));
-            assertThat(node.writes().refusal().orElseThrow())
+            assertThat(node.writes().rejection().orElseThrow())
                     .as("clients see no paths")
                     .doesNotContain(dir.toString());
             await().untilAsserted(() -> assertThat(node.view().health().issues())
@@ -73,7 +73,7 @@ class StartTest {
     void fileIsRejectedAsDataDirectory() throws Exception {
         Path file = Files.writeString(dir.resolve("file"), "x");
 
-        assertRefused(config().with("data", file.toString()), "cannot be written");
+        assertRejected(config().with("data", file.toString()), "cannot be written");
     }
 
     @Test
@@ -83,9 +83,9 @@ class StartTest {
             String http = "127.0.0.1:" + first.httpAddress().getPort();
             String gossip = "127.0.0.1:" + first.gossipAddress().getPort();
             String admin = "127.0.0.1:" + first.adminAddress().getPort();
-            assertRefused(other.with("http", http), inUse("http", http));
-            assertRefused(other.with("gossip", gossip), inUse("gossip", gossip));
-            assertRefused(other.with("admin", admin), inUse("admin", admin));
+            assertRejected(other.with("http", http), inUse("http", http));
+            assertRejected(other.with("gossip", gossip), inUse("gossip", gossip));
+            assertRejected(other.with("admin", admin), inUse("admin", admin));
         }
         Node.start(other).close();
     }
@@ -101,7 +101,7 @@ class StartTest {
         Files.createDirectories(dir.resolve("data"));
         Files.writeString(dir.resolve("data").resolve("thesis.txt"), "x");
 
-        assertRefused(config(), "is not empty and holds no store, but 'thesis.txt' (expected: an empty directory");
+        assertRejected(config(), "is not empty and holds no store, but 'thesis.txt' (expected: an empty directory");
         assertThat(dir.resolve("data")).isDirectoryNotContaining("glob:**db*");
     }
 
@@ -133,7 +133,7 @@ class StartTest {
                 .with("shards", "4");
     }
 
-    private static void assertRefused(NodeConfig config, String reason) {
+    private static void assertRejected(NodeConfig config, String reason) {
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() -> Node.start(config).close())
                 .withMessageContaining(reason);

@@ -184,7 +184,7 @@ class StoreDamageTest {
     }
 
     @Test
-    void damagedNodeRefusesMetadataCopiedFromAPeerAndItsAdviceWorks() throws Exception {
+    void damagedNodeRejectsMetadataCopiedFromAPeerAndItsAdviceWorks() throws Exception {
         likes(cluster.bootstrap("us"), 0, 2_000);
         awaitTotals(2_000, cluster.bootstrap("eu"));
         cluster.stop("eu");

@@ -139,7 +139,7 @@ public final class TestCluster implements AutoCloseable {
                         reason -> response.completeExceptionally(new IllegalStateException(reason)));
         SubmitResult accepted = node.writes().submit(pending);
         if (accepted != SubmitResult.ACCEPTED) {
-            throw new AssertionError(accepted + " " + node.writes().refusal());
+            throw new AssertionError(accepted + " " + node.writes().rejection());
         }
         return response;
     }

@@ -30,8 +30,8 @@ class WrongClockTest {
         return tap(node, post, user, like).get();
     }
 
-    private static boolean refuses(Node node) {
-        return node.writes().refusal().map(reason -> reason.contains("clock")).orElse(false);
+    private static boolean rejects(Node node) {
+        return node.writes().rejection().map(reason -> reason.contains("clock")).orElse(false);
     }
 
     /** Otherwise it would timestamp some writes before it detects the offset. */
@@ -43,7 +43,7 @@ class WrongClockTest {
             long began = System.nanoTime();
             Node eu = cluster.bootstrap("eu");
             boolean gaveUp = System.nanoTime() - began >= 2e9 && log.holds("the clock is unverified");
-            assertThat(eu.writes().refusal()).isEmpty();
+            assertThat(eu.writes().rejection()).isEmpty();
             // Startup waits for only two seconds, and warns if that was not enough.
             assertThat(eu.view().peers()).isNotEmpty().allMatch(peer -> peer.roundTripMicros() >= 0 || gaveUp);
         }
@@ -63,10 +63,10 @@ class WrongClockTest {
             cluster.awaitConverged();
             assertThat(count(us, "p")).isEqualTo(2);
 
-            await().until(() -> refuses(ap));
-            assertThat(ap.writes().refusal().orElseThrow())
+            await().until(() -> rejects(ap));
+            assertThat(ap.writes().rejection().orElseThrow())
                     .contains("which agree with each other: correct this node's clock");
-            assertThat(refuses(us) || refuses(eu)).isFalse();
+            assertThat(rejects(us) || rejects(eu)).isFalse();
             assertThat(count(ap, "p")).as("reads still succeed").isEqualTo(2);
 
             WriteResult undone = like(us, "p", "u", false);
@@ -82,7 +82,7 @@ class WrongClockTest {
             assertThat(count(ap, "p")).isEqualTo(1);
 
             ap.faults().orElseThrow().setClockOffsetMillis(0);
-            await().until(() -> ap.writes().refusal().isEmpty());
+            await().until(() -> ap.writes().rejection().isEmpty());
             like(ap, "p", "after", true);
             cluster.awaitConverged();
             assertThat(count(eu, "p")).isEqualTo(2);

@@ -5,7 +5,7 @@ import dev.likewise.client.AdminClient;
 import dev.likewise.client.LikewiseException;
 import dev.likewise.client.NodeBuilder;
 import dev.likewise.client.NodeClient;
-import dev.likewise.client.RefusedException;
+import dev.likewise.client.RejectedException;
 import dev.likewise.client.UnavailableException;
 import java.net.ProtocolException;
 import java.net.URI;
@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Builds clients whose calls throw a {@link Failure}, usually {@link Refused} or {@link Unreachable}.
+ * Builds clients whose calls throw a {@link Failure}, usually {@link Rejected} or {@link Unreachable}.
  *
  * @param option the command line option for the URL
  * @param assumed whether the URL is the default, in which case errors explain how to start a node
@@ -46,16 +46,16 @@ public record Connector(String option, boolean assumed, Trust trust, Duration ti
     }
 
     private Failure explain(URI url, LikewiseException e) {
-        if (e instanceof RefusedException rejected) {
-            return Refused.of(url, option, rejected.problem());
+        if (e instanceof RejectedException rejected) {
+            return Rejected.of(url, option, rejected.problem());
         }
         if (e instanceof UnavailableException unavailable
                 && unavailable.problem().isPresent()) {
-            return Refused.of(url, option, unavailable.problem().get());
+            return Rejected.of(url, option, unavailable.problem().get());
         }
         Throwable cause = e.getCause();
         if (cause == null) {
-            return Failure.refused(e.getMessage());
+            return Failure.rejected(e.getMessage());
         }
         if (cause instanceof LikewiseException response) {
             return explain(url, response);

@@ -25,25 +25,25 @@ public final class Nearest {
      * Calls the nodes in turn until one accepts.
      *
      * @throws Unreachable if no node was reached
-     * @throws Refused if a node was reached, but none accepted
+     * @throws Rejected if a node was reached, but none accepted
      */
     public <T> T call(Function<NodeClient, T> call) {
-        Refused refused = null;
+        Rejected rejected = null;
         List<Unreachable> unreachable = new ArrayList<>();
         for (NodeClient node : byDistance()) {
             try {
                 return call.apply(node);
-            } catch (Refused e) {
+            } catch (Rejected e) {
                 if (!e.isTemporary()) {
                     throw e;
                 }
-                refused = e;
+                rejected = e;
             } catch (Unreachable e) {
                 unreachable.add(e);
             }
         }
-        if (refused != null) {
-            throw refused;
+        if (rejected != null) {
+            throw rejected;
         }
         throw Unreachable.all(unreachable);
     }

@@ -144,7 +144,7 @@ public final class AuditCommand extends ClientCommand {
                 || waitedNanos >= timeoutOr(NO_TIMEOUT).toNanos()) {
             NodeResponse<Audit> slow =
                     audits.stream().filter(AuditCommand::isRunning).findFirst().orElseThrow();
-            throw Failure.refused("the audit is still running: see " + slow.url() + "/v1/admin/audits/"
+            throw Failure.rejected("the audit is still running: see " + slow.url() + "/v1/admin/audits/"
                     + slow.value().id() + ", or specify a longer --timeout");
         }
     }
@@ -169,7 +169,7 @@ public final class AuditCommand extends ClientCommand {
         for (NodeResponse<Audit> audit : audits) {
             Audit report = audit.value();
             if (report.state() != AuditState.DONE) {
-                throw Failure.refused("the audit at " + audit.label() + " "
+                throw Failure.rejected("the audit at " + audit.label() + " "
                         + report.state().name().toLowerCase(Locale.ROOT) + " (" + report.detail()
                         + "): check the log of " + audit.url().getAuthority() + " and audit again");
             }

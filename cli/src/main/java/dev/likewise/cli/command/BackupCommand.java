@@ -83,7 +83,7 @@ public final class BackupCommand extends ClientCommand {
     private static String backupDir(AdminClient node) {
         return node.setting("backup-dir")
                 .value()
-                .orElseThrow(() -> Failure.refused("the node has no backup directory: start it with --backup-dir DIR"));
+                .orElseThrow(() -> Failure.rejected("the node has no backup directory: start it with --backup-dir DIR"));
     }
 
     private void printDryRun(Output output, String replica, String backupRoot, String description) {
@@ -100,7 +100,7 @@ public final class BackupCommand extends ClientCommand {
             return node.withTimeout(timeoutOr(NO_TIMEOUT)).backUp(name);
         } catch (Unreachable e) {
             if (e.getCause() instanceof HttpTimeoutException) {
-                throw Failure.refused("the backup is still running, and is complete when its directory '"
+                throw Failure.rejected("the backup is still running, and is complete when its directory '"
                         + Text.printable(name) + "' contains a file named 'backup'; or specify a longer --timeout");
             }
             throw e;

@@ -3,7 +3,7 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.TokenOption;
 import dev.likewise.cli.base.UrlOption;
-import dev.likewise.cli.client.Refused;
+import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.shell.CommandJson;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
@@ -119,11 +119,11 @@ public final class ChangesCommand extends ClientCommand {
             }
             return next;
         } catch (Failure e) {
-            if (!follow || !(e.isTemporary() || Refused.isWrongCluster(e))) {
+            if (!follow || !(e.isTemporary() || Rejected.isWrongCluster(e))) {
                 throw e;
             }
-            if (!isUnavailable || isWrongCluster != Refused.isWrongCluster(e)) {
-                isWrongCluster = Refused.isWrongCluster(e);
+            if (!isUnavailable || isWrongCluster != Rejected.isWrongCluster(e)) {
+                isWrongCluster = Rejected.isWrongCluster(e);
                 isUnavailable = true;
                 output.note(e.getMessage() + "; trying again");
             }

@@ -4,7 +4,7 @@ import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.TokenOption;
 import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.client.NodeNames;
-import dev.likewise.cli.client.Refused;
+import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
@@ -84,7 +84,7 @@ public final class ExplainCommand extends ClientCommand {
     public static long baseCount(NodeClient node, String post) {
         try {
             return node.vector(post).value().baseCount();
-        } catch (Refused e) {
+        } catch (Rejected e) {
             if (e.isTemporary()) {
                 throw e;
             }

@@ -164,7 +164,7 @@ public final class ExportCommand extends ClientCommand {
         return after.map(feed::continueExport).orElseGet(() -> feed.export(Optional.empty()));
     }
 
-    /** A gateway, or a node with all users. Both refuse to continue an export after a cell was split. */
+    /** A gateway, or a node with all users. Neither continues an export after a cell was split. */
     private Source publicPort() {
         Nearest nearest = urls.nearest(identity);
         Set<String> used = new LinkedHashSet<>();

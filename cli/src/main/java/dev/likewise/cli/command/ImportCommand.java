@@ -3,7 +3,7 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.client.NodeNames;
-import dev.likewise.cli.client.Refused;
+import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.command.Transfer.Comparison;
 import dev.likewise.cli.command.Transfer.Tally;
@@ -237,7 +237,7 @@ public final class ImportCommand extends ClientCommand {
         ChangeFeed feed = target.feed(ChangeFeed.Content.LIKES, false);
         Optional<String> foreign = merge || check ? Optional.empty() : whyForeign(feed, cursor);
         if (foreign.isPresent() && hasLikes(feed)) {
-            throw Failure.refused("this cluster has likes, and the archive is of another one (" + foreign.get()
+            throw Failure.rejected("this cluster has likes, and the archive is of another one (" + foreign.get()
                     + "): correct the archive or --admin, or use --merge to add its likes and erasures permanently");
         }
     }
@@ -247,9 +247,9 @@ public final class ImportCommand extends ClientCommand {
         try {
             feed.export(Optional.of(cursor));
             return Optional.empty();
-        } catch (Refused e) {
+        } catch (Rejected e) {
             // The node compares the clusters before it rejects a cursor for any other reason.
-            return Refused.isWrongCluster(e) ? Optional.of(e.getMessage().split(";", 2)[0]) : Optional.empty();
+            return Rejected.isWrongCluster(e) ? Optional.of(e.getMessage().split(";", 2)[0]) : Optional.empty();
         }
     }
 
@@ -260,7 +260,7 @@ public final class ImportCommand extends ClientCommand {
                 page = feed.continueExport(page.cursor());
             }
             return !page.lines().isEmpty();
-        } catch (Refused e) {
+        } catch (Rejected e) {
             if (e.status() == MISDIRECTED) {
                 // An empty node in the place of a cell rejects exports.
                 return false;
@@ -349,7 +349,7 @@ public final class ImportCommand extends ClientCommand {
         Optional<Tally> written = Optional.empty();
         if (!dryRun && !check) {
             requireValid(dump);
-            written = Optional.of(transfer.write(nodes.get(0), guard, () -> Failure.refused(tooOld(dumpedMicros))));
+            written = Optional.of(transfer.write(nodes.get(0), guard, () -> Failure.rejected(tooOld(dumpedMicros))));
         }
         long sent = shell.time().nanos();
         // The only node has just reported an outcome for each line, so a comparison would add nothing.

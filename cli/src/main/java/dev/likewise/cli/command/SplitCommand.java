@@ -183,7 +183,7 @@ public abstract class SplitCommand extends ClientCommand {
 
         private void requireSameUrls(CellMap.CellAssignment known) {
             if (!Set.copyOf(known.urls()).equals(Set.copyOf(cellUrls))) {
-                throw Failure.refused("cell " + into + " already owns users, at " + String.join(" ", known.urls())
+                throw Failure.rejected("cell " + into + " already owns users, at " + String.join(" ", known.urls())
                         + ": see 'likewise cells list'; 'likewise cells urls' corrects the URLs");
             }
         }
@@ -203,7 +203,7 @@ public abstract class SplitCommand extends ClientCommand {
             }
             for (String url : noCheck ? List.<String>of() : entry.urls()) {
                 issueOf(url, old, host).ifPresent(issue -> {
-                    throw Failure.refused("--cell-url " + url + ": " + issue + " (expected: the admin port of a node"
+                    throw Failure.rejected("--cell-url " + url + ": " + issue + " (expected: the admin port of a node"
                             + " that has joined with --cell " + into + "). Use --no-check if only gateways reach it");
                 });
             }
@@ -214,7 +214,7 @@ public abstract class SplitCommand extends ClientCommand {
             if (!noCheck
                     && CellNodes.discover(node, admins::clientOf).parts().stream()
                             .anyMatch(part -> part.cell().equals(into))) {
-                throw Failure.refused("another cell has split into " + into + " already: choose another name");
+                throw Failure.rejected("another cell has split into " + into + " already: choose another name");
             }
         }
 

@@ -3,7 +3,7 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.client.DataCopy;
-import dev.likewise.cli.client.Refused;
+import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
@@ -98,7 +98,7 @@ public final class StatusCommand extends ClientCommand {
         private static Optional<Stats> stats(AdminClient node) {
             try {
                 return Optional.of(node.stats().value());
-            } catch (Refused e) {
+            } catch (Rejected e) {
                 if (e.status() == NOT_FOUND) {
                     return Optional.empty();
                 }

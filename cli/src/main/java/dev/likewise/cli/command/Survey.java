@@ -78,12 +78,12 @@ record Survey<T>(List<NodeResponse<T>> responses, List<Missing> missing) {
                 .orElse(url.toString());
     }
 
-    /** Prefers a refusal, because it is more informative than a connection failure. */
+    /** Prefers a rejection, because it is more informative than a connection failure. */
     private static Failure worst(List<Failure> failures) {
-        Optional<Failure> refusal = failures.stream()
+        Optional<Failure> rejection = failures.stream()
                 .filter(failure -> !(failure instanceof Unreachable))
                 .findFirst();
-        return refusal.orElseGet(() ->
+        return rejection.orElseGet(() ->
                 Unreachable.all(failures.stream().map(Unreachable.class::cast).toList()));
     }
 

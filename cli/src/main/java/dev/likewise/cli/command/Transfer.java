@@ -114,7 +114,7 @@ final class Transfer {
                 .run(dump::forEachUnresolved);
     }
 
-    /** Throws the node's refusal if it does not declare a relation in the file. It writes nothing. */
+    /** Throws the node's rejection if it does not declare a relation in the file. It writes nothing. */
     void requireDeclaredRelations(CellNodes node) {
         dump.examplesOfRelations().forEach(example -> submit(node, List.of(example), true, OptionalLong.empty()));
     }

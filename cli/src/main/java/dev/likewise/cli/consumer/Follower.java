@@ -1,6 +1,6 @@
 package dev.likewise.cli.consumer;
 
-import dev.likewise.cli.client.Refused;
+import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Time;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Reads a cluster's change feed and passes it to a consumer, staying with one node for as long as it responds. If the
  * consumer has no cursor, or no node can resume from it, the follower reads an export. That export must come from a
  * node that has everything the consumer has read; otherwise the consumer would retract likes until that node caught up.
- * Nodes of other clusters refuse the cursor, and are skipped like nodes that are down.
+ * Nodes of other clusters reject the cursor, and are skipped like nodes that are down.
  */
 public final class Follower {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
@@ -46,7 +46,7 @@ public final class Follower {
     /** The number of consecutive nodes whose exports omitted unreadable rows. */
     private int incompleteExports;
 
-    /** The refusals by other clusters since the last page, each of which is logged once. */
+    /** The rejections by other clusters since the last page, each of which is logged once. */
     private final Set<String> wrongClusters = ConcurrentHashMap.newKeySet();
 
     private List<String> missingCells = List.of();
@@ -79,7 +79,7 @@ public final class Follower {
                 .description("1 while the consumer reads an export")
                 .register(meters);
         Gauge.builder("likewise.consumer.wrong.cluster", () -> wrongClusters.isEmpty() ? 0 : 1)
-                .description("1 if another cluster has refused the cursor since the last page")
+                .description("1 if another cluster has rejected the cursor since the last page")
                 .register(meters);
         Gauge.builder("likewise.consumer.lag.seconds", () -> running ? (time.nanos() - caughtUpNanos) / 1e9 : 0)
                 .description("Time since the consumer was last caught up with its node; 0 while it is not running")
@@ -225,10 +225,10 @@ public final class Follower {
                     responded();
                     return Optional.of(page);
                 } catch (Failure e) {
-                    if (e instanceof Refused refused && refused.status() == GONE) {
+                    if (e instanceof Rejected rejected && rejected.status() == GONE) {
                         gone = e;
                     }
-                    if (Refused.isWrongCluster(e) && wrongClusters.add(e.getMessage())) {
+                    if (Rejected.isWrongCluster(e) && wrongClusters.add(e.getMessage())) {
                         LOG.error(
                                 "{}. To switch, restart this command with a new, empty location (--to for archive,"
                                         + " --data for notify). Until then it reads only its own cluster",
@@ -279,7 +279,7 @@ public final class Follower {
         }
         failures.increment();
         isNodeUpToDate = false;
-        if (!isFailing && !Refused.isWrongCluster(failure)) {
+        if (!isFailing && !Rejected.isWrongCluster(failure)) {
             LOG.warn("No node is responding; retrying: {}", failure.getMessage());
         }
         isFailing = true;

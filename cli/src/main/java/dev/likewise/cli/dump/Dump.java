@@ -18,7 +18,7 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /**
- * A file of likes from another system. It is validated completely when it is opened, so that an import can refuse it
+ * A file of likes from another system. It is validated completely when it is opened, so that an import can reject it
  * before writing anything. After that it can be read any number of times. Only totals stay in memory. For one thread.
  */
 public final class Dump implements AutoCloseable {

@@ -209,7 +209,7 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Adds visitors, unless the user has chosen an {@code auth} without them, which would refuse their key. */
+    /** Adds visitors, unless the user has chosen an {@code auth} without them, which would reject their key. */
     private Map<String, String> settingsWithAuth() {
         Map<String, String> all = new TreeMap<>(settings);
         all.putIfAbsent("auth", "none,visitor");
@@ -340,7 +340,7 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** The hosts on which the nodes listen. A node refuses a host other than loopback unless {@code insecure} is set. */
+    /** The hosts on which the nodes listen. A node rejects a host other than loopback unless {@code insecure} is set. */
     record Hosts(String clients, String operators, boolean insecure) {
         static final Hosts LOOPBACK = new Hosts("127.0.0.1", "127.0.0.1", false);
     }

@@ -43,7 +43,7 @@ public final class SalvageCommand extends BaseCommand {
     @Option(
             names = "--remove",
             paramLabel = "INCARNATION",
-            description = "Delete this store and its report permanently. Refused until its taps are recovered.")
+            description = "Delete this store and its report permanently. Rejected until its taps are recovered.")
     String remove;
 
     @Mixin

@@ -9,8 +9,8 @@ public final class ExitCode {
     public static final int USAGE = 2;
     /** No node is reachable. */
     public static final int UNREACHABLE = 3;
-    /** A node has refused the request. */
-    public static final int REFUSED = 4;
+    /** A node has rejected the request. */
+    public static final int REJECTED = 4;
     /** A bug in this program. */
     public static final int BUG = 70;
     /** A service cannot use a port, a file or a directory now, so its supervisor should start it again. */

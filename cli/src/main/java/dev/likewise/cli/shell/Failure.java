@@ -36,8 +36,8 @@ public class Failure extends RuntimeException {
         return usage(option + ": cannot read " + file + " (" + fileReason(e) + "): check its name", e);
     }
 
-    public static Failure refused(String message) {
-        return new Failure(ExitCode.REFUSED, message);
+    public static Failure rejected(String message) {
+        return new Failure(ExitCode.REJECTED, message);
     }
 
     /** Describes a file error in a few words, because the exception's own message is often only the file's name. */

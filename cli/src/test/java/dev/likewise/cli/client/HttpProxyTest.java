@@ -34,7 +34,7 @@ class HttpProxyTest {
     }
 
     @Test
-    void anUnusableProxyIsRefusedWithoutShowingItsPassword() {
+    void anUnusableProxyIsRejectedWithoutShowingItsPassword() {
         assertThatThrownBy(() -> HttpProxy.forServer(
                         URI.create("https://app.example"), Map.of("https_proxy", "socks5://ann:secret@proxy:1080")))
                 .hasMessageStartingWith("HTTPS_PROXY: invalid")

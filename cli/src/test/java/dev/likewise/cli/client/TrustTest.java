@@ -117,7 +117,7 @@ class TrustTest {
     }
 
     @Test
-    void aFileWithoutCertificatesIsRefused() throws Exception {
+    void aFileWithoutCertificatesIsRejected() throws Exception {
         assertThatThrownBy(() -> Trust.in(Files.writeString(dir.resolve("empty"), "")))
                 .isInstanceOf(CertificateException.class);
         assertThatThrownBy(() -> Trust.in(Files.writeString(dir.resolve("text"), "no certificate\n")))

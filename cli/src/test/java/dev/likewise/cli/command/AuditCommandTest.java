@@ -175,7 +175,7 @@ class AuditCommandTest {
         respond(us, Integer.MAX_VALUE, "");
         CommandRun run = CommandRun.of("cluster", "audit", "--timeout", "30s", "--admin", us.url());
 
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(run.err())
                 .isEqualTo("likewise: the audit is still running: see " + us.url()
                         + "/v1/admin/audits/k3-1, or specify a longer --timeout\n");
@@ -187,7 +187,7 @@ class AuditCommandTest {
         respond(us, 1, audit("failed", 0, "", ""));
         CommandRun run = CommandRun.of("cluster", "audit", "--admin", us.url());
 
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(run.out()).isEmpty();
         assertThat(run.err()).contains("the audit at us/us-1 failed (no disk)");
     }
@@ -197,7 +197,7 @@ class AuditCommandTest {
         us.responding(request -> Reply.problem(409, "another audit is running: see /v1/admin/audits/k3-7"));
         CommandRun run = CommandRun.of("cluster", "audit", "--admin", us.url());
 
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(run.err()).contains("another audit is running: see /v1/admin/audits/k3-7");
     }
 

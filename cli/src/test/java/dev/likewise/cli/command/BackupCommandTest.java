@@ -92,11 +92,11 @@ class BackupCommandTest {
     }
 
     @Test
-    void refusalIsReported() {
+    void rejectionIsReported() {
         made = Reply.problem(409, "'/var/backups/us-7' is not empty, it holds 'backup': choose another name");
         CommandRun run = run("backup", "--yes", "us-7");
 
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(run.err()).contains("is not empty, it holds 'backup': choose another name");
     }
 
@@ -116,9 +116,9 @@ class BackupCommandTest {
         backupDir = "";
         CommandRun run = run("backup", "us-7", "--dry-run");
 
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(run.err()).isEqualTo("likewise: the node has no backup directory: start it with --backup-dir DIR\n");
-        assertThat(run("backup", "--yes", "us-7").exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run("backup", "--yes", "us-7").exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(backups()).isEmpty();
     }
 
@@ -135,7 +135,7 @@ class BackupCommandTest {
                 Connector.local(Duration.ofHours(1), line -> {}).admin(us.url()).build()) {
             assertThatThrownBy(() -> command.backUp(node))
                     .isInstanceOfSatisfying(
-                            Failure.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.REFUSED))
+                            Failure.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.REJECTED))
                     .hasMessage("the backup is still running, and is complete when its directory 'us-7' contains a"
                             + " file named 'backup'; or specify a longer --timeout");
         }

@@ -447,7 +447,7 @@ class CellRecoveryTest {
     }
 
     @Test
-    void backupOfAnotherCellIsRefused() {
+    void backupOfAnotherCellIsRejected() {
         split();
         succeeds("backup", "after", "--yes", "--admin", admin(a));
         NodeConfig config = lose("eu-b", b, "eu-1");
@@ -525,7 +525,7 @@ class CellRecoveryTest {
     }
 
     @Test
-    void emptyCellRefusesAnErasure() {
+    void emptyCellRejectsAnErasure() {
         split();
 
         CommandRun run = CommandRun.withNodes("erase", "--post", "p0", "--yes", "--admin", admin(restartEmpty()));
@@ -598,7 +598,7 @@ class CellRecoveryTest {
     }
 
     @Test
-    void splitRefusesTheUrlOfANodeThatHasJoinedAnotherCell() {
+    void splitRejectsTheUrlOfANodeThatHasJoinedAnotherCell() {
         split();
         Node stray = nodes.start(nodes.config("eu", "eu-c").with("cell", "c").with("peer", gossip(b)));
         await().until(() -> stray.view().notReady().isEmpty());

@@ -156,7 +156,7 @@ class CellsCommandTest {
 
         CommandRun erase = CommandRun.prompting(slowUser, "erase", "--post", "p", "--admin", admin(a));
 
-        assertThat(erase.exitCode()).as(erase.toString()).isEqualTo(ExitCode.REFUSED);
+        assertThat(erase.exitCode()).as(erase.toString()).isEqualTo(ExitCode.REJECTED);
         assertThat(erase.err()).contains("a cell was split", "run this again");
         assertThat(erase.out()).doesNotContain("proof");
         assertThat(succeeds("erase", "--post", "p", "--yes", "--admin", admin(a))
@@ -171,7 +171,7 @@ class CellsCommandTest {
 
         CommandRun erase = CommandRun.of("erase", "--post", "p", "--yes", "--admin", admin(a));
 
-        assertThat(erase.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(erase.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(erase.err()).contains("no node of cell b responds");
         assertThat(erase.out()).doesNotContain("proof");
         assertThat(TestCluster.count(a, "p")).isPositive();

@@ -85,7 +85,7 @@ class ChangesCommandTest {
         us.respondOnceWith(page("{\"e\":1}\n", "c1", true));
         us.respondOnceWith(Reply.problem(503, "the store could not be read"));
         CommandRun run = changes();
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(run.lines()).hasSize(2);
     }
 
@@ -100,7 +100,7 @@ class ChangesCommandTest {
         us.respondOnceWith(page("{\"e\":1}\n", "c1", false));
         us.respondOnceWith(Reply.problem(410, "after: record 7 of shard 2 is not kept any more"));
         CommandRun run = changes("--follow");
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(run.lines()).hasSize(2);
         assertThat(run.err())
                 .isEqualTo("likewise: " + us.url()

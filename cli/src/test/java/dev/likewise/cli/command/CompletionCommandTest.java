@@ -78,7 +78,7 @@ class CompletionCommandTest {
     }
 
     @Test
-    void anotherShellIsRefused() {
+    void anotherShellIsRejected() {
         CommandRun run = CommandRun.of("completion", "fish");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);

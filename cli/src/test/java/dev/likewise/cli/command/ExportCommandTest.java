@@ -221,7 +221,7 @@ class ExportCommandTest {
 
             CommandRun run = run("export " + dir.resolve("all.csv") + " --admin " + node.url());
 
-            assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.REFUSED);
+            assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.REJECTED);
             assertThat(run.err()).contains("a cell was split in the meantime");
             assertThat(dir).isEmptyDirectory();
         }

@@ -100,7 +100,7 @@ class FaultCommandTest {
 
         CommandRun run = CommandRun.of("fault", "eu", "--partition", "--admin", us.url());
 
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(run.err())
                 .endsWith("likewise: " + us.url() + ": this node runs without chaos: start it with --chaos true\n");
     }

@@ -165,12 +165,12 @@ class TapCommandTest {
     }
 
     @Test
-    void refusalNamesTheReasonAndTheRemedy() {
+    void rejectionNamesTheReasonAndTheRemedy() {
         us.respondOnceWith(Reply.problem(403, "lacks the scope likes:write"));
 
         CommandRun run = CommandRun.of("like", "p1", "--user", "u1", "--url", us.url());
 
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(run.err())
                 .isEqualTo(
                         "likewise: " + us.url() + " does not allow this (403: lacks the scope likes:write): use a token"
@@ -183,10 +183,10 @@ class TapCommandTest {
 
         CommandRun run = CommandRun.of("count", "p1", "--url", us.url());
 
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(run.err())
                 .isEqualTo(
-                        "likewise: " + us.url() + " refused (400: This is the gossip port of a node): check that this"
+                        "likewise: " + us.url() + " rejected (400: This is the gossip port of a node): check that this"
                                 + " is the right port\n");
     }
 
@@ -208,12 +208,12 @@ class TapCommandTest {
     }
 
     @Test
-    void strictUnlikeOfWhatIsNotLikedIsRefused() {
+    void strictUnlikeOfWhatIsNotLikedIsRejected() {
         us.respondOnceWith(Reply.problem(409, "u1 does not like p1"));
 
         CommandRun run = CommandRun.of("unlike", "p1", "--user", "u1", "--strict", "--url", us.url());
 
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(us.onlyRequest().header("Prefer")).isEqualTo("handling=strict");
     }
 
@@ -237,13 +237,13 @@ class TapCommandTest {
     }
 
     @Test
-    void permanentRefusalDoesNotFailOver() {
+    void permanentRejectionDoesNotFailOver() {
         us.responding(request -> request.method().equals("POST") ? Reply.problem(400, "bad") : null);
         eu.responding(request -> Reply.problem(400, "bad"));
 
         assertThat(CommandRun.of("like", "p1", "--user", "u1", "--url", us.url(), "--url", eu.url())
                         .exitCode())
-                .isEqualTo(ExitCode.REFUSED);
+                .isEqualTo(ExitCode.REJECTED);
         assertThat(eu.requests()).isEmpty();
     }
 

@@ -121,7 +121,7 @@ class WaitCommandTest {
 
         CommandRun run = CommandRun.of("cluster", "wait", "--converged", "--admin", us.url(), "--admin", eu.url());
 
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(run.err()).contains("503: starting");
         assertThat(looks).hasValueGreaterThan(20);
     }

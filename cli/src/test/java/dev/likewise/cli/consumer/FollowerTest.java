@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.client.Connector;
-import dev.likewise.cli.client.Refused;
+import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.consumer.MaterializedView.DeltaCause;
 import dev.likewise.cli.consumer.MaterializedView.LikeDelta;
 import dev.likewise.cli.shell.Time;
@@ -329,7 +329,7 @@ class FollowerTest {
             Follower anonymous = new Follower(List.of(client), Time.SYSTEM, meters);
 
             assertThatThrownBy(() -> anonymous.run(view))
-                    .isInstanceOf(Refused.class)
+                    .isInstanceOf(Rejected.class)
                     .hasMessageContaining("--token-file");
             NodeClient reader = withScope(client.url(), secret, "events:read");
             assertThat(reader.feed(ChangeFeed.Content.LIKES)

@@ -51,7 +51,7 @@ class MaterializedViewTest {
 
     /** Changes in any order, exports that disagree with them, interrupted exports, and restarts. */
     @Test
-    void aDirectoryWithOtherFilesIsRefusedBeforeRocksDbDeletesThem() throws IOException {
+    void aDirectoryWithOtherFilesIsRejectedBeforeRocksDbDeletesThem() throws IOException {
         Path foreign = Files.writeString(dir.resolve("000001.sst"), "not ours");
 
         assertThatThrownBy(() -> open(Instant.EPOCH).close()).hasMessageContaining("has no consumer state");

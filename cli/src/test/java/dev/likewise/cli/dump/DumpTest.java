@@ -40,7 +40,7 @@ class DumpTest {
     }
 
     @Test
-    void postgresCsvIsReadAndPgDumpIsRefusedWithARecipe() {
+    void postgresCsvIsReadAndPgDumpIsRejectedWithARecipe() {
         dump.ignored = List.of("id", "note");
 
         assertThat(dump.read(REAL.resolve("postgres.csv"))).containsExactly(ANN, ZOE, ODD);
@@ -71,7 +71,7 @@ class DumpTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"post,user\n", "post,user\n7,\"", "{", "\"SMEMBERS 7\"\n\""})
-    void anOverlongRowIsRefused(String start) {
+    void anOverlongRowIsRejected(String start) {
         assertThatThrownBy(() -> dump.read(start + "x,".repeat(TextFile.ROW_CHARS_MAX)))
                 .isInstanceOf(Failure.class)
                 .hasMessageMatching(".*(more than|too long).*");
@@ -294,7 +294,7 @@ class DumpTest {
             ``                                                  => has no likes
             PK\3\4\0x                                           => a workbook
             """)
-    void anUnusableFileIsRefusedAsAWhole(String text, String remedy) {
+    void anUnusableFileIsRejectedAsAWhole(String text, String remedy) {
         assertThatThrownBy(() ->
                         dump.read(text.replace("\\n", "\n").replace("\\r", "\r").replace("\\t", "\t")))
                 .isInstanceOf(Failure.class)
@@ -303,7 +303,7 @@ class DumpTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE"})
-    void utf16IsRefusedWithARecipe(String charset) throws IOException {
+    void utf16IsRejectedWithARecipe(String charset) throws IOException {
         Path file = dump.file("post,user\n7,ann\n", Charset.forName(charset));
 
         assertThatThrownBy(() -> dump.read(file)).hasMessageContainingAll("UTF-16", Format.RECIPES);

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The input is a byte of options, followed by a file to import. Only validation may refuse the file. An import then
+ * The input is a byte of options, followed by a file to import. Only validation may reject the file. An import then
  * delivers the rows that validation has counted, a node can decode them, and an export of them imports unchanged.
  */
 public final class ImportFuzzer {
@@ -60,8 +60,8 @@ public final class ImportFuzzer {
         Dump dump;
         try {
             dump = open(file, option, option == WITH_STORE);
-        } catch (Failure refused) {
-            assertThat(refused.getMessage()).isNotBlank();
+        } catch (Failure rejected) {
+            assertThat(rejected.getMessage()).isNotBlank();
             return;
         }
         List<DumpLine> lines = linesOf(dump);

@@ -583,8 +583,8 @@ class ConsolePageTest {
         browser.script("const script = document.createElement('script'); script.textContent = 'window.ran = true';"
                 + "document.head.append(script);");
         assertThat(browser.script("return window.ran")).isNull();
-        assertThat(browser.script("return fetch('http://127.0.0.2:1/').then(() => 'went', () => 'refused')"))
-                .isEqualTo("refused");
+        assertThat(browser.script("return fetch('http://127.0.0.2:1/').then(() => 'went', () => 'rejected')"))
+                .isEqualTo("rejected");
     }
 
     @Test

@@ -133,10 +133,10 @@ class DevCellsTest {
     void nodeCommandsSentToAGatewayPointToTheNodes() {
         String gateway = banner("us +http.*", 2);
         for (String command : List.of("cells list", "cluster peers", "export", "cluster audit", "backup monday")) {
-            CommandRun refused = run(command + " --admin " + gateway);
+            CommandRun rejected = run(command + " --admin " + gateway);
 
-            assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(ExitCode.REFUSED);
-            assertThat(refused.err()).contains("is a gateway", "likewise status");
+            assertThat(rejected.exitCode()).as(rejected.toString()).isEqualTo(ExitCode.REJECTED);
+            assertThat(rejected.err()).contains("is a gateway", "likewise status");
         }
         assertThat(eventually("status --admin " + gateway + " --admin " + admin("a-us-1"))
                         .out())
@@ -144,7 +144,7 @@ class DevCellsTest {
     }
 
     @Test
-    void wrongSettingsAreRefusedInOneLine() {
+    void wrongSettingsAreRejectedInOneLine() {
         assertThat(List.of(
                         run("gateway --region us"),
                         run("gateway --region us --cell-url http://a:7080"),

@@ -78,14 +78,14 @@ class ImportSafetyTest {
             post,user,event / POST,1,like / POST,2,view                                 => --where event!=view    => 1
             post,user / POST,7.0                                                        => --trust-ids            => 7.0
             """)
-    void aMisleadingFileIsRefusedUntilOptionsExplainIt(String rows, String options, String likers) throws IOException {
+    void aMisleadingFileIsRejectedUntilOptionsExplainIt(String rows, String options, String likers) throws IOException {
         Path file = Files.writeString(
                 dir.resolve(post), rows.replace(" / ", "\n").replace("POST", post) + "\n", StandardCharsets.ISO_8859_1);
 
-        CommandRun refused = forum.run("import", file.toString());
+        CommandRun rejected = forum.run("import", file.toString());
 
-        assertThat(refused.exitCode()).as(refused.toString()).isIn(ExitCode.USAGE, ExitCode.NO);
-        assertThat(refused.err()).contains(options.split(" ", 2)[0]);
+        assertThat(rejected.exitCode()).as(rejected.toString()).isIn(ExitCode.USAGE, ExitCode.NO);
+        assertThat(rejected.err()).contains(options.split(" ", 2)[0]);
         assertThat(likers()).isEmpty();
 
         List<String> arguments = new ArrayList<>(List.of(file.toString()));

@@ -246,10 +246,10 @@ class MovingTest {
                 .until(() -> us.view().shards().stream()
                         .anyMatch(shard -> shard.tombstones().purged() > 0));
 
-        CommandRun refused = run(us, "import", both);
+        CommandRun rejected = run(us, "import", both);
 
-        assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(ExitCode.REFUSED);
-        assertThat(refused.err()).contains("is too old", "--force");
+        assertThat(rejected.exitCode()).as(rejected.toString()).isEqualTo(ExitCode.REJECTED);
+        assertThat(rejected.err()).contains("is too old", "--force");
         assertThat(run(us, "import", both, "--dry-run").exitCode()).isEqualTo(ExitCode.NO);
         assertThat(count(us, "p")).isEqualTo(1);
         ok(run(us, "import", onlyAnn));

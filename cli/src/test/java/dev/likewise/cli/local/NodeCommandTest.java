@@ -79,7 +79,7 @@ class NodeCommandTest {
     }
 
     @Test
-    void anUnknownSettingIsRefused() {
+    void anUnknownSettingIsRejected() {
         CommandRun run = printConfig("--shard", "5");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);

@@ -80,7 +80,7 @@ class ReactionCommandsTest {
     void anUnknownReactionIsRejected() {
         CommandRun run = run("bob", "like", "p", "--reaction", "nope");
 
-        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.REJECTED);
         assertThat(run.err()).hasLineCount(1).doesNotContain("use a token", "right port");
     }
 }

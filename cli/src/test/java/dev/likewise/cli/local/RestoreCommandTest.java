@@ -56,10 +56,10 @@ class RestoreCommandTest {
             CommandRun made = CommandRun.of(
                     "backup", "--yes", "monday", "--admin", running.json().text("admin"));
             assertThat(made.out()).startsWith("backup of " + before + " as of ");
-            CommandRun refused = CommandRun.of(
+            CommandRun rejected = CommandRun.of(
                     "backup", "--yes", "monday", "--admin", running.json().text("admin"));
-            assertThat(refused.exitCode()).isEqualTo(ExitCode.REFUSED);
-            assertThat(refused.err()).contains("is not empty, it holds 'SHA256SUMS': choose another name");
+            assertThat(rejected.exitCode()).isEqualTo(ExitCode.REJECTED);
+            assertThat(rejected.err()).contains("is not empty, it holds 'SHA256SUMS': choose another name");
         }
         assertThat(CommandRun.of("restore", "--yes", backup.toString(), "--data", data.toString())
                         .err())

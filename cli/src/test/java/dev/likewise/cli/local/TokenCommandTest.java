@@ -110,7 +110,7 @@ class TokenCommandTest {
                             .out())
                     .isEqualTo("p1\n");
             CommandRun claimed = CommandRun.of("like", "p1", "--user", "u2", "--url", url);
-            assertThat(claimed.exitCode()).isEqualTo(ExitCode.REFUSED);
+            assertThat(claimed.exitCode()).isEqualTo(ExitCode.REJECTED);
             assertThat(claimed.err()).contains("(401: ").endsWith("specify a valid token with --token-file\n");
             assertThat(CommandRun.of("vector", "p1", "--token-file", file.toString(), "--url", url)
                             .err())

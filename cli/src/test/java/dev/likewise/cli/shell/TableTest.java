@@ -48,7 +48,7 @@ class TableTest {
     }
 
     @Test
-    void aRowOfAnotherLengthIsRefused() {
+    void aRowOfAnotherLengthIsRejected() {
         assertThatThrownBy(() -> new Table("A", "B").row(List.of("x"))).hasMessage("row: 1 cells (expected: 2)");
     }
 

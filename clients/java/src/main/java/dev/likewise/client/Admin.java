@@ -207,7 +207,7 @@ public final class Admin {
     public enum LinkState {
         UP,
         DOWN,
-        REFUSED
+        REJECTED
     }
 
     /**

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param accepted the number of taps that are durable, counting one for each user and post
  * @param changed how many of those changed anything
- * @param rejected the taps that the node has refused. After a temporary failure, the client retries the batch instead.
+ * @param rejected the taps that the node has rejected. After a temporary failure, the client retries the batch instead.
  */
 public record BatchResult(int accepted, int changed, List<Rejection> rejected, Durability durability) {
     /** Copies the list. */
@@ -33,6 +33,6 @@ public record BatchResult(int accepted, int changed, List<Rejection> rejected, D
         return new Rejection(taps.get(line.required("line").intValue() - 1), problem);
     }
 
-    /** A tap that the node has refused, and would refuse again. */
+    /** A tap that the node has rejected, and would reject again. */
     public record Rejection(Tap.ByUser tap, Problem problem) {}
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Repeats one request until a node accepts or refuses it, or time runs out. It follows the rules for clients in
+ * Repeats one request until a node accepts or rejects it, or time runs out. It follows the rules for clients in
  * {@code docs/how-to/integrate/other-languages.md}. Its steps run on different threads, but one after another. Only the
  * deadline runs concurrently, and the lock guards what it reads.
  */
@@ -225,7 +225,7 @@ final class Call<T> {
             transport.sessions.discard(request.user().orElseThrow(), session.get());
             retry(Duration.ZERO);
         } else {
-            fail(new RefusedException(request.route(), rejection));
+            fail(new RejectedException(request.route(), rejection));
         }
     }
 
@@ -279,7 +279,7 @@ final class Call<T> {
         fail(reason);
     }
 
-    /** Even a refusal says nothing about an earlier attempt, which another region may have applied. */
+    /** Even a rejection says nothing about an earlier attempt, which another region may have applied. */
     private void fail(LikewiseException reason) {
         boolean isUnknown;
         synchronized (this) {

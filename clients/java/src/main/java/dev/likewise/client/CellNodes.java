@@ -109,7 +109,7 @@ public record CellNodes(List<Part> parts) {
             return Transport.await(node.port.sendForResponse(
                     AdminClient.get("cells"),
                     response -> NodeResponse.of(node.url(), response, json -> Json.read(json, Cells.class))));
-        } catch (RefusedException e) {
+        } catch (RejectedException e) {
             throw node.port.exceptions().apply(e);
         }
     }

@@ -78,8 +78,8 @@ public final class ChangeFeed {
 
     /** Returns whether a call has failed because no working node can continue from its cursor. */
     public static boolean hasExpired(Throwable failure) {
-        return Http.cause(failure) instanceof RefusedException refused
-                && refused.problem().type().equals(GONE);
+        return Http.cause(failure) instanceof RejectedException rejected
+                && rejected.problem().type().equals(GONE);
     }
 
     /**
@@ -87,8 +87,8 @@ public final class ChangeFeed {
      * cursor and retry later, because an export without it would replace the consumer's state with that cluster's.
      */
     public static boolean isWrongCluster(Throwable failure) {
-        return Http.cause(failure) instanceof RefusedException refused
-                && refused.problem().type().equals(WRONG_CLUSTER);
+        return Http.cause(failure) instanceof RejectedException rejected
+                && rejected.problem().type().equals(WRONG_CLUSTER);
     }
 
     /** Returns the user range of each cell, for {@link #users}. A cluster without cells has one. */

@@ -62,7 +62,7 @@ public final class CommentClient {
         return new UUID(high, random.getLeastSignificantBits()).toString();
     }
 
-    /** Returns a comment. The call is refused with {@code not-found} if the user may not see it. */
+    /** Returns a comment. The call is rejected with {@code not-found} if the user may not see it. */
     public Comment get(String id) {
         return await(getAsync(id));
     }

@@ -110,7 +110,7 @@ public final class Erasure {
         } catch (LikewiseException e) {
             // A node checks its range again after it has stored the request.
             if (hasBegun
-                    || (e instanceof RefusedException rejected
+                    || (e instanceof RejectedException rejected
                             && rejected.problem().type().equals("misdirected"))) {
                 throw new OutcomeUnknownException("the erasure is not confirmed, so repeat it: " + e.getMessage(), e);
             }

@@ -83,7 +83,7 @@ record NodePort(
                 .thenApply(response -> parser.apply(requireSuccess(call, response)))
                 .exceptionally(thrown -> {
                     Throwable cause = Http.cause(thrown);
-                    if (request.isWrite() && Http.mayHaveSent(cause) && !(cause instanceof RefusedException)) {
+                    if (request.isWrite() && Http.mayHaveSent(cause) && !(cause instanceof RejectedException)) {
                         throw new OutcomeUnknownException(call + " may have been applied: " + cause, cause);
                     }
                     throw cause instanceof LikewiseException known
@@ -108,7 +108,7 @@ record NodePort(
             Problem problem = Problem.of(response);
             throw problem.isTemporary()
                     ? new UnavailableException(call + " failed with " + problem, problem, null)
-                    : new RefusedException(call, problem);
+                    : new RejectedException(call, problem);
         }
         if (response.headers().firstValue("Likewise-Node").isEmpty()) {
             throw new IllegalArgumentException("the response has no Likewise-Node header");

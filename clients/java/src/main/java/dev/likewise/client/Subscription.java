@@ -62,7 +62,7 @@ public final class Subscription implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes when the subscription has ended. It fails with a {@link RefusedException} if the
+     * Returns a future that completes when the subscription has ended. It fails with a {@link RejectedException} if the
      * cluster rejects the ids or the token, or with the exception that the listener has thrown. Both are also logged.
      */
     public CompletableFuture<Void> done() {
@@ -198,7 +198,7 @@ public final class Subscription implements AutoCloseable {
                     if (problem.isTemporary()) {
                         end(Duration.ofSeconds(json.path("retry_after").longValue()));
                     } else {
-                        fail(new RefusedException("the subscription", problem));
+                        fail(new RejectedException("the subscription", problem));
                     }
                 }
                 case "bye" -> end(Duration.ofMillis(json.path("retry_ms").longValue()));
@@ -242,8 +242,8 @@ public final class Subscription implements AutoCloseable {
             CompletableFuture.completedFuture(null)
                     .thenCompose(nothing -> done.isDone() ? done : poll())
                     .whenComplete((nothing, failure) -> {
-                        if (failure != null && Http.cause(failure) instanceof RefusedException refused) {
-                            fail(refused);
+                        if (failure != null && Http.cause(failure) instanceof RejectedException rejected) {
+                            fail(rejected);
                         } else {
                             connect(failures + 1);
                         }

@@ -102,7 +102,7 @@ class AdminClientTest {
         AdminClient admin = closing(
                 AdminClient.builder(TestCells.adminUrl(node)).token(() -> token).build());
 
-        assertThatThrownBy(() -> admin(node).backUp("first")).isInstanceOf(RefusedException.class);
+        assertThatThrownBy(() -> admin(node).backUp("first")).isInstanceOf(RejectedException.class);
         assertThat(Path.of(admin.backUp("first").value().path())).isNotEmptyDirectory();
         String id = admin.startAudit(List.of(), false).value().id();
         await().until(() -> admin.audit(id).value().state() == Admin.AuditState.DONE);
@@ -150,13 +150,13 @@ class AdminClientTest {
         }
         Node c = second.start(second.config("us", "us-2").with("cell", "c"));
         AdminClient b = admin(second.get("us"));
-        await().ignoreException(RefusedException.class)
+        await().ignoreException(RejectedException.class)
                 .until(() -> b.startSplit("c", List.of(TestCells.adminUrl(c)))
                         .value()
                         .into()
                         .equals("c"));
         await().until(() -> b.split().value().step().equals("none") && !c.cell().isSplitting());
-        assertThatThrownBy(b::abortSplit).hasMessageContaining("split-refused");
+        assertThatThrownBy(b::abortSplit).hasMessageContaining("split-rejected");
         assertThat(admin(a).cells().value().cells())
                 .map(CellMap.CellAssignment::name)
                 .containsExactly("a", "b");

@@ -101,13 +101,13 @@ class ApiTest {
                             .changes())
                     .containsExactly(new Change.Count("exported", 0));
         }
-        assertThatThrownBy(likes.feed(ChangeFeed.Content.LIKES)::ranges).satisfies(refusal("insufficient-scope"));
+        assertThatThrownBy(likes.feed(ChangeFeed.Content.LIKES)::ranges).satisfies(rejection("insufficient-scope"));
     }
 
-    private static Consumer<Throwable> refusal(String type) {
+    private static Consumer<Throwable> rejection(String type) {
         return thrown -> assertThat(thrown)
                 .isInstanceOfSatisfying(
-                        RefusedException.class,
+                        RejectedException.class,
                         e -> assertThat(e.problem().type()).isEqualTo(type));
     }
 
@@ -163,10 +163,10 @@ class ApiTest {
                 .isThrownBy(() -> Likewise.builder().seed("localhost:8080"))
                 .withMessageContaining("https://");
         assertThatThrownBy(() -> likes.as("ann").like("x".repeat(129)))
-                .satisfies(refusal("bad-request"))
+                .satisfies(rejection("bad-request"))
                 .hasMessageContaining("128");
         assertThatThrownBy(() -> likes.as("ann").relation("folows").add("bob"))
-                .satisfies(refusal("not-found"))
+                .satisfies(rejection("not-found"))
                 .hasMessageContaining("follows");
     }
 
@@ -174,7 +174,7 @@ class ApiTest {
     void tokenWithoutTheScopeActsOnlyForItsSubject() {
         try (Likewise own = withToken("ann", "")) {
             assertThatThrownBy(() -> own.as("bob").like("scoped"))
-                    .satisfies(refusal("insufficient-scope"))
+                    .satisfies(rejection("insufficient-scope"))
                     .hasMessageContaining("users:act");
             assertThat(own.as("ann").like("scoped").count()).hasValue(1);
             assertThat(own.self().lookup("scoped").liked()).isTrue();
@@ -321,7 +321,7 @@ class ApiTest {
             assertThat(comment.pinned() && comment.liked()).isTrue();
         });
         assertThat(bob.replies(id).stream()).map(Comment::text).containsExactly(Optional.of("Thanks"));
-        assertThatThrownBy(() -> likes.as("cy").comments("essay").delete(id)).satisfies(refusal("not-allowed"));
+        assertThatThrownBy(() -> likes.as("cy").comments("essay").delete(id)).satisfies(rejection("not-allowed"));
         bob.delete(id);
         assertThat(ann.get(id).status()).isEqualTo(Comment.Status.DELETED);
     }
@@ -354,13 +354,13 @@ class ApiTest {
                     .failsWithin(Waits.TIMEOUT)
                     .withThrowableOfType(ExecutionException.class)
                     .havingCause()
-                    .satisfies(refusal("unauthorized"));
+                    .satisfies(rejection("unauthorized"));
         }
         assertThat(likes.watch("saves", List.of("p"), count -> {}).done())
                 .failsWithin(Waits.TIMEOUT)
                 .withThrowableThat()
                 .havingCause()
-                .isInstanceOf(RefusedException.class);
+                .isInstanceOf(RejectedException.class);
         assertThat(likes.watch("p", count -> {
                             throw bug;
                         })

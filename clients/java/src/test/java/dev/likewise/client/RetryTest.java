@@ -124,7 +124,7 @@ class RetryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"409,tap-in-flight", "503,clock-refused"})
+    @CsvSource({"409,tap-in-flight", "503,clock-rejected"})
     void batchIsRetriedWhileALineIsRejectedTemporarily(int status, String type) {
         node.play(rejectLine(status, type));
 
@@ -275,25 +275,25 @@ class RetryTest {
     }
 
     @Test
-    void refusalIsFinalAndNamesTheRemedy() {
-        node.play(problem(403, "refused-by-filter"));
+    void rejectionIsFinalAndNamesTheRemedy() {
+        node.play(problem(403, "rejected-by-filter"));
 
         assertThatThrownBy(() -> client().as("ann").like("p"))
-                .isInstanceOf(RefusedException.class)
-                .hasMessage("PUT /v1/me/likes was refused with 403 refused-by-filter: the remedy")
-                .hasStackTraceContaining("refusalIsFinalAndNamesTheRemedy");
+                .isInstanceOf(RejectedException.class)
+                .hasMessage("PUT /v1/me/likes was rejected with 403 rejected-by-filter: the remedy")
+                .hasStackTraceContaining("rejectionIsFinalAndNamesTheRemedy");
         assertThat(node.received).hasSize(1);
     }
 
     @Test
-    void refusalAfterALostResponseLeavesTheOutcomeOfAWriteUnknown() {
-        node.play(hangUp(), problem(403, "refused-by-filter"), hangUp(), problem(403, "insufficient-scope"));
+    void rejectionAfterALostResponseLeavesTheOutcomeOfAWriteUnknown() {
+        node.play(hangUp(), problem(403, "rejected-by-filter"), hangUp(), problem(403, "insufficient-scope"));
         UserClient ann = client().as("ann");
 
         assertThatThrownBy(() -> ann.like("p"))
                 .isInstanceOf(OutcomeUnknownException.class)
-                .hasCauseInstanceOf(RefusedException.class);
-        assertThatThrownBy(() -> ann.lookup("p")).isInstanceOf(RefusedException.class);
+                .hasCauseInstanceOf(RejectedException.class);
+        assertThatThrownBy(() -> ann.lookup("p")).isInstanceOf(RejectedException.class);
     }
 
     @Test
@@ -333,7 +333,7 @@ class RetryTest {
         assertThatThrownBy(() -> client(builder -> builder.token(() -> "t" + tokens.incrementAndGet() + "\n"))
                         .as("ann")
                         .like("p"))
-                .isInstanceOf(RefusedException.class);
+                .isInstanceOf(RejectedException.class);
         assertThat(headers("Authorization")).containsExactly("Bearer t1", "Bearer t2");
     }
 

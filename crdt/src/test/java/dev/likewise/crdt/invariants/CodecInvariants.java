@@ -34,7 +34,7 @@ public record CodecInvariants<T>(String name, Canonical<T> codec, Gen<T> values)
                 test(
                         property,
                         runs,
-                        "noise is refused or a value",
+                        "noise is rejected or a value",
                         random -> decodeOrReject(Corruptions.noise(random))));
     }
 
@@ -69,9 +69,9 @@ public record CodecInvariants<T>(String name, Canonical<T> codec, Gen<T> values)
         byte[] bytes = codec.encode(values.draw(random));
 
         for (int length = 0; length < bytes.length; length++) {
-            assertRefused(Arrays.copyOf(bytes, length));
+            assertRejected(Arrays.copyOf(bytes, length));
         }
-        assertRefused(Arrays.copyOf(bytes, bytes.length + 1));
+        assertRejected(Arrays.copyOf(bytes, bytes.length + 1));
     }
 
     private void garbled(Seeded random) {
@@ -87,7 +87,7 @@ public record CodecInvariants<T>(String name, Canonical<T> codec, Gen<T> values)
         read(bytes).ifPresent(value -> assertThat(codec.encode(value)).isEqualTo(bytes));
     }
 
-    private void assertRefused(byte[] bytes) {
+    private void assertRejected(byte[] bytes) {
         read(bytes).ifPresent(value -> {
             throw new AssertionError("read " + value + " from " + HexFormat.of().formatHex(bytes));
         });
@@ -97,7 +97,7 @@ public record CodecInvariants<T>(String name, Canonical<T> codec, Gen<T> values)
     private Optional<T> read(byte[] bytes) {
         try {
             return Optional.of(codec.decode(bytes));
-        } catch (IllegalArgumentException refused) {
+        } catch (IllegalArgumentException rejected) {
             return Optional.empty();
         }
     }

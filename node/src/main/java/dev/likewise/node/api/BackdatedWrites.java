@@ -53,11 +53,11 @@ public final class BackdatedWrites {
                 throw new NotWrittenException("a register belongs to another cell");
             }
             if (accepted == 0) {
-                throw new NotWrittenException(writes.refusal().orElse("too many writes are waiting"));
+                throw new NotWrittenException(writes.rejection().orElse("too many writes are waiting"));
             }
             for (CompletableFuture<WriteResult> future : futures.subList(from, from + accepted)) {
                 WriteResult result = await(future);
-                if (result.kind() == WriteResult.Kind.CLOCK_REFUSED) {
+                if (result.kind() == WriteResult.Kind.CLOCK_REJECTED) {
                     throw new NotWrittenException(
                             "a register cannot get a later timestamp, or has no room for more credits");
                 }

@@ -65,7 +65,7 @@ public interface Backups {
             /** Another backup is running. */
             RUNNING,
             /** This node cannot make a backup with that name or in that location. Nothing was written. */
-            REFUSED,
+            REJECTED,
             /**
              * The backup started but failed, because a disk is full or faulty or the node is shutting down. A retry may
              * succeed.

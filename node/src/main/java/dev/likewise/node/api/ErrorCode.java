@@ -1,7 +1,7 @@
 package dev.likewise.node.api;
 
 /**
- * The reasons for which a request can be refused, independently of its protocol. {@code Problems} maps them to HTTP
+ * The reasons for which a request can be rejected, independently of its protocol. {@code Problems} maps them to HTTP
  * responses, and {@code RedisError} to Redis errors.
  */
 public enum ErrorCode {
@@ -13,7 +13,7 @@ public enum ErrorCode {
     WORK_REQUIRED,
     NOT_ALLOWED,
     COMMENTS_CLOSED,
-    REFUSED_BY_FILTER,
+    REJECTED_BY_FILTER,
     HELD_BY_FILTER,
     NOT_FOUND,
     REQUEST_TIMEOUT,
@@ -22,9 +22,9 @@ public enum ErrorCode {
     CONFLICT,
     AUDIT_RUNNING,
     RETIRE_ELSEWHERE,
-    SPLIT_REFUSED,
+    SPLIT_REJECTED,
     BACKUP_RUNNING,
-    BACKUP_REFUSED,
+    BACKUP_REJECTED,
     WRONG_CLUSTER,
     EVENTS_GONE,
     CONTENT_TOO_LARGE,
@@ -36,13 +36,13 @@ public enum ErrorCode {
     NOT_WRITABLE,
     NOT_READABLE,
     OUTCOME_UNKNOWN,
-    CLOCK_REFUSED,
+    CLOCK_REJECTED,
     BACKUP_FAILED;
 
     /** Returns whether the server is unavailable, so that the same request may succeed later or on another node. */
     public boolean isUnavailable() {
         return switch (this) {
-            case OVERLOADED, NOT_WRITABLE, NOT_READABLE, OUTCOME_UNKNOWN, CLOCK_REFUSED, BACKUP_FAILED -> true;
+            case OVERLOADED, NOT_WRITABLE, NOT_READABLE, OUTCOME_UNKNOWN, CLOCK_REJECTED, BACKUP_FAILED -> true;
             default -> false;
         };
     }

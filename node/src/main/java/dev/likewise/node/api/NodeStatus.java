@@ -55,7 +55,7 @@ public record NodeStatus(
         TombstoneGauges tombstones,
         Audits.Summary audit) {
     /** The number of links in each state. */
-    public record Links(long up, long down, long refused) {}
+    public record Links(long up, long down, long rejected) {}
 
     /** The numbers of active and retired replicas. */
     public record MemberList(long active, long retired) {}

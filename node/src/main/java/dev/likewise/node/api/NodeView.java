@@ -126,7 +126,7 @@ public interface NodeView extends ServerView {
      * @param replica the peer's id, or its address while the id is unknown
      * @param region the peer's region; empty while unknown
      * @param address the address that was dialled, or that the peer connected from
-     * @param state {@code up}, {@code down} or {@code refused}
+     * @param state {@code up}, {@code down} or {@code rejected}
      * @param reason why the link is not up; otherwise empty
      * @param dialled whether this side opened the connection
      * @param lagDeltas this node's deltas that the peer has not acknowledged, over all shards
@@ -156,8 +156,8 @@ public interface NodeView extends ServerView {
         }
 
         /** Returns whether the peer is reachable, but one side has rejected the other. */
-        public boolean isRefused() {
-            return state.equals("refused");
+        public boolean isRejected() {
+            return state.equals("rejected");
         }
 
         /** Returns whether the peer's id is known. The lag of a peer that has never connected is unknown. */

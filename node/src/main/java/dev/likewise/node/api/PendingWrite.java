@@ -111,12 +111,12 @@ public final class PendingWrite extends Input.LocalWrite {
         return onCompletion(
                 client.executor(),
                 (result, durability) -> client.guard(() -> {
-                    if (!barrier && result.kind() == WriteResult.Kind.CLOCK_REFUSED) {
-                        throw WriteErrors.clockRefused();
+                    if (!barrier && result.kind() == WriteResult.Kind.CLOCK_REJECTED) {
+                        throw WriteErrors.clockRejected();
                     }
                     durable.accept(result, durability);
                 }),
-                reason -> client.refuse(WriteErrors.outcomeUnknown(reason)));
+                reason -> client.reject(WriteErrors.outcomeUnknown(reason)));
     }
 
     public TapRequest request() {

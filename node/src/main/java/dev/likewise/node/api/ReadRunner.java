@@ -11,7 +11,7 @@ import java.util.function.Function;
 public interface ReadRunner {
     /**
      * Starts a read on the calling thread, where it completes if all its values are in memory. If a later run fails,
-     * the requester is refused.
+     * the requester is rejected.
      *
      * @throws ServiceException if too many reads are waiting, or if the first run throws it
      */

@@ -16,7 +16,7 @@ public interface Requester {
     Client chargedTo();
 
     /** Completes the request with an error. */
-    void refuse(ServiceException problem);
+    void reject(ServiceException problem);
 
     /**
      * Runs code that responds to this client. If it throws, the client receives a problem response instead of hanging.
@@ -25,22 +25,22 @@ public interface Requester {
         try {
             action.run();
         } catch (ServiceException e) {
-            refuse(e);
+            reject(e);
         } catch (StoreException e) {
 
             // Omit the stack trace, because a faulty disk fails every request.
             LoggerFactory.getLogger(Requester.class).warn("A read failed: {}", e.getMessage());
-            refuse(new ServiceException(ErrorCode.NOT_READABLE, "the store could not be read").retryAfter(1));
+            reject(new ServiceException(ErrorCode.NOT_READABLE, "the store could not be read").retryAfter(1));
         } catch (RuntimeException | StackOverflowError e) {
             // Input can overflow the stack. The node is still healthy, and only a response releases the request's
             // budget.
             SafeLog.error(LoggerFactory.getLogger(Requester.class), "A request failed", e);
-            refuse(new ServiceException(ErrorCode.INTERNAL_ERROR, "internal error; see the node's log"));
+            reject(new ServiceException(ErrorCode.INTERNAL_ERROR, "internal error; see the node's log"));
         }
     }
 
-    /** Returns the same client, except that its refusals go to a handler. */
-    default Requester onRefusal(Consumer<ServiceException> handler) {
+    /** Returns the same client, except that its rejections go to a handler. */
+    default Requester onRejection(Consumer<ServiceException> handler) {
         Requester client = this;
         return new Requester() {
             @Override
@@ -54,7 +54,7 @@ public interface Requester {
             }
 
             @Override
-            public void refuse(ServiceException problem) {
+            public void reject(ServiceException problem) {
                 handler.accept(problem);
             }
         };

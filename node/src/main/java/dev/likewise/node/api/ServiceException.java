@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A refused request: an {@link ErrorCode}, a message that names the remedy, and optional details. Each protocol decides
- * how to present it. It has no stack trace, so that hostile clients cannot make refusals expensive.
+ * A rejected request: an {@link ErrorCode}, a message that names the remedy, and optional details. Each protocol decides
+ * how to present it. It has no stack trace, so that hostile clients cannot make rejections expensive.
  */
 public class ServiceException extends RuntimeException {
     private static final long serialVersionUID = 1L;

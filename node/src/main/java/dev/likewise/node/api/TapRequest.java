@@ -151,7 +151,7 @@ public record TapRequest(
      * Returns the outcome of this tap as the user sees it. If the user's previous tap has not reached this node yet,
      * the earlier state is taken from the session.
      *
-     * @param result the replica's result, which must not be a refusal
+     * @param result the replica's result, which must not be a rejection
      * @param entries the post's counter after the tap
      */
     public TapOutcome outcome(WriteResult result, PnVector entries) {

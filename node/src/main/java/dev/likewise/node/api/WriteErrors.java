@@ -16,9 +16,9 @@ public final class WriteErrors {
         return new ServiceException(ErrorCode.NOT_WRITABLE, reason).retryAfter(RETRY_SECONDS);
     }
 
-    public static ServiceException clockRefused() {
+    public static ServiceException clockRejected() {
         return new ServiceException(
-                        ErrorCode.CLOCK_REFUSED, "writes cannot be timestamped until the node's clock is corrected")
+                        ErrorCode.CLOCK_REJECTED, "writes cannot be timestamped until the node's clock is corrected")
                 .retryAfter(RETRY_SECONDS);
     }
 

@@ -49,7 +49,7 @@ public final class WriteSubmitter {
         return switch (rejection) {
             case OVERLOADED -> WriteErrors.overloaded();
             case NOT_WRITABLE ->
-                WriteErrors.notWritable(writes.refusal().orElse("the node is temporarily not accepting writes"));
+                WriteErrors.notWritable(writes.rejection().orElse("the node is temporarily not accepting writes"));
             case MISDIRECTED -> misdirected.get();
             case ACCEPTED -> throw new IllegalArgumentException("the write was accepted");
         };
@@ -70,9 +70,9 @@ public final class WriteSubmitter {
         }
     }
 
-    /** @throws ServiceException if writes are refused, or if the writers are too busy for a bulk request */
+    /** @throws ServiceException if writes are rejected, or if the writers are too busy for a bulk request */
     public void requireRoomForBulk() {
-        if (writes.refusal().isPresent()) {
+        if (writes.rejection().isPresent()) {
             throw errorFor(Writes.SubmitResult.NOT_WRITABLE);
         }
         if (writes.isBusy()) {

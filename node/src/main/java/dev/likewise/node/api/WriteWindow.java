@@ -85,7 +85,7 @@ public final class WriteWindow<T> {
     }
 
     private void rejectNextOrPause() {
-        if (writes.refusal().isPresent()) {
+        if (writes.rejection().isPresent()) {
             rejected.accept(items.get(next++), Writes.SubmitResult.NOT_WRITABLE);
         } else if (!queue.get(next).fits(writes.range())) {
             rejected.accept(items.get(next++), Writes.SubmitResult.MISDIRECTED);

@@ -46,7 +46,7 @@ public interface Writes {
     boolean isAgeKnown(TapRequest.Age age);
 
     /** Returns why writes are currently rejected, or empty if they are accepted. */
-    Optional<String> refusal();
+    Optional<String> rejection();
 
     /** Returns the users whose writes are accepted. A write for any other user is {@link SubmitResult#MISDIRECTED}. */
     default UserRange range() {
@@ -59,7 +59,7 @@ public interface Writes {
         ACCEPTED,
         /** The write queue is full or too slow: 503 with {@code Retry-After}. */
         OVERLOADED,
-        /** Writes are rejected for the reason that {@link #refusal} returns: 503. */
+        /** Writes are rejected for the reason that {@link #rejection} returns: 503. */
         NOT_WRITABLE,
         /** The register belongs to another cell: 421. */
         MISDIRECTED

@@ -39,7 +39,7 @@ public record CommentSettings(
                 name = "filter-url",
                 pattern = HostPort.BASE_URL + "(/[A-Za-z0-9._~/-]*)?",
                 expected = "like https://filter.example/check",
-                help = "The URL of your filter service, which passes, holds or refuses each comment."
+                help = "The URL of your filter service, which passes, holds or rejects each comment."
                         + " Filtering is disabled without it.")
         Optional<String> filterUrl,
 
@@ -60,15 +60,15 @@ public record CommentSettings(
         @Setting(
                 name = "filter-on-timeout",
                 value = "hold",
-                pattern = "pass|hold|refuse",
+                pattern = "pass|hold|reject",
                 help = "What happens to a comment if filter-url does not return a verdict in time.")
         String filterOnTimeout,
 
         @Setting(
                 name = "filter-taps",
                 value = "off",
-                pattern = "off|pass|refuse",
-                help = "With pass or refuse, likes, reactions, named relations and views are also sent to"
+                pattern = "off|pass|reject",
+                help = "With pass or reject, likes, reactions, named relations and views are also sent to"
                         + " filter-url. The value is the verdict that applies if the filter does not respond in"
                         + " time.")
         String filterTaps) {

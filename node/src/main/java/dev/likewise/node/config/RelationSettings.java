@@ -14,7 +14,7 @@ public record RelationSettings(
                 expected =
                         "NAME[:target=post|user][:count=public|private][:list=public|private], where NAME has 1 to 32 of the letters a-z and is neither likes nor visitor, and a public list needs a public count",
                 help =
-                        "Declares a relation in addition to shares and saves, or redeclares one of these. By default, a relation is about posts and private, except that follows is about users and public, and shares has a public count. Nodes that declare the same name differently refuse to link.")
+                        "Declares a relation in addition to shares and saves, or redeclares one of these. By default, a relation is about posts and private, except that follows is about users and public, and shares has a public count. Nodes that declare the same name differently do not link.")
         List<RelationDeclaration> declared) {
 
     /** Bounds the cost of a feed page, which can include every relation. */

@@ -426,7 +426,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
         }
     }
 
-    /** Starts work that calls {@link #resume} or {@link #refuse}, now or later. Other commands wait until then. */
+    /** Starts work that calls {@link #resume} or {@link #reject}, now or later. Other commands wait until then. */
     void await(Runnable work) {
         awaiting = true;
         guard(work);
@@ -445,7 +445,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
     }
 
     @Override
-    public void refuse(ServiceException problem) {
+    public void reject(ServiceException problem) {
         services.counters().sheds().count(problem.shed());
         // Tokens are rejected only on the event loop, so the counter needs no synchronization.
         if (problem.code() == ErrorCode.UNAUTHORIZED && ++invalidTokens == INVALID_TOKENS_MAX) {

@@ -41,7 +41,7 @@ final class RedisError extends RuntimeException {
         return switch (problem.code()) {
             case UNAUTHORIZED -> new RedisError("WRONGPASS " + message.replace("Authorization: ", ""));
             case NOT_WRITABLE -> new RedisError("READONLY " + message);
-            case CLOCK_REFUSED -> new RedisError("READONLY this node's clock is wrong");
+            case CLOCK_REJECTED -> new RedisError("READONLY this node's clock is wrong");
             case OUTCOME_UNKNOWN -> new RedisError("TRYAGAIN the command may or may not have been applied: " + message);
             case MISDIRECTED -> misdirected();
             default -> new RedisError((problem.retrySeconds() > 0 ? "TRYAGAIN " : "ERR ") + message);

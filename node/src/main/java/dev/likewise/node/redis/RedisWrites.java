@@ -117,7 +117,7 @@ final class RedisWrites {
         boolean loading =
                 reason == Writes.SubmitResult.NOT_WRITABLE && services.view().isJoining();
         tap.complete(
-                shed ? TapStatus.SHED : TapStatus.REFUSED,
+                shed ? TapStatus.SHED : TapStatus.REJECTED,
                 loading ? RedisError.loading() : RedisError.of(services.writes().errorFor(reason)));
     }
 
@@ -147,14 +147,14 @@ final class RedisWrites {
                 case CHANGED -> complete(TapStatus.CHANGED, null);
                 case UNCHANGED -> complete(TapStatus.UNCHANGED, null);
                 case SUPERSEDED -> complete(TapStatus.SUPERSEDED, null);
-                case CLOCK_REFUSED, FENCED -> complete(TapStatus.REFUSED, RedisError.of(WriteErrors.clockRefused()));
+                case CLOCK_REJECTED, FENCED -> complete(TapStatus.REJECTED, RedisError.of(WriteErrors.clockRejected()));
                 case MISDIRECTED -> throw new IllegalStateException("a misdirected write completes as a failure");
             }
             onEngineCompletion();
         }
 
         void failed(String reason) {
-            complete(TapStatus.REFUSED, RedisError.of(WriteErrors.outcomeUnknown(reason)));
+            complete(TapStatus.REJECTED, RedisError.of(WriteErrors.outcomeUnknown(reason)));
             onEngineCompletion();
         }
 

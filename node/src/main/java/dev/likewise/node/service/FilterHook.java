@@ -47,7 +47,7 @@ public final class FilterHook implements AutoCloseable {
     public enum FilterVerdict {
         PASS,
         HOLD,
-        REFUSE;
+        REJECT;
 
         private static FilterVerdict of(String name) {
             return valueOf(name.toUpperCase(Locale.ROOT));
@@ -153,7 +153,7 @@ public final class FilterHook implements AutoCloseable {
      * Requests a verdict on a comment. Without {@code filter-url}, every comment passes immediately, on the calling
      * thread.
      *
-     * @param onVerdict receives {@code PASS} or {@code HOLD} and must not block; on {@code REFUSE}, the requester receives
+     * @param onVerdict receives {@code PASS} or {@code HOLD} and must not block; on {@code REJECT}, the requester receives
      *     an error instead
      */
     public void checkComment(Record payload, Requester requester, Consumer<FilterVerdict> onVerdict) {
@@ -173,10 +173,10 @@ public final class FilterHook implements AutoCloseable {
                             counters.count(response.map(verdict -> FilterOutcome.valueOf(verdict.name()))
                                     .orElse(FilterOutcome.TIMEOUT));
                             FilterVerdict verdict = response.orElse(onTimeout);
-                            if (verdict == FilterVerdict.REFUSE) {
+                            if (verdict == FilterVerdict.REJECT) {
                                 throw response.isPresent()
                                         ? new ServiceException(
-                                                ErrorCode.REFUSED_BY_FILTER, "the site's filter rejected this")
+                                                ErrorCode.REJECTED_BY_FILTER, "the site's filter rejected this")
                                         : new ServiceException(
                                                         ErrorCode.OVERLOADED,
                                                         "the site's filter did not respond in time")
@@ -247,7 +247,7 @@ public final class FilterHook implements AutoCloseable {
                     FilterVerdict.of(Json.read(body, FilterResponse.class).verdict()));
         } catch (RuntimeException notAVerdict) {
             // The response may quote the comment, so it must not be logged.
-            warn("a body without \"verdict\": \"pass\", \"hold\" or \"refuse\"");
+            warn("a body without \"verdict\": \"pass\", \"hold\" or \"reject\"");
         }
         return Optional.empty();
     }

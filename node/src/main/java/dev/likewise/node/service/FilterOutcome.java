@@ -4,7 +4,7 @@ package dev.likewise.node.service;
 public enum FilterOutcome {
     PASS,
     HOLD,
-    REFUSE,
+    REJECT,
     /** No verdict arrived in time. */
     TIMEOUT
 }

@@ -59,7 +59,7 @@ public final class IdempotencyKeys {
                             if (timeout == null) {
                                 claim(tap, callback, work, deadline);
                             } else {
-                                callback.refuse(keyInFlight(callback.keyName()));
+                                callback.reject(keyInFlight(callback.keyName()));
                             }
                         },
                         callback.executor());

@@ -94,14 +94,14 @@ final class LocalTapExecutor implements TapExecutor {
             submit(tap, callback);
             return;
         }
-        Optional<IdempotencyRecord> refusal = tap.idempotencyRecord(TapOutcome.NOT_LIKED);
-        if (refusal.isEmpty()) {
+        Optional<IdempotencyRecord> rejection = tap.idempotencyRecord(TapOutcome.NOT_LIKED);
+        if (rejection.isEmpty()) {
             throw TapRoute.notLiked(false);
         }
         writes.submit(PendingWrite.of(tap)
                 .asBarrier()
-                .withIdempotencyRecord(result -> refusal)
-                .replyTo(callback, (result, durability) -> callback.refuse(TapRoute.notLiked(false))));
+                .withIdempotencyRecord(result -> rejection)
+                .replyTo(callback, (result, durability) -> callback.reject(TapRoute.notLiked(false))));
     }
 
     private void submit(TapRequest tap, TapCallback callback) {

@@ -105,7 +105,7 @@ public final class RegisterReader {
 
     private record Background(Executor executor, Client chargedTo, CompletableFuture<?> result) implements Requester {
         @Override
-        public void refuse(ServiceException problem) {
+        public void reject(ServiceException problem) {
             result.completeExceptionally(problem);
         }
     }

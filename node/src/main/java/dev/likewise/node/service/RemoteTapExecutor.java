@@ -55,7 +55,7 @@ final class RemoteTapExecutor implements TapExecutor {
             callback.complete(fromCell.withUnknownCount());
             return;
         }
-        Requester lenient = callback.onRefusal(problem -> callback.complete(fromCell.withUnknownCount()));
+        Requester lenient = callback.onRejection(problem -> callback.complete(fromCell.withUnknownCount()));
         lenient.guard(() -> reader.run(lenient, from -> callback.complete(withTotalCount(tap, fromCell, from))));
     }
 

@@ -152,8 +152,8 @@ public final class SiblingForwarding implements Feature {
         }
 
         @Override
-        public void refuse(ServiceException problem) {
-            callback.refuse(tapError(problem, fence));
+        public void reject(ServiceException problem) {
+            callback.reject(tapError(problem, fence));
         }
     }
 
@@ -231,10 +231,10 @@ public final class SiblingForwarding implements Feature {
         }
 
         @Override
-        public void refuse(ServiceException problem) {
+        public void reject(ServiceException problem) {
             boolean isTap = incoming.request().hasTap();
             switch (problem.code()) {
-                case NOT_WRITABLE, CLOCK_REFUSED, MISDIRECTED -> decline();
+                case NOT_WRITABLE, CLOCK_REJECTED, MISDIRECTED -> decline();
                 case NOT_READABLE, OUTCOME_UNKNOWN -> {
                     // A tap may already be on disk. Sending no response makes the next node apply it above the fence.
                     if (!isTap) {

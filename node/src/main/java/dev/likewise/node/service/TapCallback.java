@@ -5,7 +5,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Client;
 import java.util.concurrent.Executor;
 
-/** Receives the result of one tap. Exactly one of {@link #complete}, {@link #fenced} and {@link #refuse} is called. */
+/** Receives the result of one tap. Exactly one of {@link #complete}, {@link #fenced} and {@link #reject} is called. */
 public interface TapCallback extends Requester {
     /** Returns the name of the field or header that carries the idempotency key, for error messages. */
     String keyName();
@@ -50,9 +50,9 @@ public interface TapCallback extends Requester {
             }
 
             @Override
-            public void refuse(ServiceException problem) {
+            public void reject(ServiceException problem) {
                 release.run();
-                delegate.refuse(problem);
+                delegate.reject(problem);
             }
         };
     }

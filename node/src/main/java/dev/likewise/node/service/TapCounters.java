@@ -31,7 +31,7 @@ public final class TapCounters {
         /** The tap arrived after a newer one. */
         SUPERSEDED,
         /** The tap was rejected, or its durability is unknown. */
-        REFUSED,
+        REJECTED,
         /** The tap was rejected because of load or a rate limit. */
         SHED;
 
@@ -40,12 +40,12 @@ public final class TapCounters {
                 case CHANGED, REACTED -> CHANGED;
                 case UNCHANGED -> UNCHANGED;
                 case SUPERSEDED -> SUPERSEDED;
-                case NOT_LIKED -> REFUSED;
+                case NOT_LIKED -> REJECTED;
             };
         }
 
-        public static TapStatus of(ServiceException refusal) {
-            return refusal.shed() == null ? REFUSED : SHED;
+        public static TapStatus of(ServiceException rejection) {
+            return rejection.shed() == null ? REJECTED : SHED;
         }
     }
 

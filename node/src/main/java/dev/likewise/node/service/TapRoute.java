@@ -177,9 +177,9 @@ public final class TapRoute implements Route {
         }
 
         @Override
-        public void refuse(ServiceException problem) {
+        public void reject(ServiceException problem) {
             counters.count(Via.HTTP, tap.like(), TapCounters.TapStatus.of(problem));
-            responder.refuse(problem);
+            responder.reject(problem);
         }
     }
 

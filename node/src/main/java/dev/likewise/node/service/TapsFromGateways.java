@@ -44,7 +44,7 @@ record TapsFromGateways(Services services, LocalTapExecutor taps) implements Gat
                                         .addRegisters(CellFrames.bytes(result.register()))
                                         .addRegisters(CellFrames.bytes(result.before()))
                                         .setInRegion(durability == Durability.REGION)),
-                                reason -> gateway.refuse(WriteErrors.outcomeUnknown(reason))));
+                                reason -> gateway.reject(WriteErrors.outcomeUnknown(reason))));
     }
 
     private PendingWrite pending(WriteCall call, TapRequest tap) {
@@ -83,8 +83,8 @@ record TapsFromGateways(Services services, LocalTapExecutor taps) implements Gat
         }
 
         @Override
-        public void refuse(ServiceException problem) {
-            gateway.refuse(problem);
+        public void reject(ServiceException problem) {
+            gateway.reject(problem);
         }
     }
 }

@@ -72,10 +72,10 @@ final class AdminCases {
                 trending.named("tap rates during the initial sync").after(running -> running.node.joining = true),
                 trending.named("tap rates with a limit above the maximum")
                         .to("/v1/trending?limit=101")
-                        .refusedFor("limit"),
+                        .rejectedFor("limit"),
                 trending.named("tap rates without the admin token")
                         .on(TestNodes::withAdminToken)
-                        .refused(401, "unauthorized"),
+                        .rejected(401, "unauthorized"),
                 getCase("/v1/admin/peers"),
                 getCase("/v1/admin/health"),
                 getCase("/v1/admin/stats"),
@@ -93,7 +93,7 @@ final class AdminCases {
                         .gives(101),
                 getCase("/v1/admin/gateway")
                         .named("a request without an upgrade")
-                        .refused(426, "upgrade-required"),
+                        .rejected(426, "upgrade-required"),
                 getCase("/v1/admin/config"));
     }
 
@@ -107,13 +107,13 @@ final class AdminCases {
                 urls,
                 urls.named("a URL with a path")
                         .sendingJson("{\"urls\":[\"http://a/b\"]}")
-                        .refusedFor("urls"),
+                        .rejectedFor("urls"),
                 urls.named("a TLS URL with an underscore")
                         .sendingJson("{\"urls\":[\"https://main_eu:7080\"]}")
-                        .refusedFor("urls"),
+                        .rejectedFor("urls"),
                 urls.named("URLs of another cell")
                         .to("/v1/admin/cells/other/urls")
-                        .refused(409, "conflict"));
+                        .rejected(409, "conflict"));
     }
 
     private static List<ApiCase> retirements() {
@@ -125,34 +125,34 @@ final class AdminCases {
                 .sendingJson("{\"force\":true,\"dry_run\":true}");
         return List.of(
                 loss.gives(202),
-                loss.named("an avoidable loss").sendingJson("{}").refused(409, "conflict"),
+                loss.named("an avoidable loss").sendingJson("{}").rejected(409, "conflict"),
                 loss.named("a loss during a shutdown")
                         .after(running -> running.retirements.failure = "the node is shutting down")
-                        .refused(503, "not-writable"),
+                        .rejected(503, "not-writable"),
                 join.gives(202),
                 join.named("a join of an unknown cluster")
                         .sendingJson("{\"cluster_id\":\"0000000000000000\"}")
-                        .refused(409, "conflict"),
+                        .rejected(409, "conflict"),
                 join.named("a join during a shutdown")
                         .after(running -> running.retirements.failure = "the node is shutting down")
-                        .refused(503, "not-writable"),
+                        .rejected(503, "not-writable"),
                 retire.after(running -> running.retirements.knownBy = Set.of(FakeNode.SELF)),
                 retire.named("a retirement that no other member has confirmed")
                         .after(running -> running.retirements.safe = false)
                         .gives(202),
                 retire.named("a retirement of an unknown replica")
                         .sendingJson("{\"replica\":\"eu\"}")
-                        .refused(404, "not-found"),
+                        .rejected(404, "not-found"),
                 retire.named("a retirement of the node itself")
                         .sendingJson("{\"replica\":\"us/us-1/0aa\"}")
-                        .refused(409, "retire-elsewhere"),
+                        .rejected(409, "retire-elsewhere"),
                 retire.named("a retirement by a retired node")
                         .after(running -> running.node.members =
                                 running.node.members.with(FakeNode.SELF, ClusterMember.UNKNOWN.asRetired()))
-                        .refused(409, "retire-elsewhere"),
+                        .rejected(409, "retire-elsewhere"),
                 retire.named("a retirement that cannot be written")
                         .after(running -> running.retirements.failure = "the disk is full")
-                        .refused(503, "not-writable"));
+                        .rejected(503, "not-writable"));
     }
 
     private static List<ApiCase> splits() {
@@ -166,27 +166,27 @@ final class AdminCases {
                 recover,
                 recover.named("a recovery with an unexpected field")
                         .sendingJson("{\"cell\":\"b\"}")
-                        .refusedFor("cell"),
+                        .rejectedFor("cell"),
                 getCase("/v1/admin/split"),
                 split,
                 abort,
                 split.named("a split to a TLS URL with an underscore")
                         .sendingJson("{\"into\":\"b\",\"urls\":[\"https://b_eu:7080\"]}")
-                        .refusedFor("urls"),
+                        .rejectedFor("urls"),
                 split.named("a split without URLs")
                         .sendingJson("{\"into\":\"b\",\"urls\":[]}")
-                        .refusedFor("urls"),
+                        .rejectedFor("urls"),
                 abort.named("an abort with an unexpected field")
                         .sendingJson("{\"into\":\"b\"}")
-                        .refusedFor("into")));
+                        .rejectedFor("into")));
         for (ApiCase request : List.of(split, abort, recover)) {
             all.add(request.named("a request that conflicts with the state of the cell")
                     .after(running -> running.splits.failure = new IllegalStateException("the halves are apart"))
-                    .refused(409, "split-refused"));
+                    .rejected(409, "split-rejected"));
             all.add(request.named("a request that cannot be written")
                     .after(running ->
                             running.splits.failure = new BackdatedWrites.NotWrittenException("the disk is full"))
-                    .refused(503, "not-writable"));
+                    .rejected(503, "not-writable"));
         }
         return all;
     }
@@ -198,10 +198,10 @@ final class AdminCases {
                 backup,
                 backup.named("a backup name with path traversal")
                         .sendingJson("{\"name\":\"../us\"}")
-                        .refusedFor("name"),
-                failing(backup, BackupException.Reason.RUNNING).refused(409, "backup-running"),
-                failing(backup, BackupException.Reason.REFUSED).refused(409, "backup-refused"),
-                failing(backup, BackupException.Reason.FAILED).refused(503, "backup-failed"));
+                        .rejectedFor("name"),
+                failing(backup, BackupException.Reason.RUNNING).rejected(409, "backup-running"),
+                failing(backup, BackupException.Reason.REJECTED).rejected(409, "backup-rejected"),
+                failing(backup, BackupException.Reason.FAILED).rejected(503, "backup-failed"));
     }
 
     private static List<ApiCase> transfers() {
@@ -234,29 +234,29 @@ final class AdminCases {
                 in,
                 in.named("an import with an invalid dry_run")
                         .to(IMPORT + "?dry_run=1")
-                        .refusedFor("dry_run"),
+                        .rejectedFor("dry_run"),
                 in.named("an import for the reserved user")
                         .sending("application/x-ndjson", "{\"post\":\"p1\",\"user\":\"\\uDBFF\\uDFFF\",\"date_us\":1}")
-                        .refused(400, "bad-request"),
+                        .rejected(400, "bad-request"),
                 in.named("an import during the initial sync")
                         .after(running -> running.node.joining = true)
-                        .refused(503, "not-readable"),
+                        .rejected(503, "not-readable"),
                 in.named("an import while the node is busy with taps")
                         .after(running -> running.node.busy = true)
-                        .refused(503, "overloaded"),
+                        .rejected(503, "overloaded"),
                 in.named("an import that cannot be written")
                         .after(running -> running.node.failing = true)
-                        .refused(503, "outcome-unknown"),
+                        .rejected(503, "outcome-unknown"),
                 out,
                 out.named("an export without the admin token")
                         .on(TestNodes::withAdminToken)
-                        .refused(401, "unauthorized"),
+                        .rejected(401, "unauthorized"),
                 out.named("a cross-origin export")
                         .with("Origin", "https://evil.example")
-                        .refused(403, "foreign-request"),
+                        .rejected(403, "foreign-request"),
                 out.named("an export during the initial sync")
                         .after(running -> running.node.joining = true)
-                        .refused(503, "not-readable"),
+                        .rejected(503, "not-readable"),
                 ApiCase.of("a vector with a base count", "GET", "/v1/posts/{post}/vector", "/v1/posts/p1/vector")
                         .after(imported));
     }
@@ -274,20 +274,20 @@ final class AdminCases {
                         .sendingJson("{\"users\":[\"u1\"],\"range_from\":0,\"range_to\":4294967296}"),
                 request.named("an erasure request that needs another cell")
                         .after(NodeFixtures::twoCells)
-                        .refused(421, "misdirected"),
+                        .rejected(421, "misdirected"),
                 request.named("an erasure request without users or posts")
                         .sendingJson("{}")
-                        .refusedFor("users"),
+                        .rejectedFor("users"),
                 request.named("a request that cannot be written")
                         .after(running -> running.erasures.failure = "the disk is full")
-                        .refused(503, "not-writable"),
+                        .rejected(503, "not-writable"),
                 audit,
                 audit.named("an audit of a malformed proof")
                         .sendingJson("{\"proofs\":[\"u1\"]}")
-                        .refusedFor("proofs"),
+                        .rejectedFor("proofs"),
                 audit.named("an audit while another one runs")
                         .after(running -> running.erasures.failure = "another audit is running")
-                        .refused(503, "not-readable"));
+                        .rejected(503, "not-readable"));
     }
 
     private static ApiCase failing(ApiCase backup, BackupException.Reason reason) {
@@ -307,9 +307,9 @@ final class AdminCases {
                 start,
                 start.named("an audit while another one runs")
                         .after(running -> running.audits.started = new Audits.Started(false, "k3-7"))
-                        .refused(409, "audit-running"),
+                        .rejected(409, "audit-running"),
                 get,
-                get.named("an unknown audit").to(AUDITS + "k3-9").refused(404, "not-found"));
+                get.named("an unknown audit").to(AUDITS + "k3-9").rejected(404, "not-found"));
     }
 
     private static List<ApiCase> faults() {
@@ -338,7 +338,7 @@ final class AdminCases {
                 putDisk,
                 putDisk.named("an fsync delay above the maximum")
                         .sendingJson("{\"fsync_delay_ms\":5001}")
-                        .refusedFor("fsync_delay_ms"),
+                        .rejectedFor("fsync_delay_ms"),
                 soundDisk,
                 toMars(link),
                 toMars(put),
@@ -357,13 +357,13 @@ final class AdminCases {
     private static ApiCase toMars(ApiCase link) {
         return link.named("a link to an unknown peer")
                 .to("/v1/admin/links/mars")
-                .refused(404, "not-found");
+                .rejected(404, "not-found");
     }
 
     /** Sends the request to a node that is not in chaos mode. */
     private static ApiCase without(ApiCase fault) {
         return fault.named("a fault outside chaos mode")
                 .on(TestNodes::withoutChaos)
-                .refused(404, "not-found");
+                .rejected(404, "not-found");
     }
 }

@@ -121,18 +121,18 @@ public record ApiCase(String name, Supplier<RunningNode> node, Consumer<RunningN
     }
 
     /** Expects a problem. */
-    public ApiCase refused(int status, String slug) {
-        return refused(status, slug, "");
+    public ApiCase rejected(int status, String slug) {
+        return rejected(status, slug, "");
     }
 
     /** Expects a problem that names a parameter, header or member. */
-    public ApiCase refused(int status, String slug, String field) {
+    public ApiCase rejected(int status, String slug, String field) {
         return new ApiCase(name, node, given, call, new Outcome(status, slug, field));
     }
 
     /** Expects 400 because a parameter, header or member is invalid. */
-    ApiCase refusedFor(String field) {
-        return refused(400, "bad-request", field);
+    ApiCase rejectedFor(String field) {
+        return rejected(400, "bad-request", field);
     }
 
     @Override

@@ -138,7 +138,7 @@ if (Files.readString(file).contains("RunningNode")) {
                 Pattern.compile("(after|cursor|not_before|Last-Event-ID)(=|\":\")A|[?&]cell=");
 
         private static final Set<String> EXCLUDED = Set.of(
-                // A gateway sheds batches based on its own writes, and rejects only the lines of a cell that refuses
+                // A gateway sheds batches based on its own writes, and rejects only the lines of a cell that rejects
                 // them.
                 "a batch while the node is busy",
                 "a batch that cannot be written",

@@ -42,10 +42,10 @@ final class BodyBoundaryCases {
         ObjectNode body = read(call.call().body());
         JsonNode described = document.at(schema);
         Stream<ApiCase> others = Stream.of(
-                call.named("a body that is not an object").sendingJson("[]").refusedFor("body"),
+                call.named("a body that is not an object").sendingJson("[]").rejectedFor("body"),
                 member(call, body, "surprise", "something else", JSON.createArrayNode())
                         // A tap reports its whole body as invalid, because the body may contradict the request.
-                        .refusedFor(schema.endsWith("/Reacting") ? "body" : "surprise"));
+                        .rejectedFor(schema.endsWith("/Reacting") ? "body" : "surprise"));
         Stream<ApiCase> members = described.path("properties").propertyStream().flatMap(member -> {
             boolean needed = described
                     .path("required")
@@ -64,7 +64,7 @@ final class BodyBoundaryCases {
         ObjectNode shorter = body.deepCopy();
         shorter.remove(name);
         ApiCase without = call.named("a body without " + name).sendingJson(shorter.toString());
-        return needed ? without.refusedFor(name) : without;
+        return needed ? without.rejectedFor(name) : without;
     }
 
     private Stream<ApiCase> values(ApiCase call, ObjectNode body, String name, JsonNode schema) {
@@ -72,10 +72,10 @@ final class BodyBoundaryCases {
                 .map(value -> member(call, body, name, value.getKey(), value.getValue()));
         Map<String, JsonNode> beyond = bounds.beyond(schema);
         beyond.put("an object", JSON.createObjectNode());
-        Stream<ApiCase> refused = beyond.entrySet().stream()
+        Stream<ApiCase> rejected = beyond.entrySet().stream()
                 .map(value -> member(call, body, name, value.getKey(), value.getValue())
-                        .refusedFor(name));
-        return Stream.concat(taken, refused);
+                        .rejectedFor(name));
+        return Stream.concat(taken, rejected);
     }
 
     private static ApiCase member(ApiCase call, ObjectNode body, String name, String what, JsonNode value) {

@@ -130,44 +130,44 @@ public final class CommentCases {
                         .gives(200),
                 keyed.named("a comment with the idempotency key of a like")
                         .after(NodeFixtures::keyUsed)
-                        .refused(422, "idempotency-key-reused"),
+                        .rejected(422, "idempotency-key-reused"),
                 withId.named("a comment with another user's id")
                         .after(written("u2", top))
-                        .refused(409, "conflict", "id"),
+                        .rejected(409, "conflict", "id"),
                 add.named("a comment from the future")
                         .sendingJson("{\"text\":\"Hi\",\"id\":\"" + id(-600, 1) + "\"}")
-                        .refusedFor("id"),
+                        .rejectedFor("id"),
                 add.named("a comment with a random UUID")
                         .sendingJson("{\"text\":\"Hi\",\"id\":\"f81d4fae-7dec-41d0-a765-00a0c91e6bf6\"}")
-                        .refusedFor("id"),
+                        .rejectedFor("id"),
                 add.named("a reply to an unknown comment")
                         .sendingJson("{\"text\":\"Hi\",\"parent\":\"" + top + "\"}")
-                        .refused(404, "not-found", "parent"),
-                add.named("a blank comment").sendingJson("{\"text\":\" \\n\"}").refusedFor("text"),
+                        .rejected(404, "not-found", "parent"),
+                add.named("a blank comment").sendingJson("{\"text\":\" \\n\"}").rejectedFor("text"),
                 add.named("a comment with a control character")
                         .sendingJson("{\"text\":\"\\u001b[2J\"}")
-                        .refusedFor("text"),
+                        .rejectedFor("text"),
                 add.named("a comment with an unpaired surrogate")
                         .sendingJson("{\"text\":\"a\\ud800\"}")
-                        .refusedFor("text"),
+                        .rejectedFor("text"),
                 add.named("a comment above the size limit")
                         .sendingJson("{\"text\":\"" + "ä".repeat(5_001) + "\"}")
-                        .refusedFor("text"),
+                        .rejectedFor("text"),
                 add.named("a comment on a closed post")
                         .after(set("{\"comments\":\"off\"}"))
-                        .refused(403, "comments-closed"),
-                add.named("a comment that the filter refuses")
-                        .on(() -> TestNodes.withRefusingFilter(true))
-                        .refused(403, "refused-by-filter"),
+                        .rejected(403, "comments-closed"),
+                add.named("a comment that the filter rejects")
+                        .on(() -> TestNodes.withRejectingFilter(true))
+                        .rejected(403, "rejected-by-filter"),
                 add.named("a comment while the filter does not respond")
-                        .on(() -> TestNodes.withSilentFilter("refuse"))
-                        .refused(503, "overloaded"),
+                        .on(() -> TestNodes.withSilentFilter("reject"))
+                        .rejected(503, "overloaded"),
                 add.named("a comment whose write fails")
                         .after(NodeFixtures::failing)
-                        .refused(503, "outcome-unknown"),
+                        .rejected(503, "outcome-unknown"),
                 ApiCase.of("a comment without a user", "POST", COMMENTS, UNDER_P1)
                         .sendingJson(TEXT)
-                        .refusedFor("user"));
+                        .rejectedFor("user"));
     }
 
     private List<ApiCase> pages() {
@@ -188,7 +188,7 @@ public final class CommentCases {
                 replies.to(replies.call().target() + "&limit=1&cursor=")
                         .after(written("u2", top))
                         .after(responded("u3", top, reply)),
-                replies.named("replies to an unknown comment").refused(404, "not-found"));
+                replies.named("replies to an unknown comment").rejected(404, "not-found"));
     }
 
     private List<ApiCase> reads() {
@@ -204,10 +204,10 @@ public final class CommentCases {
                 read.named("another user's comment that awaits approval")
                         .after(set("{\"approve_first\":true}"))
                         .after(written("u2", top))
-                        .refused(404, "not-found"),
+                        .rejected(404, "not-found"),
                 read.named("a comment at a node that is behind the session")
                         .with(SESSION, SessionToken.encode("u1", Session.EMPTY.after(wrote)))
-                        .refused(503, "not-readable"));
+                        .rejected(503, "not-readable"));
     }
 
     private List<ApiCase> edits() {
@@ -218,21 +218,21 @@ public final class CommentCases {
                 edit.after(written("u1", top)),
                 edit.named("an edit of another user's comment")
                         .after(written("u2", top))
-                        .refused(403, "not-allowed"),
+                        .rejected(403, "not-allowed"),
                 edit.named("an edit after the edit window")
                         .to(UNDER_P1 + "/" + old)
                         .after(written("u1", old))
-                        .refused(403, "not-allowed"),
+                        .rejected(403, "not-allowed"),
                 edit.named("an edit of a deleted comment")
                         .after(written("u1", top))
                         .after(deleted())
-                        .refused(404, "not-found"),
+                        .rejected(404, "not-found"),
                 delete.after(written("u1", top)),
                 delete.named("a repeated deletion").after(written("u1", top)).after(deleted()),
                 delete.named("a deletion of another user's comment")
                         .after(written("u2", top))
-                        .refused(403, "not-allowed"),
-                delete.named("a deletion of an unknown comment").refused(404, "not-found"));
+                        .rejected(403, "not-allowed"),
+                delete.named("a deletion of an unknown comment").rejected(404, "not-found"));
     }
 
     private List<ApiCase> likes() {
@@ -258,31 +258,31 @@ public final class CommentCases {
                                 "PUT", running.uri(UNDER_P1 + "/" + top + "/like"), "", "X-User-Id", "u1", KEY, "k"))
                         .after(done("u1", "DELETE", top + "/like", ""))
                         .gives(201),
-                like.named("a like of an unknown comment").refused(404, "not-found"),
+                like.named("a like of an unknown comment").rejected(404, "not-found"),
                 like.named("a like with the idempotency key of another like")
                         .after(written("u2", top))
                         .after(NodeFixtures::keyUsed)
-                        .refused(422, "idempotency-key-reused"),
+                        .rejected(422, "idempotency-key-reused"),
                 like.named("a like whose idempotency key is in flight")
                         .after(written("u2", top))
                         .after(NodeFixtures::keyInFlight)
-                        .refused(409, "tap-in-flight"),
+                        .rejected(409, "tap-in-flight"),
                 unlike.after(written("u2", top)).after(liked),
-                unlike.named("a strict unlike without a like").refused(409, "not-liked"),
+                unlike.named("a strict unlike without a like").rejected(409, "not-liked"),
                 unlike.named("an unlike with the idempotency key of a like")
                         .after(NodeFixtures::keyUsed)
-                        .refused(422, "idempotency-key-reused"));
+                        .rejected(422, "idempotency-key-reused"));
     }
 
     private List<ApiCase> pins() {
         ApiCase pin = call("a pin", "PUT", "/pin").gives(204);
         return List.of(
                 pin.after(written("u2", top)),
-                pin.named("a pin of an unknown comment").refused(404, "not-found"),
+                pin.named("a pin of an unknown comment").rejected(404, "not-found"),
                 pin.named("a pin of a reply")
                         .after(written("u2", fresh))
                         .after(responded("u3", fresh, top))
-                        .refused(409, "conflict"),
+                        .rejected(409, "conflict"),
                 pin.named("an unpin").by("DELETE"));
     }
 
@@ -291,7 +291,7 @@ public final class CommentCases {
         return List.of(
                 report.named("a report").after(written("u2", top)).sendingJson("{\"reason\":\"spam\"}"),
                 report.after(written("u2", top)),
-                report.named("a report of an unknown comment").refused(404, "not-found"));
+                report.named("a report of an unknown comment").rejected(404, "not-found"));
     }
 
     private List<ApiCase> verdicts(ApiCase call) {
@@ -302,12 +302,12 @@ public final class CommentCases {
                 verdict.named("a verdict on an edited comment")
                         .after(written("u2", top))
                         .after(done("u2", "PATCH", top, TEXT))
-                        .refused(409, "conflict", "version"),
-                verdict.named("a verdict on an unknown comment").refused(404, "not-found"),
+                        .rejected(409, "conflict", "version"),
+                verdict.named("a verdict on an unknown comment").rejected(404, "not-found"),
                 verdict.named("a verdict on a deleted comment")
                         .after(written("u1", top))
                         .after(deleted())
-                        .refused(409, "conflict"));
+                        .rejected(409, "conflict"));
     }
 
     private List<ApiCase> approvals() {
@@ -318,7 +318,7 @@ public final class CommentCases {
                 .after(written("u2", top))
                 .after(done("mod", "PUT", top + "/status", "{\"status\":\"restricted\"," + version + "}"))
                 .sendingJson("{\"status\":\"visible\"," + version + "}")
-                .refused(403, "not-allowed"));
+                .rejected(403, "not-allowed"));
     }
 
     private List<ApiCase> queue(String path) {
@@ -335,7 +335,7 @@ public final class CommentCases {
                 review.after(written("u2", top))
                         .after(done("u1", "POST", top + "/reports", "{\"reason\":\"spam\"}"))
                         .after(done("u2", "PATCH", top, TEXT)),
-                review.named("a review of an unknown comment").refused(404, "not-found"));
+                review.named("a review of an unknown comment").rejected(404, "not-found"));
     }
 
     private static List<ApiCase> settings() {
@@ -356,7 +356,7 @@ public final class CommentCases {
                 .with("X-User-Id", "u1");
         return List.of(
                 put,
-                put.named("adding oneself to the list").to(path + "/u1").refusedFor("other"),
+                put.named("adding oneself to the list").to(path + "/u1").rejectedFor("other"),
                 put.named("removing a user from the list").by("DELETE"),
                 page,
                 page.named("the first of two users")
@@ -374,6 +374,6 @@ public final class CommentCases {
                 put.named("no hidden words").sendingJson("{\"words\":[]}"),
                 put.named("a word without letters")
                         .sendingJson("{\"words\":[\"?!\"]}")
-                        .refusedFor("words"));
+                        .rejectedFor("words"));
     }
 }

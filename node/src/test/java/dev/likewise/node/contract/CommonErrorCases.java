@@ -26,88 +26,88 @@ final class CommonErrorCases {
                     op -> !isAdmin(op),
                     call -> call.on(TestNodes::withTokens)
                             .with("Authorization", "Bearer none")
-                            .refused(401, "unauthorized")),
+                            .rejected(401, "unauthorized")),
             new Rule(
                     "without the scope",
                     op -> op.usesSharedResponse(403, "Forbidden")
                             && !op.template().equals("/v1/me/adopt"),
                     call -> call.on(TestNodes::withTokens)
                             .with("Authorization", token("other"))
-                            .refused(403, "insufficient-scope")),
+                            .rejected(403, "insufficient-scope")),
             new Rule(
                     "by a visitor",
-                    op -> op.usesSharedResponse(403, "NeedsAccount") || op.usesSharedResponse(403, "CommentRefused"),
+                    op -> op.usesSharedResponse(403, "NeedsAccount") || op.usesSharedResponse(403, "CommentRejected"),
                     call -> call.on(TestNodes::withTokensAndVisitors)
                             .with("Authorization", "Bearer " + VisitorCases.TOKEN)
-                            .refused(403, "insufficient-scope")),
+                            .rejected(403, "insufficient-scope")),
             new Rule(
-                    "that the filter refuses",
+                    "that the filter rejects",
                     op -> op.usesSharedResponse(403, "Filtered"),
-                    call -> call.on(() -> TestNodes.withRefusingFilter(false)).refused(403, "refused-by-filter")),
+                    call -> call.on(() -> TestNodes.withRejectingFilter(false)).rejected(403, "rejected-by-filter")),
             new Rule(
                     "above the rate limit",
                     op -> !isAdmin(op),
                     call -> call.on(TestNodes::withTwoRequestsPerAddress)
                             .after(CommonErrorCases::calledBefore)
-                            .refused(429, "too-many-requests")),
+                            .rejected(429, "too-many-requests")),
             new Rule(
                     "without the admin port's token",
                     op -> isAdmin(op) && !op.isOpen(),
-                    call -> call.on(TestNodes::withAdminToken).refused(401, "unauthorized")),
+                    call -> call.on(TestNodes::withAdminToken).rejected(401, "unauthorized")),
             new Rule(
                     "from a foreign origin",
                     CommonErrorCases::isAdmin,
-                    call -> call.with("Origin", "https://evil.example").refused(403, "foreign-request")),
+                    call -> call.with("Origin", "https://evil.example").rejected(403, "foreign-request")),
             new Rule(
                     "to an unknown path",
                     op -> true,
                     call -> call.to(call.call().target().replaceFirst("\\?|$", "/x/y?"))
                             .undocumented()
-                            .refused(404, "not-found")),
+                            .rejected(404, "not-found")),
             new Rule(
                     "with an unsupported method",
                     op -> true,
-                    call -> call.by("TRACE").undocumented().refused(405, "method-not-allowed")),
+                    call -> call.by("TRACE").undocumented().rejected(405, "method-not-allowed")),
             new Rule(
                     "that accepts only images",
                     Operation::hasContent,
-                    call -> call.with("Accept", "image/png").refused(406, "not-acceptable")),
+                    call -> call.with("Accept", "image/png").rejected(406, "not-acceptable")),
             new Rule(
                     "with too large a body",
                     CommonErrorCases::takesJson,
                     call -> call.on(TestNodes::withSmallBodies)
                             .sendingJson(" ".repeat(3_000))
-                            .refused(413, "content-too-large")),
+                            .rejected(413, "content-too-large")),
             new Rule(
                     "with an unsupported media type",
                     op -> !isGet(op),
-                    call -> call.sending("text/plain", "x").refused(415, "unsupported-media-type")),
+                    call -> call.sending("text/plain", "x").rejected(415, "unsupported-media-type")),
             new Rule(
                     "with an unsupported content encoding",
                     CommonErrorCases::takesJson,
-                    call -> call.with("Content-Encoding", "br").refused(415, "unsupported-media-type")),
+                    call -> call.with("Content-Encoding", "br").rejected(415, "unsupported-media-type")),
             new Rule(
                     "with an unsupported expectation",
                     op -> true,
-                    call -> call.with("Expect", "wonders").refused(417, "expectation-failed")),
+                    call -> call.with("Expect", "wonders").rejected(417, "expectation-failed")),
             new Rule(
                     "that hits an internal error",
                     CommonErrorCases::reads,
-                    call -> call.after(NodeFixtures::bug).refused(500, "internal-error")),
+                    call -> call.after(NodeFixtures::bug).rejected(500, "internal-error")),
             new Rule(
                     "while the store is unreadable",
                     CommonErrorCases::reads,
-                    call -> call.after(NodeFixtures::unreadable).refused(503, "not-readable")),
+                    call -> call.after(NodeFixtures::unreadable).rejected(503, "not-readable")),
             new Rule(
                     "while the node is overloaded",
                     CommonErrorCases::taps,
-                    call -> call.after(NodeFixtures::overloaded).refused(503, "overloaded")),
+                    call -> call.after(NodeFixtures::overloaded).rejected(503, "overloaded")),
             new Rule(
                     "while the body budget is exhausted",
                     CommonErrorCases::takesJson,
                     call -> call.on(TestNodes::withSmallBodyBudget)
                             .sendingJson(" ".repeat(300))
-                            .refused(503, "overloaded")));
+                            .rejected(503, "overloaded")));
 
     private CommonErrorCases() {}
 

@@ -70,7 +70,7 @@ final class ParameterBoundaryCases {
                             || sent.target().matches(".*[?&]" + parameter.name() + "=.*"));
             wrong(parameter)
                     .forEach((why, value) -> cases.add(
-                            refused(parameter, set(call.named(parameter.name() + ": " + why), parameter, value))));
+                            rejected(parameter, set(call.named(parameter.name() + ": " + why), parameter, value))));
             bounds.at(parameter)
                     .forEach((why, value) ->
                             cases.add(set(call.named(parameter.name() + ": " + why), parameter, value)));
@@ -85,15 +85,15 @@ final class ParameterBoundaryCases {
             values.put("wrong", INVALID.get(name));
         }
         if (values.isEmpty() && !NEVER_INVALID.contains(name)) {
-            throw new AssertionError(name + ": no value is known that the server refuses");
+            throw new AssertionError(name + ": no value is known that the server rejects");
         }
         return values;
     }
 
-    private static ApiCase refused(Parameter parameter, ApiCase call) {
+    private static ApiCase rejected(Parameter parameter, ApiCase call) {
         return parameter.name().equals(SESSION)
-                ? call.refused(400, "damaged-session")
-                : call.refusedFor(parameter.name());
+                ? call.rejected(400, "damaged-session")
+                : call.rejectedFor(parameter.name());
     }
 
     private static ApiCase set(ApiCase call, Parameter parameter, String value) {

@@ -64,7 +64,7 @@ final class ReadCases {
                         .gives(304),
                 count.named("a count that hits an internal error")
                         .after(NodeFixtures::bug)
-                        .refused(500, "internal-error"));
+                        .rejected(500, "internal-error"));
     }
 
     private static List<ApiCase> pages() {
@@ -83,7 +83,7 @@ final class ReadCases {
                                 + IntStream.rangeClosed(1, 51)
                                         .mapToObj(n -> "p" + n)
                                         .collect(Collectors.joining(",")))
-                        .refusedFor("posts"),
+                        .rejectedFor("posts"),
                 mine.after(NodeFixtures::liked),
                 mine.named("counts with samples")
                         .to("/v1/likes?posts=p1,p2&user=u1&with=sample&follows=u2")
@@ -122,7 +122,7 @@ final class ReadCases {
                 many,
                 one.named("a stream above the limit")
                         .on(TestNodes::withoutWatchers)
-                        .refused(503, "overloaded"));
+                        .rejected(503, "overloaded"));
     }
 
     private static List<ApiCase> sockets() {
@@ -139,8 +139,8 @@ final class ReadCases {
                 open,
                 open.named("a socket from a foreign origin")
                         .with("Origin", "https://evil.example")
-                        .refused(403, "foreign-request"),
-                plain.refused(426, "upgrade-required"),
+                        .rejected(403, "foreign-request"),
+                plain.rejected(426, "upgrade-required"),
                 plain.named("HEAD without an upgrade").by("HEAD").gives(426));
     }
 
@@ -173,88 +173,88 @@ final class ReadCases {
                 followed.named("followed changes, again").with("Last-Event-ID", "end"),
                 followed.named("a follower above the limit")
                         .on(TestNodes::withoutFollowers)
-                        .refused(503, "overloaded"),
+                        .rejected(503, "overloaded"),
                 changes.named("changed counts").to("/v1/changes?of=counts").after(NodeFixtures::likedByThree),
                 changes.named("all changes").to("/v1/changes?of=everything").after(NodeFixtures::everyKindOfRegister),
                 changes.named("changes at a node that is behind").to("/v1/changes?after=" + aheadCursor()),
                 changes.named("changes that have been trimmed")
                         .after(NodeFixtures::likedByThree)
                         .after(NodeFixtures::trimmed)
-                        .refused(410, "events-gone"),
+                        .rejected(410, "events-gone"),
                 changes.named("changes after a cursor of another route")
                         .to("/v1/changes?after=" + LIKES_CURSOR)
-                        .refusedFor("after"),
+                        .rejectedFor("after"),
                 changes.named("changes of half the users")
                         .to("/v1/changes")
                         .after(NodeFixtures::twoCells)
-                        .refused(421, "misdirected"),
+                        .rejected(421, "misdirected"),
                 export.after(NodeFixtures::likedByThree),
                 export.named("an export of another cell")
                         .to("/v1/export?cell=other")
-                        .refused(421, "misdirected"),
+                        .rejected(421, "misdirected"),
                 export.named("an export at a node that is behind")
                         .to("/v1/export?not_before=" + aheadCursor())
-                        .refused(503, "not-readable"),
+                        .rejected(503, "not-readable"),
                 export.named("a forged export of saves")
                         .to("/v1/export?after=" + exportCursor(0, Relation.NAMED_OF_POSTS, "saves:p\nu"))
-                        .refusedFor("after"),
+                        .rejectedFor("after"),
                 export.named("an export that another node began")
                         .to("/v1/export?after=" + exportCursor(1, 0, ""))
-                        .refused(410, "events-gone"),
+                        .rejected(410, "events-gone"),
                 postedChanges.after(NodeFixtures::likedByThree),
                 postedChanges
                         .named("changes by POST with the cursor in the query")
                         .to("/v1/changes?after=0")
                         .undocumented()
-                        .refusedFor("after"),
+                        .rejectedFor("after"),
                 postedChanges
                         .named("trimmed changes by POST")
                         .after(NodeFixtures::likedByThree)
                         .after(NodeFixtures::trimmed)
-                        .refused(410, "events-gone"),
+                        .rejected(410, "events-gone"),
                 postedExport.after(NodeFixtures::likedByThree),
                 postedExport
                         .named("an export by POST that another node began")
                         .sendingJson("{\"after\":\"" + exportCursor(1, 0, "") + "\"}")
-                        .refused(410, "events-gone"),
+                        .rejected(410, "events-gone"),
                 postedExport
                         .named("an export by POST at a node that is behind")
                         .sendingJson("{\"not_before\":\"" + aheadCursor() + "\"}")
-                        .refused(503, "not-readable"),
+                        .rejected(503, "not-readable"),
                 changes.named("changes of another cluster")
                         .to("/v1/changes?after=" + foreign)
-                        .refused(409, "wrong-cluster"),
+                        .rejected(409, "wrong-cluster"),
                 export.named("an export of another cluster")
                         .to("/v1/export?not_before=" + foreign)
-                        .refused(409, "wrong-cluster"),
+                        .rejected(409, "wrong-cluster"),
                 postedChanges
                         .named("changes of another cluster by POST")
                         .sendingJson("{\"after\":\"" + foreign + "\"}")
-                        .refused(409, "wrong-cluster"),
+                        .rejected(409, "wrong-cluster"),
                 postedExport
                         .named("an export of another cluster by POST")
                         .sendingJson("{\"not_before\":\"" + foreign + "\"}")
-                        .refused(409, "wrong-cluster"),
+                        .rejected(409, "wrong-cluster"),
                 ranges,
-                ranges.named("ranges at one cell").after(NodeFixtures::twoCells).refused(421, "misdirected"),
+                ranges.named("ranges at one cell").after(NodeFixtures::twoCells).rejected(421, "misdirected"),
                 ranges.named("ranges of unknown content")
                         .to("/v1/changes/ranges?of=x")
-                        .refusedFor("of"),
+                        .rejectedFor("of"),
                 changes.named("changes of other users")
                         .to("/v1/changes?users=00000000-7fffffff")
-                        .refused(421, "misdirected"),
+                        .rejected(421, "misdirected"),
                 changes.named("changes of no users")
                         .to("/v1/changes?users=00000001-00000000")
-                        .refusedFor("users"),
+                        .rejectedFor("users"),
                 changes.named("a slice beyond the last")
                         .to("/v1/changes?slice=4/4")
-                        .refusedFor("slice"),
+                        .rejectedFor("slice"),
                 changes.named("a slice of counts")
                         .to("/v1/changes?of=counts&slice=0/4")
-                        .refusedFor("of"),
+                        .rejectedFor("of"),
                 changes.named("a cursor of another slice")
                         .to("/v1/changes?slice=0/2&after=" + aheadCursor())
-                        .refusedFor("after"));
+                        .rejectedFor("after"));
     }
 
     private static String feedCursor(String feed, ClusterId cluster, byte[] position) {
@@ -299,10 +299,10 @@ final class ReadCases {
                 likers.with("X-User-Id", "u1"),
                 likers.named("the first likers").to("/v1/posts/p1/likers?user=u1"),
                 likers.named("hidden likers").after(NodeFixtures::hidden).to("/v1/posts/p1/likers?user=u1"),
-                likers.named("likers without a user").to("/v1/posts/p1/likers").refusedFor("user"),
+                likers.named("likers without a user").to("/v1/posts/p1/likers").rejectedFor("user"),
                 forUser(likes),
                 likes.named("my first like").to("/v1/me/likes?user=u1&limit=1"),
-                likes.named("my likes without a user").to("/v1/me/likes").refusedFor("user"));
+                likes.named("my likes without a user").to("/v1/me/likes").rejectedFor("user"));
     }
 
     private static List<ApiCase> registers() {
@@ -314,7 +314,7 @@ final class ReadCases {
                 forUser(mine).after(NodeFixtures::liked),
                 mine.named("my like without a count").after(NodeFixtures::liked).after(NodeFixtures::hidden),
                 mine.named("my like at a node that is behind the session").with(SESSION, NodeFixtures.AHEAD),
-                mine.named("my like that does not exist").refused(404, "not-found"),
+                mine.named("my like that does not exist").rejected(404, "not-found"),
                 register.after(NodeFixtures::liked),
                 register.named("a user's like that never existed"),
                 vector.named("a vector for a user")
@@ -341,13 +341,13 @@ final class ReadCases {
                 putPost.named("settings without an author").sendingJson("{\"author\":null,\"hide_count\":false}"),
                 putPost.named("settings whose write fails")
                         .after(NodeFixtures::failing)
-                        .refused(503, "outcome-unknown"),
+                        .rejected(503, "outcome-unknown"),
                 mine.with("X-User-Id", "u1"),
-                mine.named("my settings without a user").to("/v1/me/settings").refusedFor("user"),
+                mine.named("my settings without a user").to("/v1/me/settings").rejectedFor("user"),
                 putMine.with("X-User-Id", "u1"),
                 putMine.named("settings while the clock is wrong")
                         .after(NodeFixtures::clockWrong)
-                        .refused(503, "clock-refused"));
+                        .rejected(503, "clock-rejected"));
     }
 
     private static List<ApiCase> others() {

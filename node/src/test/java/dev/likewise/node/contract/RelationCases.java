@@ -55,9 +55,9 @@ final class RelationCases {
                         .gives(201),
                 put.named("a share whose write fails")
                         .after(NodeFixtures::failing)
-                        .refused(503, "outcome-unknown"),
-                in("unknown", put).refused(404, "not-found"),
-                in("unknown", delete).refused(404, "not-found"));
+                        .rejected(503, "outcome-unknown"),
+                in("unknown", put).rejected(404, "not-found"),
+                in("unknown", delete).rejected(404, "not-found"));
     }
 
     private static List<ApiCase> namedReads() {
@@ -75,7 +75,7 @@ final class RelationCases {
                         call,
                         call.named("two shares").after(RelationCases::twoShares),
                         call.named("hidden shares").after(NodeFixtures::hidden).after(NodeFixtures::hiddenByViewer),
-                        in("unknown", call).refused(404, "not-found")))
+                        in("unknown", call).rejected(404, "not-found")))
                 // A stream has no event for a hidden count.
                 .filter(call -> !(call.name().equals("hidden shares")
                         && call.operation().endsWith("/stream")));

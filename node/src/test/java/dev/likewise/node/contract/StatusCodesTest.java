@@ -229,7 +229,7 @@ class StatusCodesTest {
                 after("a tap while the node is overloaded", 503, "overloaded", "POST", LIKES, tap, full),
                 after("a tap that cannot be written", 503, "not-writable", "POST", LIKES, tap, shut),
                 after("an unlike that cannot be written", 503, "not-writable", "DELETE", LIKES, tap, shut),
-                after("a tap while the clock is wrong", 503, "clock-refused", "POST", LIKES, tap, clock),
+                after("a tap while the clock is wrong", 503, "clock-rejected", "POST", LIKES, tap, clock),
                 after("a tap whose write fails", 503, "outcome-unknown", "POST", LIKES, tap, failing),
                 after("a count that cannot be read", 503, "not-readable", "GET", LIKES, tap, unreadable),
                 after(

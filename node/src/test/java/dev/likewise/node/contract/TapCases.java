@@ -59,7 +59,7 @@ final class TapCases {
                 reaction.named("a reaction without counts").after(NodeFixtures::hidden),
                 like.named("an unknown reaction")
                         .sendingJson("{\"reaction\":\"meh\"}")
-                        .refusedFor("reaction"),
+                        .rejectedFor("reaction"),
                 like.named("a second like").after(NodeFixtures::liked).gives(200),
                 like.named("a late like")
                         .after(NodeFixtures::likedElsewhereLater)
@@ -78,25 +78,25 @@ final class TapCases {
                 like.named("another like with the same idempotency key")
                         .with(KEY, "k")
                         .after(NodeFixtures::keyUsedElsewhere)
-                        .refused(422, "idempotency-key-reused"),
+                        .rejected(422, "idempotency-key-reused"),
                 like.named("a like whose idempotency key is in flight")
                         .with(KEY, "k")
                         .after(NodeFixtures::keyInFlight)
-                        .refused(409, "tap-in-flight"),
+                        .rejected(409, "tap-in-flight"),
                 like.named("a like whose write fails")
                         .after(NodeFixtures::failing)
-                        .refused(503, "outcome-unknown"),
+                        .rejected(503, "outcome-unknown"),
                 like.named("a like while the clock is wrong")
                         .after(NodeFixtures::clockWrong)
-                        .refused(503, "clock-refused"),
+                        .rejected(503, "clock-rejected"),
                 like.named("a like that cannot be written")
                         .after(NodeFixtures::notWritable)
-                        .refused(503, "not-writable"),
+                        .rejected(503, "not-writable"),
                 like.named("a like with a token signed by an unknown key")
                         .on(TestNodes::withTokens)
                         .with("Authorization", "Bearer " + signedByAnother())
-                        .refused(401, "unauthorized"),
-                ApiCase.of("a like without a user", method, template, path).refusedFor("user"));
+                        .rejected(401, "unauthorized"),
+                ApiCase.of("a like without a user", method, template, path).rejectedFor("user"));
     }
 
     private static String signedByAnother() {
@@ -114,20 +114,20 @@ final class TapCases {
                 full,
                 unlike,
                 unlike.named("an unlike").after(NodeFixtures::liked),
-                unlike.named("an unlike with a reaction").sendingJson(HEART).refusedFor("reaction"),
-                strict.refused(409, "not-liked"),
+                unlike.named("an unlike with a reaction").sendingJson(HEART).rejectedFor("reaction"),
+                strict.rejected(409, "not-liked"),
                 strict.named("a replayed strict unlike")
                         .with(KEY, "k")
-                        .after(NodeFixtures::strictlyRefused)
-                        .refused(409, "not-liked"),
+                        .after(NodeFixtures::strictlyRejected)
+                        .rejected(409, "not-liked"),
                 unlike.named("another unlike with the same idempotency key")
                         .with(KEY, "k")
                         .after(NodeFixtures::keyUsedElsewhere)
-                        .refused(422, "idempotency-key-reused"),
+                        .rejected(422, "idempotency-key-reused"),
                 unlike.named("an unlike whose write fails")
                         .after(NodeFixtures::failing)
-                        .refused(503, "outcome-unknown"),
-                unlike.named("an unlike without a user").to(path).refusedFor("user"));
+                        .rejected(503, "outcome-unknown"),
+                unlike.named("an unlike without a user").to(path).rejectedFor("user"));
     }
 
     private static List<ApiCase> batches() {
@@ -145,14 +145,14 @@ final class TapCases {
                         .after(NodeFixtures::clockWrong),
                 batch.named("a batch of too many lines")
                         .sending("application/x-ndjson", "\n".repeat(10_001))
-                        .refused(413, "content-too-large"),
+                        .rejected(413, "content-too-large"),
                 batch.named("a batch while the node is busy")
                         .sending("application/x-ndjson", line)
                         .after(NodeFixtures::busy)
-                        .refused(503, "overloaded"),
+                        .rejected(503, "overloaded"),
                 batch.named("a batch that cannot be written")
                         .sending("application/x-ndjson", line)
                         .after(NodeFixtures::notWritable)
-                        .refused(503, "not-writable"));
+                        .rejected(503, "not-writable"));
     }
 }

@@ -18,13 +18,13 @@ final class ViewerCases {
         ApiCase trending = ApiCase.of("trending posts", "GET", "/v1/trending", "/v1/trending?limit=2");
         return Stream.of(
                 views,
-                views.named("a view without a post").sending(LINES, "{}").refusedFor("body"),
+                views.named("a view without a post").sending(LINES, "{}").rejectedFor("body"),
                 views.named("too many views")
                         .sending(LINES, "\n".repeat(10_001))
-                        .refused(413, "content-too-large"),
+                        .rejected(413, "content-too-large"),
                 views.named("a view during the initial sync")
                         .after(running -> running.node.joining = true)
-                        .refused(503, "not-readable"),
+                        .rejected(503, "not-readable"),
                 trending,
                 trending.named("trending posts without counts")
                         .on(TestNodes::withTokens)

@@ -63,23 +63,23 @@ public final class VisitorCases {
                         .gives(200),
                 visit.named("a visitor without proof of work")
                         .on(() -> TestNodes.withVisitors(TestNodes.VISITOR_KEY, 8, RateSettings.OFF))
-                        .refused(403, "work-required"),
+                        .rejected(403, "work-required"),
                 visit.named("a visitor from a foreign origin")
                         .on(TestNodes::withTokensAndVisitors)
                         .with("Origin", "https://evil.example")
                         .with("Sec-Fetch-Site", "cross-site")
-                        .refused(403, "foreign-request"),
+                        .rejected(403, "foreign-request"),
                 visit.named("a visitor while visitors are disabled")
                         .on(RunningNode::new)
-                        .refused(404, "not-found"),
+                        .rejected(404, "not-found"),
                 adopt,
                 adopt.named("an adoption while visitors are disabled")
                         .on(RunningNode::new)
-                        .refused(404, "not-found"),
+                        .rejected(404, "not-found"),
                 ApiCase.of("an adoption by a visitor", "POST", "/v1/me/adopt", "/v1/me/adopt")
                         .on(TestNodes::withVisitors)
                         .with("Authorization", "Bearer " + TOKEN)
                         .sendingJson(adopt.call().body())
-                        .refused(403, "insufficient-scope"));
+                        .rejected(403, "insufficient-scope"));
     }
 }

@@ -134,7 +134,7 @@ public class RedisPortTest {
         RedisSocket client = start(new RunningNode());
         running.node.accepted = Writes.SubmitResult.OVERLOADED;
         client.send("SADD p a b|SREM p a|SCARD p");
-        await(() -> running.node.refusedTaps.get() > 1);
+        await(() -> running.node.rejectedTaps.get() > 1);
         running.node.accepted = Writes.SubmitResult.ACCEPTED;
         client.expect(":2|:1|:1");
         running.node.busy = true;
@@ -428,14 +428,14 @@ public class RedisPortTest {
     @Test
     void commandsNeedATokenWithTheScope() throws IOException {
         RedisSocket client = start(TestNodes.withTokens());
-        String refused = "-NOAUTH Authentication required.";
+        String rejected = "-NOAUTH Authentication required.";
         for (String command : List.of("SADD p a", "GET p", "PSUBSCRIBE *", "MULTI", "INFO", "HELLO 3")) {
-            client.send(command).expect(refused);
+            client.send(command).expect(rejected);
         }
         client.send("AUTH " + TestTokens.longLived("app", "") + "|SADD p a")
-                .expect("-WRONGPASS the token lacks the scope likes:batch|" + refused);
+                .expect("-WRONGPASS the token lacks the scope likes:batch|" + rejected);
         client.send("AUTH " + TestTokens.longLived("app", "likes:batch") + "|SADD p a|SSCAN p 0|RESET|SADD p b")
-                .expect("+OK|:1|-NOPERM the token lacks the scope likers:read|+RESET|" + refused);
+                .expect("+OK|:1|-NOPERM the token lacks the scope likers:read|+RESET|" + rejected);
         client.send("HELLO 3 AUTH default " + TestTokens.longLived("app", "likes:batch likers:read"));
         assertThat(client.send("SRANDMEMBER p|QUIT").rest()).startsWith("%7|").endsWith("|$1|a|+OK|");
         assertThat(connect().send("AUTH x|".repeat(5)).rest())

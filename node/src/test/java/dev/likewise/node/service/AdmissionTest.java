@@ -84,7 +84,7 @@ public class AdmissionTest {
 
     private final Queue<String> hookRequests = new ConcurrentLinkedQueue<>();
     private final AtomicInteger writes = new AtomicInteger();
-    private volatile Predicate<String> refuses = hookRequest -> false;
+    private volatile Predicate<String> rejects = hookRequest -> false;
     private HttpServer hook;
 
     @BeforeEach
@@ -93,7 +93,7 @@ public class AdmissionTest {
         hook.createContext("/", call -> {
             String hookRequest = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             hookRequests.add(hookRequest);
-            byte[] verdict = Json.bytes(Map.of("verdict", refuses.test(hookRequest) ? "refuse" : "pass"));
+            byte[] verdict = Json.bytes(Map.of("verdict", rejects.test(hookRequest) ? "reject" : "pass"));
             call.sendResponseHeaders(200, verdict.length);
             call.getResponseBody().write(verdict);
             call.close();
@@ -125,8 +125,8 @@ public class AdmissionTest {
                                 url,
                                 Optional.empty(),
                                 LONG,
-                                "refuse",
-                                "refuse")
+                                "reject",
+                                "reject")
                         : usual));
     }
 
@@ -161,9 +161,9 @@ public class AdmissionTest {
         }
         for (ApiCase route : routes) {
             try (RunningNode node = start(false, true, NewPostSettings.OFF)) {
-                refuses = hookRequest -> false;
+                rejects = hookRequest -> false;
                 route.given().accept(node);
-                refuses = hookRequest -> true;
+                rejects = hookRequest -> true;
                 hookRequests.clear();
                 countWrites(node);
 
@@ -243,7 +243,7 @@ public class AdmissionTest {
 
     @Test
     void forgedVisitorSessionDoesNotBypassTheFilter() {
-        refuses = hookRequest -> hookRequest.contains("\"bot\"") || hookRequest.contains("\"p3\"");
+        rejects = hookRequest -> hookRequest.contains("\"bot\"") || hookRequest.contains("\"p3\"");
         List<String> posts =
                 IntStream.range(0, Session.TAPS_MAX).mapToObj(i -> "p" + i).toList();
         try (RunningNode node = start(true, true, NewPostSettings.OFF)) {
@@ -267,7 +267,7 @@ public class AdmissionTest {
                 node.call("PUT", node.uri(path), "", "Authorization", "Bearer " + VisitorCases.TOKEN);
             }
             hookRequests.clear();
-            refuses = hookRequest -> hookRequest.contains("share");
+            rejects = hookRequest -> hookRequest.contains("share");
 
             assertThat(adoptForged(node, "ann", List.of("p")).body()).isEqualTo("{\"adopted\":2,\"more\":false}");
             assertThat(hookRequests)
@@ -280,7 +280,7 @@ public class AdmissionTest {
 
     @Test
     void filterSeesAReactionThatOnlyTheSessionNames() {
-        refuses = hookRequest -> hookRequest.contains("😂") || hookRequest.contains("\\uD83D\\uDE02");
+        rejects = hookRequest -> hookRequest.contains("😂") || hookRequest.contains("\\uD83D\\uDE02");
         try (RunningNode node = start(true, true, NewPostSettings.OFF)) {
             String forged = sessionWithLikes("bot", 2, List.of("p"));
 
@@ -292,10 +292,10 @@ public class AdmissionTest {
 
     @Test
     void filterAppliesToSocketTapsAndViewsButNotBackEnds() {
-        refuses = hookRequest -> true;
+        rejects = hookRequest -> true;
         try (RunningNode node = start(true, true, NewPostSettings.OFF);
                 SocketClient socket = socket(node, "bot")) {
-            assertThat(socket.tap("like", "p", "1").next("error").toString()).contains("refused-by-filter");
+            assertThat(socket.tap("like", "p", "1").next("error").toString()).contains("rejected-by-filter");
             assertThat(view(node, "bot", "p", "q", "p").statusCode()).isEqualTo(403);
             assertThat(hookRequests)
                     .hasSize(2)

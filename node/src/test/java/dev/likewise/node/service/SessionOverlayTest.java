@@ -179,10 +179,10 @@ public class SessionOverlayTest {
         String session = session(far.like("p", "u"));
         deliver("p", "u");
         session = session(far.unlike("p", "u", HEADER, session));
-        HttpResponse<String> refused = near.unlike("p", "u", HEADER, session, "Prefer", "handling=strict");
+        HttpResponse<String> rejected = near.unlike("p", "u", HEADER, session, "Prefer", "handling=strict");
 
-        assertThat(refused.statusCode()).isEqualTo(409);
-        assertThat(refused.headers().firstValue("Preference-Applied")).hasValue("handling=strict");
+        assertThat(rejected.statusCode()).isEqualTo(409);
+        assertThat(rejected.headers().firstValue("Preference-Applied")).hasValue("handling=strict");
         assertThat(near.node.register("p", "u").present()).isTrue();
     }
 

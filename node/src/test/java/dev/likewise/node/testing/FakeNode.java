@@ -99,7 +99,7 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
             new AtomicLong(HybridTimestamp.ofMicros(1_700_000_000_000_000L).packed());
     private volatile Delivery delivery =
             (pending, completion) -> pending.executor().execute(completion);
-    public final AtomicInteger refusedTaps = new AtomicInteger();
+    public final AtomicInteger rejectedTaps = new AtomicInteger();
     public volatile SubmitResult accepted = SubmitResult.ACCEPTED;
     public final AtomicInteger memberScans = new AtomicInteger();
     public volatile boolean clockWrong;
@@ -143,7 +143,7 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
      */
     SubmitResult submit(PendingWrite tap, UserRange range) {
         if (accepted != SubmitResult.ACCEPTED) {
-            refusedTaps.incrementAndGet();
+            rejectedTaps.incrementAndGet();
             return accepted;
         }
         if (failing) {
@@ -154,7 +154,7 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
                 ? apply(tap, range)
                 : new WriteResult(
                         WriteResult.Kind.SUPERSEDED, LwwRegister.NEVER, LwwRegister.NEVER, PnVector.EMPTY);
-        if (result.kind() != WriteResult.Kind.CLOCK_REFUSED) {
+        if (result.kind() != WriteResult.Kind.CLOCK_REJECTED) {
             tap.idempotencyRecord(result).ifPresent(this::save);
         }
         delivery.deliver(tap, () -> tap.complete(result, Durability.NODE));
@@ -175,7 +175,7 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
         LwwRegister old = registers.getOrDefault(tap.key(), LwwRegister.NEVER);
         PnVector before = sum(tap.key().subject(), range);
         if (clockWrong) {
-            return new WriteResult(WriteResult.Kind.CLOCK_REFUSED, old, old, before);
+            return new WriteResult(WriteResult.Kind.CLOCK_REJECTED, old, old, before);
         }
         HybridTimestamp aged =
                 new HybridTimestamp(clock.addAndGet(1 << HybridTimestamp.COUNTER_BITS)).minusMicros(tap.ageMicros());
@@ -293,7 +293,7 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> rejection() {
         return accepted == SubmitResult.NOT_WRITABLE ? Optional.of("the disk is full") : Optional.empty();
     }
 

@@ -51,8 +51,8 @@ public final class FakeNodeRange implements Writes, Reads {
     }
 
     @Override
-    public Optional<String> refusal() {
-        return node.refusal();
+    public Optional<String> rejection() {
+        return node.rejection();
     }
 
     @Override

@@ -38,7 +38,7 @@ public final class FakeRetirements implements Retirements {
 
     private <T> CompletableFuture<T> respond(boolean isAllowed, T result) {
         if (!isAllowed) {
-            return CompletableFuture.failedFuture(new ServiceException(ErrorCode.CONFLICT, "refused"));
+            return CompletableFuture.failedFuture(new ServiceException(ErrorCode.CONFLICT, "rejected"));
         }
         return failure == null
                 ? CompletableFuture.completedFuture(result)

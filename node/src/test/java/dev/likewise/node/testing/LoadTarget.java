@@ -86,7 +86,7 @@ public final class LoadTarget {
         }
 
         @Override
-        public Optional<String> refusal() {
+        public Optional<String> rejection() {
             return Optional.empty();
         }
     }

@@ -122,7 +122,7 @@ public final class NodeFixtures {
         running.unlike("p1", "u1");
     }
 
-    public static void strictlyRefused(RunningNode running) {
+    public static void strictlyRejected(RunningNode running) {
         running.unlike("p1", "u1", "Idempotency-Key", "k", "Prefer", "handling=strict");
     }
 

@@ -344,7 +344,7 @@ public final class RunningNode implements AutoCloseable {
             LiveCounters live,
             RedisCounters redis,
             EnumCounters<ShedReason> sheds,
-            EnumCounters<HttpCounters.TokenFault> refused,
+            EnumCounters<HttpCounters.TokenFault> rejected,
             CacheCounters tokens) {
         public static Counters of(FeatureHost host) {
             SharedServices shared = host.feature(SharedServices.class);
@@ -355,7 +355,7 @@ public final class RunningNode implements AutoCloseable {
                     host.feature(LiveFeature.class).counters(),
                     host.feature(RedisServer.class).counters(),
                     http.sheds(),
-                    http.refused(),
+                    http.rejected(),
                     http.tokens());
         }
     }

@@ -110,12 +110,12 @@ public final class TestNodes {
     }
 
     /** Creates a node whose filter rejects all likes, and optionally all comments. */
-    public static RunningNode withRefusingFilter(boolean comments) {
-        return withFilter(RefusingFilter.URL + (comments ? "/all" : "/likes"), "pass");
+    public static RunningNode withRejectingFilter(boolean comments) {
+        return withFilter(RejectingFilter.URL + (comments ? "/all" : "/likes"), "pass");
     }
 
     /** One server for all tests. It starts at its first use. */
-    private static final class RefusingFilter {
+    private static final class RejectingFilter {
         static final String URL = start();
 
         private static String start() {
@@ -125,7 +125,7 @@ public final class TestNodes {
                     String hookRequest = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
                     String word = call.getRequestURI().getPath().equals("/all")
                                     || !hookRequest.contains("\"type\":\"comment\"")
-                            ? "refuse"
+                            ? "reject"
                             : "pass";
                     byte[] verdict = ("{\"verdict\":\"" + word + "\"}").getBytes(StandardCharsets.UTF_8);
                     call.sendResponseHeaders(200, verdict.length);
@@ -147,7 +147,7 @@ public final class TestNodes {
     public static RunningNode withFilter(String url, String late) {
         CommentSettings usual = CommentSettings.DEFAULT;
         return new RunningNode(TestSettings.with(new CommentSettings(
-                usual.reactions(), usual.editMillis(), 0, Optional.of(url), Optional.empty(), LONG, late, "refuse")));
+                usual.reactions(), usual.editMillis(), 0, Optional.of(url), Optional.empty(), LONG, late, "reject")));
     }
 
     /** Creates a node that accepts plain user names and visitors, as under {@code dev}. */

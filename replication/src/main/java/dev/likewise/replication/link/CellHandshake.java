@@ -4,8 +4,8 @@ import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
-import dev.likewise.replication.link.Handshake.Refused;
-import dev.likewise.replication.proto.RefusalFrame;
+import dev.likewise.replication.link.Handshake.Rejected;
+import dev.likewise.replication.proto.RejectionFrame;
 import java.util.List;
 import java.util.Optional;
 
@@ -75,8 +75,8 @@ record CellHandshake(Side own, Side peer) {
         return new CellHandshake(own.withMapOf(peer), peer.withMapOf(own));
     }
 
-    /** Returns the refusal of a link on which a Hello has arrived, or empty if both nodes are of the same cell. */
-    Optional<Refused> checkHello() {
+    /** Returns the rejection of a link on which a Hello has arrived, or empty if both nodes are of the same cell. */
+    Optional<Rejected> checkHello() {
         if (own.state().isNone() && peer.state().isNone()) {
             return Optional.empty();
         }
@@ -87,8 +87,8 @@ record CellHandshake(Side own, Side peer) {
                 .or(() -> checkGuest(peer, own));
     }
 
-    /** Returns a refusal if the two hold different users, which a split can also cause on an established link. */
-    Optional<Refused> checkCells() {
+    /** Returns a rejection if the two hold different users, which a split can also cause on an established link. */
+    Optional<Rejected> checkCells() {
         if (own.members().hasLeft(peer.id())) {
             return Optional.of(Handshake.retired(peer.id(), own.members()));
         }
@@ -98,31 +98,31 @@ record CellHandshake(Side own, Side peer) {
         return differ ? Optional.of(differentCells()) : Optional.empty();
     }
 
-    private Refused differentCells() {
-        return new Refused(
-                RefusalFrame.Code.CELL,
+    private Rejected differentCells() {
+        return new Rejected(
+                RejectionFrame.Code.CELL,
                 "correct --peer or --cell, or use an empty directory to change a node's cell: " + own + " and " + peer
                         + " are in different cells");
     }
 
-    private static Optional<Refused> checkEpoch(Side node, Side other) {
+    private static Optional<Rejected> checkEpoch(Side node, Side other) {
         return node.isBehind(other)
-                ? Optional.of(new Refused(
-                        RefusalFrame.Code.CELL,
+                ? Optional.of(new Rejected(
+                        RejectionFrame.Code.CELL,
                         node + " has data from before a split, and must re-bootstrap to join " + other.state()
                                 + "; if it does not, back it up and restore it with --join"))
                 : Optional.empty();
     }
 
     /** A node of a third cell that joined during the hand-over would end up as a member of both halves. */
-    private static Optional<Refused> checkGuest(Side node, Side host) {
+    private static Optional<Rejected> checkGuest(Side node, Side host) {
         return host.state()
                 .receiver()
                 .filter(receiver ->
                         !List.of(receiver.name(), host.state().name()).contains(node.cell()))
                 .filter(receiver -> !host.members().asMap().containsKey(node.id()))
-                .map(receiver -> new Refused(
-                        RefusalFrame.Code.CELL,
+                .map(receiver -> new Rejected(
+                        RejectionFrame.Code.CELL,
                         node + " can join only after " + host.state() + " has split into " + receiver.name()));
     }
 

@@ -5,14 +5,14 @@ import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.link.Handshake.Refused;
+import dev.likewise.replication.link.Handshake.Rejected;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.link.Links.Link;
 import dev.likewise.replication.link.Reports.ReportedState;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.HelloFrame;
-import dev.likewise.replication.proto.RefusalFrame;
+import dev.likewise.replication.proto.RejectionFrame;
 import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Input;
@@ -36,7 +36,7 @@ import java.util.random.RandomGenerator;
  * thread.
  *
  * <p>It validates incoming frames and routes them to the shards, and sends the shards' messages. It also decides when
- * to dial ({@link PeerDialer}), which peers to refuse ({@link Handshake}, {@link MemberHandshake}),
+ * to dial ({@link PeerDialer}), which peers to reject ({@link Handshake}, {@link MemberHandshake}),
  * which of two duplicate connections to keep ({@link Links}), when to start a cluster ({@link Founding}), and when to
  * give up the store ({@link Succession}).
  */
@@ -150,7 +150,7 @@ public final class Gossip {
         try {
             route(now, open.get(), frame);
         } catch (IllegalArgumentException malformed) {
-            refuse(now, open.get(), RefusalFrame.Code.MALFORMED, String.valueOf(malformed.getMessage()));
+            reject(now, open.get(), RejectionFrame.Code.MALFORMED, String.valueOf(malformed.getMessage()));
         }
         // Only after the handshake, so that a peer without a valid Hello cannot keep the link open.
         if (links.isUp(open.get())) {
@@ -161,8 +161,8 @@ public final class Gossip {
     private void route(Now now, Link link, Frame frame) {
         if (frame.hasHello()) {
             hello(now, link, frame.getHello());
-        } else if (frame.hasRefusal()) {
-            refused(now, link, frame.getRefusal());
+        } else if (frame.hasRejection()) {
+            rejected(now, link, frame.getRejection());
         } else if (links.isUp(link)) {
             routeEstablished(now, link, frame);
         }
@@ -201,9 +201,9 @@ public final class Gossip {
             repeatedHello(link, hello);
             return;
         }
-        Optional<Refused> incompatible = handshake.check(hello);
+        Optional<Rejected> incompatible = handshake.check(hello);
         if (incompatible.isPresent()) {
-            refuse(now, link, incompatible.get());
+            reject(now, link, incompatible.get());
             return;
         }
         // This throws if the report is malformed, so it comes before any other change.
@@ -213,7 +213,7 @@ public final class Gossip {
         MemberHandshake.Judgment judgment =
                 new MemberHandshake(links, succession).check(own(), peer, hello, link, now.ticks());
         updateMembers(now, judgment.members());
-        Optional<Refused> refused = judgment.refusal();
+        Optional<Rejected> rejected = judgment.rejection();
         if (own().isStrangerTo(peer)) {
             // It cannot reveal an unknown member of this cluster.
             dialer.address(link.id).ifPresent(unmet::remove);
@@ -222,7 +222,7 @@ public final class Gossip {
             // This node has just retired itself, which closes all connections.
             return;
         }
-        if (refused.isEmpty()) {
+        if (rejected.isEmpty()) {
             accept(now, link, peer, hello);
         } else if (isRetired() && succession.isDonor(own(), peer) && !isUninvited(link, peer, hello)) {
             link.donor = Optional.of(peer);
@@ -234,7 +234,7 @@ public final class Gossip {
                             .askingSince(peer, link, now.ticks())
                             .filter(driver::isIntactSince)
                             .isPresent();
-            refuse(now, link, refused.get(), offersSnapshot);
+            reject(now, link, rejected.get(), offersSnapshot);
         }
     }
 
@@ -260,7 +260,7 @@ public final class Gossip {
         if (links.wins(link)) {
             establish(now, link, peer.id());
         } else {
-            refuse(now, link, RefusalFrame.Code.DUPLICATE, "another connection to " + peer.id() + " already exists");
+            reject(now, link, RejectionFrame.Code.DUPLICATE, "another connection to " + peer.id() + " already exists");
         }
     }
 
@@ -283,7 +283,7 @@ public final class Gossip {
     private void establish(Now now, Link link, ReplicaId peer) {
         merge(now, link.peerReports.members().with(peer, ClusterMember.UNKNOWN));
         if (members.table().isRetired(peer)) {
-            refuse(now, link, Handshake.retired(peer, members.table()));
+            reject(now, link, Handshake.retired(peer, members.table()));
             return;
         }
         members.table().get(peer).gossip().forEach(unmet::remove);
@@ -317,11 +317,11 @@ public final class Gossip {
     /** Closes the link instead if the peer has joined another cluster, or is now in the other half of a split. */
     private void mergeTableOf(Now now, Link link) {
         Party peer = link.party(link.peer());
-        Optional<Refused> refused = own().isStrangerTo(peer)
+        Optional<Rejected> rejected = own().isStrangerTo(peer)
                 ? Optional.of(Handshake.stranger(own(), peer))
                 : compareCells(now, peer).checkCells();
         if (links.isUp(link)) {
-            refused.ifPresentOrElse(why -> refuse(now, link, why), () -> merge(now, peer.members()));
+            rejected.ifPresentOrElse(why -> reject(now, link, why), () -> merge(now, peer.members()));
         }
     }
 
@@ -353,8 +353,8 @@ public final class Gossip {
                 links.to(retired).ifPresent(link -> dismiss(now, link, table));
             }
             if (isRetired() && !wasRetired) {
-                Refused why = succession.isDamaged() ? Handshake.damaged(self) : Handshake.retired(self, table);
-                List.copyOf(links.open()).forEach(link -> refuse(now, link, why));
+                Rejected why = succession.isDamaged() ? Handshake.damaged(self) : Handshake.retired(self, table);
+                List.copyOf(links.open()).forEach(link -> reject(now, link, why));
                 dialer.resetBackoff();
             }
             links.up().forEach(link -> announceCluster(now, link));
@@ -366,58 +366,58 @@ public final class Gossip {
             // Tells the other half of the cutover, which it would otherwise learn only from its next handshake.
             driver.write(link.id, link.heartbeat(now, localState()));
         }
-        refuse(now, link, Handshake.retired(link.peer(), table));
+        reject(now, link, Handshake.retired(link.peer(), table));
     }
 
-    private void refuse(Now now, Link link, Refused why) {
-        refuse(now, link, why, false);
+    private void reject(Now now, Link link, Rejected why) {
+        reject(now, link, why, false);
     }
 
-    private void refuse(Now now, Link link, RefusalFrame.Code code, String detail) {
-        refuse(now, link, new Refused(code, detail));
+    private void reject(Now now, Link link, RejectionFrame.Code code, String detail) {
+        reject(now, link, new Rejected(code, detail));
     }
 
-    private void refuse(Now now, Link link, Refused why, boolean offersSnapshot) {
-        RefusalFrame.Code code = why.code();
+    private void reject(Now now, Link link, Rejected why, boolean offersSnapshot) {
+        RejectionFrame.Code code = why.code();
         String reason = oneLine(why.reason());
-        if (code == RefusalFrame.Code.SELF) {
+        if (code == RejectionFrame.Code.SELF) {
             dialer.markSelf(link.id).ifPresent(unmet::remove);
-        } else if (code == RefusalFrame.Code.SPLIT) {
+        } else if (code == RejectionFrame.Code.SPLIT) {
             dialer.address(link.id).ifPresent(separatedAddresses::add);
-        } else if (code != RefusalFrame.Code.DUPLICATE) {
-            driver.reportEvent(new LinkEvent(LinkEvent.Kind.REFUSED, name(link), reason));
+        } else if (code != RejectionFrame.Code.DUPLICATE) {
+            driver.reportEvent(new LinkEvent(LinkEvent.Kind.REJECTED, name(link), reason));
         }
-        if (code == RefusalFrame.Code.CELL && !members.table().cell().isNone()) {
+        if (code == RejectionFrame.Code.CELL && !members.table().cell().isNone()) {
             // A node of another cell cannot reveal an unknown member of this one.
             dialer.address(link.id).ifPresent(unmet::remove);
         }
-        Frame.Builder refusal = Frames.refusal(code, reason).toBuilder();
-        refusal.getRefusalBuilder().setOffersSnapshot(offersSnapshot);
-        driver.write(link.id, refusal.build());
-        drop(now, link, "refused: " + reason, true);
-        if (code == RefusalFrame.Code.COPY) {
+        Frame.Builder rejection = Frames.rejection(code, reason).toBuilder();
+        rejection.getRejectionBuilder().setOffersSnapshot(offersSnapshot);
+        driver.write(link.id, rejection.build());
+        drop(now, link, "rejected: " + reason, true);
+        if (code == RejectionFrame.Code.COPY) {
             retireSelf(now, reason);
         }
     }
 
-    private void refused(Now now, Link link, RefusalFrame refusal) {
-        String reason = oneLine(refusal.getReason());
-        if (refusal.getOffersSnapshot()
+    private void rejected(Now now, Link link, RejectionFrame rejection) {
+        String reason = oneLine(rejection.getReason());
+        if (rejection.getOffersSnapshot()
                 && link.donor.filter(donor -> succession.isDonor(own(), donor)).isPresent()) {
             replaceWith(now, succession.joining(own(), link.donor.get()));
             return;
         }
-        if (refusal.getCode() == RefusalFrame.Code.NAME_TAKEN) {
+        if (rejection.getCode() == RejectionFrame.Code.NAME_TAKEN) {
             previousIncarnations.ifPresent(incarnations -> incarnations.nameTaken(now.ticks()));
         }
-        if (refusal.getCode() == RefusalFrame.Code.SELF) {
+        if (rejection.getCode() == RejectionFrame.Code.SELF) {
             dialer.markSelf(link.id).ifPresent(unmet::remove);
-        } else if (refusal.getCode() == RefusalFrame.Code.STOPPING) {
+        } else if (rejection.getCode() == RejectionFrame.Code.STOPPING) {
             driver.reportEvent(new LinkEvent(LinkEvent.Kind.PEER_STOPPING, name(link), reason));
-        } else if (refusal.getCode() != RefusalFrame.Code.DUPLICATE && refusal.getCode() != RefusalFrame.Code.SPLIT) {
-            driver.reportEvent(new LinkEvent(LinkEvent.Kind.REFUSED_BY_PEER, name(link), reason));
+        } else if (rejection.getCode() != RejectionFrame.Code.DUPLICATE && rejection.getCode() != RejectionFrame.Code.SPLIT) {
+            driver.reportEvent(new LinkEvent(LinkEvent.Kind.REJECTED_BY_PEER, name(link), reason));
         }
-        drop(now, link, "refused by the peer: " + reason, true);
+        drop(now, link, "rejected by the peer: " + reason, true);
     }
 
     private void replaceWith(Now now, Successor successor) {
@@ -430,9 +430,9 @@ public final class Gossip {
         return link.peer() == null ? link.address : link.peer().toString();
     }
 
-    /** Refuses and closes a link that delivered a malformed frame. */
+    /** Rejects and closes a link that delivered a malformed frame. */
     public void malformedFrame(Now now, long link, String detail) {
-        links.get(link).ifPresent(open -> refuse(now, open, RefusalFrame.Code.MALFORMED, detail));
+        links.get(link).ifPresent(open -> reject(now, open, RejectionFrame.Code.MALFORMED, detail));
     }
 
     /** Handles a connection that broke or could not be opened. */
@@ -443,26 +443,26 @@ public final class Gossip {
     /**
      * Handles a connection that has ended.
      *
-     * @param refused whether the transport refused the peer or was refused by it, as in a failed TLS handshake
+     * @param rejected whether the transport rejected the peer or was rejected by it, as in a failed TLS handshake
      */
-    public void closed(Now now, long link, String reason, boolean refused) {
+    public void closed(Now now, long link, String reason, boolean rejected) {
         links.get(link)
                 .ifPresentOrElse(
-                        open -> removeLink(now, open, reason, refused),
-                        () -> dialer.ended(link, reason, refused, now.ticks()));
+                        open -> removeLink(now, open, reason, rejected),
+                        () -> dialer.ended(link, reason, rejected, now.ticks()));
     }
 
     private void drop(Now now, Link link, String reason) {
         drop(now, link, reason, false);
     }
 
-    private void drop(Now now, Link link, String reason, boolean refused) {
+    private void drop(Now now, Link link, String reason, boolean rejected) {
         driver.close(link.id);
-        removeLink(now, link, reason, refused);
+        removeLink(now, link, reason, rejected);
     }
 
-    private void removeLink(Now now, Link link, String reason, boolean refused) {
-        dialer.ended(link.id, reason, refused, now.ticks());
+    private void removeLink(Now now, Link link, String reason, boolean rejected) {
+        dialer.ended(link.id, reason, rejected, now.ticks());
         if (links.remove(link)) {
             region.down(now, link.peer());
             toAllShards(new Input.PeerDown(link.peer()));
@@ -690,7 +690,7 @@ public final class Gossip {
         return succession.standing(
                 own(),
                 links,
-                previousIncarnations.filter(PreviousIncarnations::isRefused).isPresent(),
+                previousIncarnations.filter(PreviousIncarnations::isRejected).isPresent(),
                 founding.isPresent());
     }
 
@@ -719,7 +719,7 @@ public final class Gossip {
     /** Notifies all peers that this node is stopping, and closes the links. */
     public void stop(Now now) {
         for (Link link : List.copyOf(links.open())) {
-            driver.write(link.id, Frames.refusal(RefusalFrame.Code.STOPPING, self + " is shutting down"));
+            driver.write(link.id, Frames.rejection(RejectionFrame.Code.STOPPING, self + " is shutting down"));
             drop(now, link, "this node is shutting down");
         }
         region.stop(now);

@@ -75,10 +75,10 @@ public interface LinkDriver {
         public enum Kind {
             UP,
             DOWN,
-            /** This side refused the other. */
-            REFUSED,
-            /** The other side refused this one. */
-            REFUSED_BY_PEER,
+            /** This side rejected the other. */
+            REJECTED,
+            /** The other side rejected this one. */
+            REJECTED_BY_PEER,
             /** The other side is shutting down. */
             PEER_STOPPING
         }

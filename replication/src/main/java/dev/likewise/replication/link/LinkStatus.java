@@ -12,7 +12,7 @@ import java.util.List;
  * @param peer the replica id, or the address while the id is unknown
  * @param address the dialled address, or the remote address of an accepted connection
  * @param up whether the link is up
- * @param refused whether the link is down because either side refused it
+ * @param rejected whether the link is down because either side rejected it
  * @param reason why the link is down; empty if it is up
  * @param dialled whether this side dialled
  * @param link the driver's id of the link; −1 if there is none
@@ -24,7 +24,7 @@ public record LinkStatus(
         String peer,
         String address,
         boolean up,
-        boolean refused,
+        boolean rejected,
         String reason,
         boolean dialled,
         long link,
@@ -57,7 +57,7 @@ public record LinkStatus(
                 ? nameOf(target.address, table)
                 : target.peer().toString();
         return new LinkStatus(
-                name, target.address, false, target.isRefused(), target.reason(), true, -1, -1, 0, List.of());
+                name, target.address, false, target.isRejected(), target.reason(), true, -1, -1, 0, List.of());
     }
 
     /** Returns the id of the only active member with this address, or else the address. Names inbound-only peers. */

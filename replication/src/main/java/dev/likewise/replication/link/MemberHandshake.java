@@ -2,7 +2,7 @@ package dev.likewise.replication.link;
 
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.link.Handshake.Refused;
+import dev.likewise.replication.link.Handshake.Rejected;
 import dev.likewise.replication.link.Links.Link;
 import dev.likewise.replication.proto.HelloFrame;
 import java.util.Optional;
@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 record MemberHandshake(Links links, Succession succession) {
     /**
      * @param members this node's table with what it has concluded, which includes nothing else of the peer's members
-     * @param refusal empty if the two may merge their tables and replicate
+     * @param rejection empty if the two may merge their tables and replicate
      */
-    record Judgment(MemberTable members, Optional<Refused> refusal) {
-        Judgment(MemberTable members, Refused refusal) {
-            this(members, Optional.of(refusal));
+    record Judgment(MemberTable members, Optional<Rejected> rejection) {
+        Judgment(MemberTable members, Rejected rejection) {
+            this(members, Optional.of(rejection));
         }
     }
 
@@ -70,18 +70,18 @@ record MemberHandshake(Links links, Succession succession) {
         if (hello.getReplaces() && isNameTaken(own, peer)) {
             return new Judgment(members, Handshake.nameTaken(own, peer));
         }
-        Optional<Refused> refusal =
+        Optional<Rejected> rejection =
                 cells.checkHello().or(() -> checkRetirements(own, peer)).or(() -> checkPurges(own, peer));
         boolean isLeftBehind =
                 cells.hasMissedCutover() || peer.members().isRetired(own.id()) || peer.hasPurgedBeyond(own);
         if (isLeftBehind && succession.isDonor(own, peer)) {
-            succession.begin(refusal.orElseThrow().reason(), Optional.empty());
-            return new Judgment(members.withRetired(own.id()), refusal);
+            succession.begin(rejection.orElseThrow().reason(), Optional.empty());
+            return new Judgment(members.withRetired(own.id()), rejection);
         }
-        return new Judgment(members, refusal);
+        return new Judgment(members, rejection);
     }
 
-    private static Optional<Refused> checkRetirements(Party own, Party peer) {
+    private static Optional<Rejected> checkRetirements(Party own, Party peer) {
         return Stream.of(own.id(), peer.id())
                 .filter(replica ->
                         own.members().isRetired(replica) || peer.members().isRetired(replica))
@@ -89,7 +89,7 @@ record MemberHandshake(Links links, Succession succession) {
                 .map(retired -> Handshake.retired(retired, own.members()));
     }
 
-    private static Optional<Refused> checkPurges(Party node, Party other) {
+    private static Optional<Rejected> checkPurges(Party node, Party other) {
         return other.hasPurgedBeyond(node) ? Optional.of(Handshake.outdated(node, other)) : Optional.empty();
     }
 

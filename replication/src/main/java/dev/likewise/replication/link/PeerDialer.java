@@ -27,7 +27,7 @@ final class PeerDialer {
         private long dialling = -1;
         private long nextTicks = Long.MIN_VALUE;
         private int failures;
-        private boolean refused;
+        private boolean rejected;
         private String reason = LinkStatus.NOT_DIALLED;
 
         private Target(String address) {
@@ -48,9 +48,9 @@ final class PeerDialer {
             return peer != null && peers.contains(peer);
         }
 
-        /** Whether the last attempt ended with a refusal by either side. */
-        boolean isRefused() {
-            return refused;
+        /** Whether the last attempt ended with a rejection by either side. */
+        boolean isRejected() {
+            return rejected;
         }
 
         /** Why there is no link. */
@@ -140,11 +140,11 @@ final class PeerDialer {
     }
 
     /** Schedules the next attempt after a dialled link has closed or failed. */
-    void ended(long link, String reason, boolean refused, long ticks) {
+    void ended(long link, String reason, boolean rejected, long ticks) {
         of(link).ifPresent(target -> {
             target.dialling = -1;
             target.reason = reason;
-            target.refused = refused;
+            target.rejected = rejected;
             target.nextTicks = ticks + backoffMillis(target.failures);
             target.failures = Math.min(target.failures + 1, DOUBLINGS_MAX);
         });

@@ -32,8 +32,8 @@ final class PreviousIncarnations {
 
     private boolean done;
 
-    /** The tick since which peers have refused this node because of its name. */
-    private OptionalLong refusedSince = OptionalLong.empty();
+    /** The tick since which peers have rejected this node because of its name. */
+    private OptionalLong rejectedSince = OptionalLong.empty();
 
     private boolean gaveUp;
 
@@ -53,12 +53,12 @@ final class PreviousIncarnations {
 
     /** Records that a peer has a link to a member with this node's name. A link to a dead one times out. */
     void nameTaken(long ticks) {
-        refusedSince = OptionalLong.of(refusedSince.orElse(ticks));
-        gaveUp |= previous == null && ticks - refusedSince.getAsLong() > 2 * waitMillis;
+        rejectedSince = OptionalLong.of(rejectedSince.orElse(ticks));
+        gaveUp |= previous == null && ticks - rejectedSince.getAsLong() > 2 * waitMillis;
     }
 
-    boolean isRefused() {
-        return previous == null && refusedSince.isPresent();
+    boolean isRejected() {
+        return previous == null && rejectedSince.isPresent();
     }
 
     /** Whether this node must stop trying, because it would otherwise take over when that member next restarts. */
@@ -81,13 +81,13 @@ final class PreviousIncarnations {
     private List<ReplicaId> decide(long ticks, MemberTable members) {
         links.up().stream().filter(link -> link.peerReports.number() > 1).forEach(link -> responded.add(link.peer()));
         // An empty peer may not know the previous incarnations, and a candidate may hold the only copy of the data.
-        // A peer that has sent only its Hello may still refuse this node.
+        // A peer that has sent only its Hello may still reject this node.
         if (!anyLink(
                 link -> link.peerReports.number() > 1 && link.party(link.peer()).isComplete())) {
             silentSince.clear();
             return List.of();
         }
-        refusedSince = OptionalLong.empty();
+        rejectedSince = OptionalLong.empty();
         List<ReplicaId> silent = members.otherIncarnations(self).stream()
                 .filter(candidate -> !responded.contains(candidate))
                 .toList();

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Remembers the nodes with which a link was refused, and decides from them how a retired replica continues (ADR 0055).
+ * Remembers the nodes with which a link was rejected, and decides from them how a retired replica continues (ADR 0055).
  *
  * <p>A node gives up its store in two phases. It first retires itself and says so in its Hellos, and then waits until a
  * <i>donor</i> responds to such a Hello: a member that is complete, serving and not retired, and that has verified its
@@ -178,7 +178,7 @@ final class Succession {
                 .filter(conflict -> conflict.cluster().equals(cluster)
                         && encounters.get(conflict.peer()).peer().canDonateTo(own))
                 .min(Comparator.comparing(Conflict::undoesRemovals))
-                .orElseThrow(() -> new IllegalStateException(node + " is not refusing any node of cluster " + cluster
+                .orElseThrow(() -> new IllegalStateException(node + " is not rejecting any node of cluster " + cluster
                         + " that has a complete copy of its cell's data. Check the id with 'likewise status', and give"
                         + " this node a running --peer in that cluster"));
         if (donor.undoesRemovals() && !force) {
@@ -192,7 +192,7 @@ final class Succession {
         return donor.peer();
     }
 
-    /** Refuses before the node gives up its store, if it could not serve afterward. */
+    /** Rejects before the node gives up its store, if it could not serve afterward. */
     private static void requireAdmissible(String node, Party own, Party peer) {
         if (own.ownsCellOf(peer)) {
             throw new IllegalStateException(node + " serves its cell, and gateways do not use cluster " + peer.cluster()

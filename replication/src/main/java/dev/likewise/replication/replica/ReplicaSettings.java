@@ -125,7 +125,7 @@ public record ReplicaSettings(
      * @param windowChunks the maximum number of outstanding chunk requests
      * @param retryMillis when to request a missing chunk again; the delay then doubles
      * @param timeoutMillis how long each side waits for an unresponsive peer before it aborts the snapshot
-     * @param servedMax how many snapshots a shard serves at once; further peers are refused and retry later
+     * @param servedMax how many snapshots a shard serves at once; further peers are rejected and retry later
      */
     public record SnapshotSettings(
             int chunkRows, int windowChunks, long retryMillis, long timeoutMillis, int servedMax) {

@@ -213,7 +213,7 @@ final class SnapshotSink {
 
     /**
      * Breaks a deadlock when a peer requests a snapshot while this replica is waiting for one. Replicas that wait for
-     * each other in a cycle would refuse each other indefinitely. Every cycle contains a replica with a smaller id than
+     * each other in a cycle would reject each other indefinitely. Every cycle contains a replica with a smaller id than
      * the peer requesting from it, and that replica aborts its own request unless a chunk has arrived.
      */
     void yieldTo(StepState step, ReplicaId peer) {

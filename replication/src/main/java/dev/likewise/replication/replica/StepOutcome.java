@@ -119,7 +119,7 @@ public record StepOutcome(
              * The wall clock is outside 2020 to 2100, or no timestamp is left. Nothing was written. This also covers a
              * register whose credits are at their limit, which normal use never reaches.
              */
-            CLOCK_REFUSED,
+            CLOCK_REJECTED,
             /** The write cannot be stamped within its {@link Fence}. Nothing was written. */
             FENCED,
             /** The register belongs to another cell. Nothing was written. */

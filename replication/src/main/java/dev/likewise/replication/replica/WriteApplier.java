@@ -74,7 +74,7 @@ final class WriteApplier {
         boolean writes =
                 tap.writes() && (tap.backdated().isPresent() || !tap.key().isBase());
         WriteResult result = writes ? write(step, tap, old) : result(step, tap, WriteResult.Kind.SUPERSEDED, old, old);
-        if (result.kind() != WriteResult.Kind.CLOCK_REFUSED && result.kind() != WriteResult.Kind.FENCED) {
+        if (result.kind() != WriteResult.Kind.CLOCK_REJECTED && result.kind() != WriteResult.Kind.FENCED) {
             tap.idempotencyRecord(result)
                     .ifPresent(idempotencyRecord -> storeIdempotencyRecord(step, idempotencyRecord));
         }
@@ -119,7 +119,7 @@ final class WriteApplier {
                 throw new ArithmeticException("credits of more replicas than a register may carry");
             }
         } catch (ArithmeticException outOfRange) {
-            return result(step, tap, WriteResult.Kind.CLOCK_REFUSED, old, old);
+            return result(step, tap, WriteResult.Kind.CLOCK_REJECTED, old, old);
         }
         counting.replace(step, tap.key(), StoredRegister.of(register, log.openSeq()));
         log.addRegister(tap.key(), register);

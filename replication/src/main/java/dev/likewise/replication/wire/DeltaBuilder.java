@@ -22,7 +22,7 @@ import java.util.Map;
 
 /** Collects the content of one delta and encodes it once. {@code delta.proto} describes the format. */
 public final class DeltaBuilder {
-    /** The version of the format. Readers refuse any other. */
+    /** The version of the format. Readers reject any other. */
     static final int VERSION = 1;
 
     /** The maximum number of replicas with credits in one register. Writes and deltas that exceed it are rejected. */

@@ -21,7 +21,7 @@ import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.MemberEntry;
 import dev.likewise.replication.proto.Position;
 import dev.likewise.replication.proto.PullFrame;
-import dev.likewise.replication.proto.RefusalFrame;
+import dev.likewise.replication.proto.RejectionFrame;
 import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.proto.SnapshotGoneFrame;
 import dev.likewise.replication.proto.SnapshotPartFrame;
@@ -172,9 +172,9 @@ public final class Frames {
     }
 
     /** Builds the last frame that a node sends when it deliberately closes a link. */
-    public static Frame refusal(RefusalFrame.Code code, String reason) {
+    public static Frame rejection(RejectionFrame.Code code, String reason) {
         return Frame.newBuilder()
-                .setRefusal(RefusalFrame.newBuilder().setCode(code).setReason(reason))
+                .setRejection(RejectionFrame.newBuilder().setCode(code).setReason(reason))
                 .build();
     }
 

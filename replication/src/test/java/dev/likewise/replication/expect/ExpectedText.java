@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * A file that holds what a test expects. With {@code -Dgolden.write=true} it is written anew instead of compared, so that
- * the change can be read as a difference of versions; where {@code CI=true} is set that is refused.
+ * the change can be read as a difference of versions; where {@code CI=true} is set that is rejected.
  *
  * @param path relative to {@code src/test/resources/dev/likewise/replication}
  */

@@ -38,7 +38,7 @@ class ClusterPositionTest {
     }
 
     @Test
-    void truncatedBytesAndEndlessNumbersAreRefused() {
+    void truncatedBytesAndEndlessNumbersAreRejected() {
         byte[] bytes = POSITION.toBytes();
         for (int length = 0; length < bytes.length; length++) {
             ByteBuffer truncated = ByteBuffer.wrap(bytes, 0, length);
@@ -50,7 +50,7 @@ class ClusterPositionTest {
     }
 
     @Test
-    void negativeSequenceNumberIsRefused() {
+    void negativeSequenceNumberIsRejected() {
         byte[] bytes = new ClusterPosition(
                         new TreeMap<>(Map.of(1L, List.of(new OriginPosition(-1, 'a')))), new TreeSet<>(), 0)
                 .toBytes();

@@ -16,7 +16,7 @@ import dev.likewise.replication.proto.DeltasFrame;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.MemberEntry;
-import dev.likewise.replication.proto.RefusalFrame;
+import dev.likewise.replication.proto.RejectionFrame;
 import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.proto.ShardReport;
 import dev.likewise.replication.replica.Input;
@@ -89,14 +89,14 @@ class GossipTest {
     }
 
     @Test
-    void peerOnACopiedDiskIsRefused() {
+    void peerOnACopiedDiskIsRejected() {
         connect();
         receive(Frame.newBuilder()
                 .setHello(helloOf(a.id).setRun(99).setReport(report(1)))
                 .build());
 
         assertThat(a.gossip.members().isRetired(a.id)).isTrue();
-        assertThat(a.driver.lastWritten().getRefusal().getCode()).isEqualTo(RefusalFrame.Code.COPY);
+        assertThat(a.driver.lastWritten().getRejection().getCode()).isEqualTo(RejectionFrame.Code.COPY);
     }
 
     @Test
@@ -111,16 +111,16 @@ class GossipTest {
         receive(hello(B, report(1)));
 
         assertThat(a.driver.closed).containsExactly(link);
-        assertThat(a.driver.lastWritten().hasRefusal()).isFalse();
+        assertThat(a.driver.lastWritten().hasRejection()).isFalse();
         assertThat(a.driver.notes).isEmpty();
         assertThat(peersUp()).containsExactly(B.toString());
     }
 
     @Test
-    void refusalAloneRetiresNobody() {
+    void rejectionAloneRetiresNobody() {
         connect();
         receive(Frame.newBuilder()
-                .setRefusal(RefusalFrame.newBuilder().setCode(RefusalFrame.Code.COPY))
+                .setRejection(RejectionFrame.newBuilder().setCode(RejectionFrame.Code.COPY))
                 .build());
 
         assertThat(a.gossip.members().retired()).isEmpty();
@@ -136,7 +136,7 @@ class GossipTest {
                 .build());
 
         assertThat(a.gossip.members().retired()).isEmpty();
-        assertThat(a.driver.lastWritten().getRefusal().getCode()).isEqualTo(RefusalFrame.Code.SELF);
+        assertThat(a.driver.lastWritten().getRejection().getCode()).isEqualTo(RejectionFrame.Code.SELF);
     }
 
     private List<String> peersUp() {
@@ -167,10 +167,10 @@ class GossipTest {
         return Frame.newBuilder().setReport(report).build();
     }
 
-    private RefusalFrame.Code refused() {
+    private RejectionFrame.Code rejected() {
         assertThat(a.driver.closed).contains(link);
-        assertThat(a.driver.lastWritten().hasRefusal()).isTrue();
-        return a.driver.lastWritten().getRefusal().getCode();
+        assertThat(a.driver.lastWritten().hasRejection()).isTrue();
+        return a.driver.lastWritten().getRejection().getCode();
     }
 
     @Test
@@ -187,7 +187,7 @@ class GossipTest {
     void secondHelloOfAnotherReplicaClosesTheLink() {
         establish(B);
         receive(hello(C, report(2)));
-        assertThat(refused()).isEqualTo(RefusalFrame.Code.MALFORMED);
+        assertThat(rejected()).isEqualTo(RejectionFrame.Code.MALFORMED);
         assertThat(a.gossip.status()).isEmpty();
         assertThat(a.driver.delivered).extracting(FakeDriver.Delivered::input).contains(new Input.PeerDown(B));
     }
@@ -203,7 +203,7 @@ class GossipTest {
         receive(hello(
                 B,
                 report(1).addMembers(member).addShards(ShardReport.newBuilder().setShard(99))));
-        assertThat(refused()).isEqualTo(RefusalFrame.Code.MALFORMED);
+        assertThat(rejected()).isEqualTo(RejectionFrame.Code.MALFORMED);
         assertThat(a.driver.closed).doesNotContain(good);
         assertThat(a.driver.members).isEmpty();
         assertThat(peersUp()).containsExactly(B.toString());
@@ -215,13 +215,13 @@ class GossipTest {
         receive(Frame.newBuilder()
                 .setHello(helloOf(B).setProtocol(2).setReplica("a later form of id"))
                 .build());
-        assertThat(refused()).isEqualTo(RefusalFrame.Code.PROTOCOL);
+        assertThat(rejected()).isEqualTo(RejectionFrame.Code.PROTOCOL);
     }
 
     @Test
-    void refusalBeforeHelloEndsTheLink() {
+    void rejectionBeforeHelloEndsTheLink() {
         connect();
-        receive(Frames.refusal(RefusalFrame.Code.CLUSTER, "no"));
+        receive(Frames.rejection(RejectionFrame.Code.CLUSTER, "no"));
         assertThat(a.driver.closed).containsExactly(link);
         assertThat(a.driver.notes).extracting(LinkDriver.LinkEvent::peer).containsExactly("there:1");
         assertThat(a.driver.delivered).isEmpty();
@@ -253,7 +253,7 @@ class GossipTest {
     void reportOfAnUnknownShardEndsTheLink() {
         establish(B);
         receive(framed(report(2).addShards(ShardReport.newBuilder().setShard(TestNode.SHARDS))));
-        assertThat(refused()).isEqualTo(RefusalFrame.Code.MALFORMED);
+        assertThat(rejected()).isEqualTo(RejectionFrame.Code.MALFORMED);
     }
 
     @Test
@@ -266,15 +266,15 @@ class GossipTest {
                         .setOrigin(B.toString())
                         .setFirstSeq(1))
                 .build());
-        assertThat(refused()).isEqualTo(RefusalFrame.Code.MALFORMED);
+        assertThat(rejected()).isEqualTo(RejectionFrame.Code.MALFORMED);
         assertThat(a.driver.delivered).extracting(FakeDriver.Delivered::input).containsOnly(new Input.PeerDown(B));
     }
 
     @Test
-    void negativeAgeIsRefused() {
+    void negativeAgeIsRejected() {
         establish(B);
         receive(framed(report(2).setSeen(1).setSeenAgeMicros(-1)));
-        assertThat(refused()).isEqualTo(RefusalFrame.Code.MALFORMED);
+        assertThat(rejected()).isEqualTo(RejectionFrame.Code.MALFORMED);
     }
 
     @Test
@@ -287,7 +287,7 @@ class GossipTest {
     }
 
     @Test
-    void retiredPeerIsDisconnectedAndRefused() {
+    void retiredPeerIsDisconnectedAndRejected() {
         establish(B);
         a.driver.clear();
         long ofB = link;
@@ -300,21 +300,21 @@ class GossipTest {
         link = a.gossip.nextLinkId();
         connect();
         receive(hello(B, report(1)));
-        assertThat(refused()).isEqualTo(RefusalFrame.Code.RETIRED);
+        assertThat(rejected()).isEqualTo(RejectionFrame.Code.RETIRED);
     }
 
     @Test
-    void peerReportingItselfRetiredIsRefused() {
+    void peerReportingItselfRetiredIsRejected() {
         connect();
         receive(hello(B, report(1).addMembers(Frames.entry(B, ClusterMember.UNKNOWN.asRetired()))));
-        assertThat(refused()).isEqualTo(RefusalFrame.Code.RETIRED);
+        assertThat(rejected()).isEqualTo(RejectionFrame.Code.RETIRED);
         assertThat(a.driver.delivered).isEmpty();
     }
 
     @Test
-    void refusalReasonIsTruncatedToOneLine() {
+    void rejectionReasonIsTruncatedToOneLine() {
         connect();
-        receive(Frames.refusal(RefusalFrame.Code.CLUSTER, "one\ntwo" + "x".repeat(1_000_000)));
+        receive(Frames.rejection(RejectionFrame.Code.CLUSTER, "one\ntwo" + "x".repeat(1_000_000)));
         assertThat(a.driver.notes)
                 .allSatisfy(
                         note -> assertThat(note.detail()).hasSizeLessThan(400).doesNotContain("\n"));
@@ -358,7 +358,7 @@ class GossipTest {
     void undecodableBytesCloseTheLink() {
         establish(B);
         a.gossip.malformedFrame(TestNode.at(2), link, "a frame of 2000000 bytes");
-        assertThat(refused()).isEqualTo(RefusalFrame.Code.MALFORMED);
+        assertThat(rejected()).isEqualTo(RejectionFrame.Code.MALFORMED);
     }
 
     @Test
@@ -394,7 +394,7 @@ class GossipTest {
     void nothingHappensAfterAStop() {
         establish(B);
         a.gossip.stop(TestNode.at(2));
-        assertThat(a.driver.lastWritten().getRefusal().getCode()).isEqualTo(RefusalFrame.Code.STOPPING);
+        assertThat(a.driver.lastWritten().getRejection().getCode()).isEqualTo(RejectionFrame.Code.STOPPING);
         a.driver.clear();
         receive(hello(B, report(2)));
         a.gossip.tick(TestNode.at(10_000));

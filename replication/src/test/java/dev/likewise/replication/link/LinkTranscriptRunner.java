@@ -256,9 +256,9 @@ final class LinkTranscriptRunner {
         if (frame.hasReport()) {
             return describe(frame.getReport());
         }
-        return frame.hasRefusal()
-                ? "refusal " + frame.getRefusal().getCode() + ": "
-                        + frame.getRefusal().getReason()
+        return frame.hasRejection()
+                ? "rejection " + frame.getRejection().getCode() + ": "
+                        + frame.getRejection().getReason()
                 : frame.getKindCase().toString();
     }
 

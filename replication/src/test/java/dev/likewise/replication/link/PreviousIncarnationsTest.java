@@ -124,7 +124,7 @@ class PreviousIncarnationsTest {
         assertThat(retiredAfterSeconds(60)).isEmpty();
     }
 
-    /** Otherwise two copies of a single node, which have never had a peer, would refuse each other forever. */
+    /** Otherwise two copies of a single node, which have never had a peer, would reject each other forever. */
     @Test
     void nodeWithDataReplacesNobody() {
         node.gossip.retirePreviousIncarnations(() -> done++);

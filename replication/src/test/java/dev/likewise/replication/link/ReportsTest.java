@@ -169,7 +169,7 @@ class ReportsTest {
     }
 
     @Test
-    void reportsOfUnknownShardsAreRefused() {
+    void reportsOfUnknownShardsAreRejected() {
         for (int shard : new int[] {-1, SHARDS, Integer.MAX_VALUE}) {
             ReportFrame report = ReportFrame.newBuilder()
                     .setNumber(1)

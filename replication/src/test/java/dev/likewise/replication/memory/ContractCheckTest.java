@@ -39,13 +39,13 @@ class ContractCheckTest {
 
     @Test
     void registerReplacedMustBeTheOneHeld() {
-        refused(draft().put(KEY, StoredRegister.NONE, CommitBuilder.liked(A, 2)), "expected: StoredRegister[");
-        refused(draft().put(KEY, CommitBuilder.liked(A, 2), StoredRegister.NONE), "expected: StoredRegister[");
+        rejected(draft().put(KEY, StoredRegister.NONE, CommitBuilder.liked(A, 2)), "expected: StoredRegister[");
+        rejected(draft().put(KEY, CommitBuilder.liked(A, 2), StoredRegister.NONE), "expected: StoredRegister[");
     }
 
     @Test
     void keyMustBeWrittenOnceACommit() {
-        refused(
+        rejected(
                 draft().put(KEY, CommitBuilder.liked(A, 2))
                         .put(KEY, CommitBuilder.liked(A, 2), CommitBuilder.liked(A, 3)),
                 "once a commit");
@@ -53,35 +53,35 @@ class ContractCheckTest {
 
     @Test
     void entryMustBeAbsolute() {
-        refused(draft().counterEntry(KEY.subject(), A, new CounterEntry(1, 0)), "at least");
+        rejected(draft().counterEntry(KEY.subject(), A, new CounterEntry(1, 0)), "at least");
     }
 
     @Test
     void deltasMustContinueTheLog() {
-        refusedWith(CommitBuilder.delta(A, 1, 20));
-        refusedWith(CommitBuilder.delta(A, 3, 20));
-        refusedWith(CommitBuilder.delta(A, 2, 20), CommitBuilder.delta(A, 2, 20));
-        refusedWith(CommitBuilder.delta(A, 2, 20), CommitBuilder.delta(A, 4, 20));
+        rejectedWith(CommitBuilder.delta(A, 1, 20));
+        rejectedWith(CommitBuilder.delta(A, 3, 20));
+        rejectedWith(CommitBuilder.delta(A, 2, 20), CommitBuilder.delta(A, 2, 20));
+        rejectedWith(CommitBuilder.delta(A, 2, 20), CommitBuilder.delta(A, 4, 20));
     }
 
     @Test
     void appliedMustEndWithTheLastDelta() {
-        refused(draft().delta(A, 20).applied(A, new LogPosition(3, 9)), "applied of");
-        refused(draft().delta(A, 20).applied(A, new LogPosition(2, 9)), "applied of");
+        rejected(draft().delta(A, 20).applied(A, new LogPosition(3, 9)), "applied of");
+        rejected(draft().delta(A, 20).applied(A, new LogPosition(2, 9)), "applied of");
     }
 
     @Test
     void stateMustNotGoBack() {
-        refused(draft().state(s -> s.with(VersionVector.EMPTY, s.clock())), "applied");
-        refused(draft().state(s -> s.with(s.applied(), HybridTimestamp.ZERO)), "clock");
-        refused(
+        rejected(draft().state(s -> s.with(VersionVector.EMPTY, s.clock())), "applied");
+        rejected(draft().state(s -> s.with(s.applied(), HybridTimestamp.ZERO)), "clock");
+        rejected(
                 draft().state(s ->
                         new ShardState(s.applied(), s.purged(), HybridTimestamp.ZERO, s.clock(), s.derived())),
                 "horizon");
     }
 
     @Test
-    void oneBadCommitRefusesAllOfTheCall() {
+    void oneBadCommitRejectsAllOfTheCall() {
         Commit good =
                 CommitBuilder.of(store, 1).put(KEY, CommitBuilder.liked(A, 1)).build();
         Commit bad =
@@ -97,21 +97,21 @@ class ContractCheckTest {
         return CommitBuilder.of(store, 0);
     }
 
-    private void refusedWith(StoredDelta... deltas) {
+    private void rejectedWith(StoredDelta... deltas) {
         Commit valid = draft().build();
         StoredDelta last = deltas[deltas.length - 1];
         ShardState state = valid.state()
                 .with(
                         valid.state().applied().with(A, last.position()),
                         valid.state().clock());
-        refused(new Commit(0, valid.registers(), valid.counters(), List.of(deltas), state), "delta of");
+        rejected(new Commit(0, valid.registers(), valid.counters(), List.of(deltas), state), "delta of");
     }
 
-    private void refused(CommitBuilder draft, String message) {
-        refused(draft.build(), message);
+    private void rejected(CommitBuilder draft, String message) {
+        rejected(draft.build(), message);
     }
 
-    private void refused(Commit commit, String message) {
+    private void rejected(Commit commit, String message) {
         List<Object> before = content();
         assertThatThrownBy(() -> store.commit(List.of(commit)))
                 .isInstanceOf(IllegalStateException.class)

@@ -900,7 +900,7 @@ class DigestsTest implements TestCluster.Listener {
 
     // ---- choice of partner ----
 
-    private static boolean refuses(StepOutcome outcome, ReplicaId peer) {
+    private static boolean rejects(StepOutcome outcome, ReplicaId peer) {
         return outcome.sends().stream()
                 .anyMatch(send -> send.to().equals(peer)
                         && send.message() instanceof Message.Digest digest
@@ -912,7 +912,7 @@ class DigestsTest implements TestCluster.Listener {
     void cycleOfRequestsIsEventuallyBroken() {
         start(A, B, C);
         someLikes();
-        int refused = 0;
+        int rejected = 0;
         for (int round = 0; round < 40; round++) {
             sent.clear();
             for (int second = 0; second < 60 && last(B, Phase.REQUEST).isEmpty(); second++) {
@@ -925,11 +925,11 @@ class DigestsTest implements TestCluster.Listener {
                     .to();
             ReplicaId third = partner.equals(A) ? C : A;
             StepOutcome atB = cluster.step(B, request(third));
-            assertThat(refuses(atB, third)).isNotEqualTo(refuses(atB, partner));
-            refused += refuses(atB, third) ? 1 : 0;
+            assertThat(rejects(atB, third)).isNotEqualTo(rejects(atB, partner));
+            rejected += rejects(atB, third) ? 1 : 0;
         }
 
-        assertThat(refused).isBetween(8, 32);
+        assertThat(rejected).isBetween(8, 32);
     }
 
     @Test

@@ -162,7 +162,7 @@ class LocalTapsTest {
     void tapAfterTheMaximumTimestampIsRejected() {
         receive(register(new HybridTimestamp(Long.MAX_VALUE), true, Credits.of(B, 1)));
         WriteResult result = take(1, Steps.unlike("p", "u"));
-        assertThat(result.kind()).isEqualTo(WriteResult.Kind.CLOCK_REFUSED);
+        assertThat(result.kind()).isEqualTo(WriteResult.Kind.CLOCK_REJECTED);
         assertThat(result.register().present()).isTrue();
         assertThat(take(1, Steps.like("q", "u")).kind()).isEqualTo(WriteResult.Kind.CHANGED);
     }
@@ -172,30 +172,30 @@ class LocalTapsTest {
         for (long micros :
                 new long[] {Long.MIN_VALUE, -1, 0, 1_577_836_799_999_999L, 4_102_444_800_000_000L, Long.MAX_VALUE}) {
             StepOutcome outcome = a.step(new Now(micros, 0), Steps.like("p", "u"));
-            assertThat(outcome.replies().get(0).result().kind()).isEqualTo(WriteResult.Kind.CLOCK_REFUSED);
+            assertThat(outcome.replies().get(0).result().kind()).isEqualTo(WriteResult.Kind.CLOCK_REJECTED);
             assertThat(outcome.commit()).isEmpty();
         }
         assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.Kind.CHANGED);
     }
 
     @Test
-    void registerWithTheLargestCreditsRefusesTheTapInsteadOfFailing() {
+    void registerWithTheLargestCreditsRejectsTheTapInsteadOfFailing() {
         Credits largest = Credits.of(a.id, Credits.MAX_AMOUNT).plus(B, -Credits.MAX_AMOUNT);
         receive(register(HybridTimestamp.ofMicros(1), false, largest));
-        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.Kind.CLOCK_REFUSED);
+        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.Kind.CLOCK_REJECTED);
         assertThat(a.register(KEY).present()).isFalse();
         a.audit();
     }
 
     @Test
-    void registerWithTheMostCreditsRefusesAnother() {
+    void registerWithTheMostCreditsRejectsAnother() {
         Credits many = Credits.NONE;
         for (int i = 0; i < DeltaBuilder.CREDITS_MAX; i++) {
             many = many.plus(ReplicaId.of("r", "n", Integer.toString(i)), i % 2 == 0 ? 1 : -1);
         }
         receive(register(HybridTimestamp.ofMicros(1), false, many));
         assertThat(take(1, Steps.unlike("p", "u")).kind()).isEqualTo(WriteResult.Kind.UNCHANGED);
-        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.Kind.CLOCK_REFUSED);
+        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.Kind.CLOCK_REJECTED);
     }
 
     @Test

@@ -144,7 +144,7 @@ public abstract class NodeStoreConformance extends DurabilityConformance {
     }
 
     @Test
-    void closedStoreRefusesEverything() {
+    void closedStoreRejectsEverything() {
         ShardReader shard = store.shard(0);
         Commit commit = draft(0).put(KEY, liked(A, 1)).build();
         store.close();

@@ -23,20 +23,20 @@ class DeltaSubjectsTest {
     }
 
     @Test
-    void garbledDeltasAreReadOrRefused(TestInfo info) {
+    void garbledDeltasAreReadOrRejected(TestInfo info) {
         Property.of(info).check(1_000, random -> {
             StoredDelta valid = RandomDeltas.draw(random).stored();
             for (int i = 0; i < 20; i++) {
-                readsOrRefuses(garbled(valid, random));
+                readsOrRejects(garbled(valid, random));
             }
         });
     }
 
-    private static void readsOrRefuses(StoredDelta delta) {
+    private static void readsOrRejects(StoredDelta delta) {
         try {
             DeltaScan.changedSubjects(delta);
-        } catch (IllegalArgumentException refused) {
-            assertThat(refused).hasMessageNotContaining("null");
+        } catch (IllegalArgumentException rejected) {
+            assertThat(rejected).hasMessageNotContaining("null");
         }
     }
 

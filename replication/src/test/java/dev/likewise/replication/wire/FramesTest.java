@@ -66,12 +66,12 @@ class FramesTest {
     }
 
     @Test
-    void garbledFramesAreReadOrRefused(TestInfo info) {
+    void garbledFramesAreReadOrRejected(TestInfo info) {
         Property.of(info).check(1_000, random -> {
             byte[] valid = anyFrame(random).toByteArray();
             for (int i = 0; i < 20; i++) {
                 byte[] garbled = Corruptions.once(Corruptions.once(valid, random), random);
-                readOrRefuse(garbled);
+                readOrReject(garbled);
             }
         });
     }
@@ -84,28 +84,28 @@ class FramesTest {
         };
     }
 
-    private static void readOrRefuse(byte[] bytes) {
+    private static void readOrReject(byte[] bytes) {
         try {
             Frame frame = Frame.parseFrom(bytes);
             Frames.message(frame.getDeltas());
             Frames.message(frame.getAck());
             Frames.message(frame.getPull());
             Frames.merge(MemberTable.EMPTY, frame.getReport().getMembersList());
-        } catch (IllegalArgumentException | InvalidProtocolBufferException refused) {
-            assertThat(refused).isNotNull();
+        } catch (IllegalArgumentException | InvalidProtocolBufferException rejected) {
+            assertThat(rejected).isNotNull();
         }
     }
 
     @Test
-    void numbersOutOfRangeAreRefused() {
+    void numbersOutOfRangeAreRejected() {
         DeltasFrame.Builder deltas = DeltasFrame.newBuilder().setOrigin(A.toString());
-        refused(() -> Frames.message(deltas.setFirstSeq(0).build()));
-        refused(() -> Frames.message(deltas.setFirstSeq(-1).build()));
-        refused(() -> Frames.message(
+        rejected(() -> Frames.message(deltas.setFirstSeq(0).build()));
+        rejected(() -> Frames.message(deltas.setFirstSeq(-1).build()));
+        rejected(() -> Frames.message(
                 PullFrame.newBuilder().setOrigin(A.toString()).setAfterSeq(-1).build()));
         Position.Builder position = Position.newBuilder().setOrigin(A.toString());
-        refused(() -> Frames.vector(List.of(position.setSeq(-1).build())));
-        refused(() -> Frames.vector(List.of(position.setSeq(0).setChain(5).build())));
+        rejected(() -> Frames.vector(List.of(position.setSeq(-1).build())));
+        rejected(() -> Frames.vector(List.of(position.setSeq(0).setChain(5).build())));
     }
 
     @Test
@@ -114,9 +114,9 @@ class FramesTest {
                 DeltasFrame.newBuilder().setOrigin(A.toString()).setFirstSeq(1);
         deltas.addDeltas(ByteString.copyFrom(new byte[Long.BYTES]));
         assertThat(Frames.message(deltas.build()).deltas()).hasSize(1);
-        refused(() -> Frames.message(
+        rejected(() -> Frames.message(
                 deltas.clone().addDeltas(ByteString.copyFrom(new byte[7])).build()));
-        refused(() -> Frames.message(deltas.clone()
+        rejected(() -> Frames.message(deltas.clone()
                 .addDeltas(ByteString.copyFrom(new byte[StoredDelta.MAX_BYTES + 1]))
                 .build()));
     }
@@ -150,21 +150,21 @@ class FramesTest {
     @Test
     void invalidMembersAreRejected() {
         MemberEntry.Builder valid = Frames.entry(A, ClusterMember.UNKNOWN).toBuilder();
-        refusedMember(valid.clone().setReplica(""));
-        refusedMember(valid.clone().setReplica("a/n/1\n"));
-        refusedMember(valid.clone().setAddressVersion(-1));
-        refusedMember(valid.clone().addGossip(""));
-        refusedMember(valid.clone().addGossip("two words:1"));
-        refusedMember(valid.clone().addGossip("a:1\r\n"));
-        refusedMember(valid.clone().addHttp("x".repeat(301)));
-        refusedMember(valid.clone().addAllGossip(Collections.nCopies(65, "a:1")));
+        rejectedMember(valid.clone().setReplica(""));
+        rejectedMember(valid.clone().setReplica("a/n/1\n"));
+        rejectedMember(valid.clone().setAddressVersion(-1));
+        rejectedMember(valid.clone().addGossip(""));
+        rejectedMember(valid.clone().addGossip("two words:1"));
+        rejectedMember(valid.clone().addGossip("a:1\r\n"));
+        rejectedMember(valid.clone().addHttp("x".repeat(301)));
+        rejectedMember(valid.clone().addAllGossip(Collections.nCopies(65, "a:1")));
     }
 
-    private static void refusedMember(MemberEntry.Builder entry) {
-        refused(() -> Frames.merge(MemberTable.EMPTY, List.of(entry.build())));
+    private static void rejectedMember(MemberEntry.Builder entry) {
+        rejected(() -> Frames.merge(MemberTable.EMPTY, List.of(entry.build())));
     }
 
-    private static void refused(ThrowingCallable call) {
+    private static void rejected(ThrowingCallable call) {
         assertThatThrownBy(call).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -28,7 +28,7 @@ import dev.likewise.replication.proto.ForwardResponseFrame;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.HeartbeatFrame;
 import dev.likewise.replication.proto.HelloFrame;
-import dev.likewise.replication.proto.RefusalFrame;
+import dev.likewise.replication.proto.RejectionFrame;
 import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.proto.ShardReport;
 import dev.likewise.replication.store.ForkTips;
@@ -260,7 +260,7 @@ class GoldenWireTest {
                 .build();
         Map<String, Frame> frames = new LinkedHashMap<>();
         frames.put("hello", Frame.newBuilder().setHello(hello).build());
-        frames.put("refusal", Frames.refusal(RefusalFrame.Code.CLUSTER, "cluster 'x' (expected: 'likes')"));
+        frames.put("rejection", Frames.rejection(RejectionFrame.Code.CLUSTER, "cluster 'x' (expected: 'likes')"));
         frames.put("report", Frame.newBuilder().setReport(report).build());
         frames.put(
                 "deltas",

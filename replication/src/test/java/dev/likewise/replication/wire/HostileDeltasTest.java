@@ -34,12 +34,12 @@ class HostileDeltasTest {
 
     @Test
     @Slow
-    void garbledDeltasAreReadOrRefused(TestInfo info) {
+    void garbledDeltasAreReadOrRejected(TestInfo info) {
         List<Integer> outcomes = new ArrayList<>();
         Property.of(info).check(1_000, random -> {
             byte[] valid = RandomDeltas.draw(random).stored().bytes();
             for (int i = 0; i < 60; i++) {
-                outcomes.add(readsOrRefuses(i % 10 == 0 ? noise(random) : garbled(valid, random)));
+                outcomes.add(readsOrRejects(i % 10 == 0 ? noise(random) : garbled(valid, random)));
             }
         });
         assertThat(outcomes)
@@ -51,16 +51,16 @@ class HostileDeltasTest {
     void truncatedDeltaIsDecodedOrRejected() {
         byte[] valid = RandomDeltas.draw(new Seeded(4)).stored().bytes();
         for (int length = Long.BYTES; length < valid.length; length++) {
-            readsOrRefuses(Arrays.copyOf(valid, length));
+            readsOrRejects(Arrays.copyOf(valid, length));
         }
     }
 
-    private static int readsOrRefuses(byte[] bytes) {
+    private static int readsOrRejects(byte[] bytes) {
         try {
             DeltaReader.read(new StoredDelta(A, 1, bytes));
             return 1;
-        } catch (IllegalArgumentException refused) {
-            assertThat(refused).hasMessageNotContaining("null");
+        } catch (IllegalArgumentException rejected) {
+            assertThat(rejected).hasMessageNotContaining("null");
             return 0;
         }
     }
@@ -85,7 +85,7 @@ class HostileDeltasTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> refuses() {
+    Stream<DynamicTest> rejects() {
         return cases().stream()
                 .map(each -> dynamicTest(
                         each.name(),
@@ -252,7 +252,7 @@ class HostileDeltasTest {
     }
 
     @Test
-    void invalidUtf8IsRefused() {
+    void invalidUtf8IsRejected() {
         byte[] like = like().setRegisterElements(0, "zzz").build().toByteArray();
         int at = IntStream.range(0, like.length - 2)
                 .filter(i -> like[i] == 'z')

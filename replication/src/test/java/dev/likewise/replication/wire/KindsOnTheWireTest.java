@@ -54,7 +54,7 @@ class KindsOnTheWireTest {
     }
 
     @Test
-    void aChunkWhoseBodiesOrWritersDoNotFitIsRefused() throws Exception {
+    void aChunkWhoseBodiesOrWritersDoNotFitIsRejected() throws Exception {
         Stamp stamp = new Stamp(HybridTimestamp.ofMicros(1), A);
         ChunkBuilder builder = new ChunkBuilder();
         builder.register(
@@ -62,12 +62,12 @@ class KindsOnTheWireTest {
                 CountingRule.put(0, Body.ERASED).apply(LwwRegister.NEVER, stamp).orElseThrow());
         SnapshotChunk valid = SnapshotChunk.parseFrom(builder.build());
 
-        assertRefused(valid.toBuilder().setReplicas(0, A + "#1"), "a stamp whose replica id has a kind");
-        assertRefused(valid.toBuilder().clearRegisterFlags(), "a body that belongs to no register");
-        assertRefused(valid.toBuilder().clearBodyRanks().clearBodyBytes(), "body is missing");
+        assertRejected(valid.toBuilder().setReplicas(0, A + "#1"), "a stamp whose replica id has a kind");
+        assertRejected(valid.toBuilder().clearRegisterFlags(), "a body that belongs to no register");
+        assertRejected(valid.toBuilder().clearBodyRanks().clearBodyBytes(), "body is missing");
     }
 
-    private static void assertRefused(SnapshotChunk.Builder chunk, String reason) {
+    private static void assertRejected(SnapshotChunk.Builder chunk, String reason) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ChunkReader.read(chunk.build().toByteArray()))
                 .withMessageContaining(reason);
@@ -89,7 +89,7 @@ class KindsOnTheWireTest {
     }
 
     @Test
-    void aLaneWhoseKindsDoNotFitIsRefused() {
+    void aLaneWhoseKindsDoNotFitIsRejected() {
         NavigableMap<Subject, PnVector> entries =
                 new TreeMap<>(Map.of(Subject.post("p"), PnVector.of(A.forKind(1), new CounterEntry(1, 0))));
         CountLaneFrame valid = Frames.of(0, new Message.CountLane(new LogPosition(1, 1), entries))

@@ -30,7 +30,7 @@ final class Postgres implements Server {
     private static final String COUNTS = """
             SELECT coalesce(n, 0) FROM unnest('{POSTS}'::text[]) WITH ORDINALITY AS asked (post, place)
             LEFT JOIN counts USING (post) ORDER BY place""";
-    /** PostgreSQL refuses to run as root. This prefix runs it as the user "nobody". */
+    /** PostgreSQL does not run as root. This prefix runs it as the user "nobody". */
     private static final List<String> AS_NOBODY =
             List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups");
 

@@ -143,7 +143,7 @@ final class Testbed implements AutoCloseable {
                 .await()
                 .errors();
         if (errors > 0) {
-            throw new IOException("the nodes refused " + errors + " of the likes that the workload needs");
+            throw new IOException("the nodes rejected " + errors + " of the likes that the workload needs");
         }
     }
 

@@ -26,7 +26,7 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Splits cells as {@code docs/how-to/operate/split-a-cell.md} describes while faults are injected, and audits them after
- * the run. It leaves the other half in each node's {@code peer} setting, so the nodes must keep refusing those links.
+ * the run. It leaves the other half in each node's {@code peer} setting, so the nodes must keep rejecting those links.
  */
 final class CellOperator {
     /** Lets the clients write some data for the new nodes to copy. */
@@ -97,7 +97,7 @@ final class CellOperator {
         waitsFor = "the nodes of cell " + into + " are joining cell " + from;
         progress.accept(waitsFor);
         cluster.startCell(into, old);
-        // A request whose response was lost may have succeeded, and its repetition is refused once the split has ended.
+        // A request whose response was lost may have succeeded, and its repetition is rejected once the split has ended.
         retry(() -> request(Site.any(old, random), into) || hasCutOver(both, into));
         progress.accept("cell " + from + " is splitting into " + into);
         waitsFor = "cell " + into + " has not cut over";

@@ -3,7 +3,7 @@ package dev.likewise.simulations.chaos;
 import dev.likewise.client.Attempt;
 import dev.likewise.client.Likewise;
 import dev.likewise.client.PostLikes;
-import dev.likewise.client.RefusedException;
+import dev.likewise.client.RejectedException;
 import dev.likewise.client.TapResult;
 import dev.likewise.client.UnavailableException;
 import dev.likewise.client.UserClient;
@@ -124,8 +124,8 @@ final class JavaClientUser {
     /** Waits for a call, and returns whether it has succeeded. */
     private boolean recordCall(boolean like, long begin, CompletableFuture<TapResult> call, List<Attempt> attempts) {
         Throwable failure = call.handle((result, thrown) -> thrown).join();
-        if (failure instanceof RefusedException refused) {
-            throw refused;
+        if (failure instanceof RejectedException rejected) {
+            throw rejected;
         }
         // If the client claims that nothing was written, the checks hold it to that.
         OperationResult ofFailed =

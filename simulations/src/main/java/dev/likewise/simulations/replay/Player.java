@@ -1,6 +1,6 @@
 package dev.likewise.simulations.replay;
 
-import dev.likewise.cli.client.Refused;
+import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
@@ -136,7 +136,7 @@ final class Player {
             } catch (Unreachable e) {
                 avoidUntil.set(node, time.nanos() + AVOID_NANOS);
                 beforeNext(tap, attempt, Duration.ZERO, end, e);
-            } catch (Refused e) {
+            } catch (Rejected e) {
                 if (!e.isTemporary()) {
                     throw atLine(tap, e);
                 }

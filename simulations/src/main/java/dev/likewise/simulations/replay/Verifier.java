@@ -1,7 +1,7 @@
 package dev.likewise.simulations.replay;
 
 import dev.likewise.cli.client.NodeNames;
-import dev.likewise.cli.client.Refused;
+import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.command.ExplainCommand;
 import dev.likewise.cli.shell.Time;
@@ -83,7 +83,7 @@ final class Verifier {
                     baseIsKnown.add(post.getKey());
                 }
             }
-        } catch (Unreachable | Refused e) {
+        } catch (Unreachable | Rejected e) {
             // The next round retries, or reports the node.
         }
     }
@@ -92,7 +92,7 @@ final class Verifier {
     private List<NodeResponse<Map<String, PostLikes>>> fetchCounts(List<String> posts, boolean lastTime) {
         try {
             return Unreachable.callAll(nodes, node -> node.lookup(posts, List.of()));
-        } catch (Unreachable | Refused e) {
+        } catch (Unreachable | Rejected e) {
             if (lastTime || !e.isTemporary()) {
                 throw e;
             }

@@ -40,7 +40,7 @@ enum CellMutation implements Mutation {
                     : correct;
         }
     },
-    /** A cell refuses a member that has settled in another cell, but does not notice that it can never return. */
+    /** A cell rejects a member that has settled in another cell, but does not notice that it can never return. */
     SETTLED_MEMBER_NOT_RETIRED(Detector.scenario("new-node-with-peers-in-both-halves")) {
         @Override
         public CellState cellOfPeer(CellState correct, MemberTable own) {

@@ -192,7 +192,7 @@ final class CellOperator {
         return bootstrappedAgain.contains(node.id);
     }
 
-    /** Restarts a node with other settings. It stays down if it refuses them. */
+    /** Restarts a node with other settings. It stays down if it rejects them. */
     void restart(SimNode node, String cell, List<SimNode> peers) {
         if (node.process() != null) {
             node.stop();

@@ -37,7 +37,7 @@ final class CellPeerScenarios extends CellSteps {
     private void peerCorrected() {
         simulation.install(List.of("a"));
         split("a", "b");
-        // Cell b would refuse the node at once if it knew of cell c.
+        // Cell b would reject the node at once if it knew of cell c.
         hideFromGateways(cells.machinesOf("b"));
         split("a", "c");
         SimNode stray = cells.spare(0).orElseThrow();
@@ -49,7 +49,7 @@ final class CellPeerScenarios extends CellSteps {
         showToGateways();
         cluster.run(3_000);
 
-        cluster.require("cell c refuses the node", !first("c").store().members().isActive(stray.id));
+        cluster.require("cell c rejects the node", !first("c").store().members().isActive(stray.id));
     }
 
     private void receiverRestartsElsewhere() {

@@ -23,7 +23,7 @@ final class CellRecoveryScenarios extends CellSteps {
                     cluster -> new CellRecoveryScenarios(cluster).firstLike()),
             scenario(
                     "cell-restarts-empty",
-                    "A cell loses all disks and bootstraps again. Gateways refuse it until it is restored.",
+                    "A cell loses all disks and bootstraps again. Gateways reject it until it is restored.",
                     cluster -> new CellRecoveryScenarios(cluster).restartsEmpty()),
             scenario(
                     "last-data-of-a-cell-is-quarantined",
@@ -108,7 +108,7 @@ final class CellRecoveryScenarios extends CellSteps {
         cluster.run(2_000);
 
         cluster.require(
-                "the gateway refuses the empty cell",
+                "the gateway rejects the empty cell",
                 !gateway.isHealthy() && gateway.count(CellInvariants.QUIET).isEmpty());
         restore(
                 "b",
@@ -269,7 +269,7 @@ final class CellRecoveryScenarios extends CellSteps {
     private void restoredFromDuringSplit() {
         restore("a", backUpDuringSplit());
         cluster.run(3_000);
-        cluster.require("the copy refuses the abort", !cells.abort(first("a")));
+        cluster.require("the copy rejects the abort", !cells.abort(first("a")));
         showToGateways();
         recover("a");
         awaitQuietCount();

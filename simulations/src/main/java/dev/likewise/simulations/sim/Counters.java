@@ -35,7 +35,7 @@ final class Counters {
         PARTITIONS("partitions"),
         /** Exports started by consumers of the change feed. */
         EXPORTS("exports"),
-        /** Requests for an export that a node refused because it was behind the consumer. */
+        /** Requests for an export that a node rejected because it was behind the consumer. */
         EXPORTS_DEFERRED("exports_deferred"),
         /** Erasure requests that were completed, or accepted in schedules with cells. */
         ERASURES("erasures"),

@@ -84,7 +84,7 @@ final class DamageScenarios {
         cluster.run(200);
     }
 
-    private static void requireRefusal(Cluster cluster, String what, int node, boolean force) {
+    private static void requireRejection(Cluster cluster, String what, int node, boolean force) {
         ReplicaId before = cluster.world.node(node).id;
         cluster.world.node(node).process().acceptLoss(force);
         cluster.run(WAIT_MILLIS);
@@ -98,8 +98,8 @@ final class DamageScenarios {
         damage(cluster, 0, Kind.FOUND);
         damage(cluster, 1, Kind.UNOPENABLE);
         cluster.heal(0, 1);
-        requireRefusal(cluster, "without damage", 2, true);
-        requireRefusal(cluster, "while a member is unreachable", 0, false);
+        requireRejection(cluster, "without damage", 2, true);
+        requireRejection(cluster, "while a member is unreachable", 0, false);
         cluster.healLinks();
         SimProcess damaged = cluster.world.node(0).process();
         cluster.await(
@@ -125,7 +125,7 @@ final class DamageScenarios {
                 "the new cluster is met",
                 WAIT_MILLIS,
                 () -> !cluster.world.node(0).process().standing().conflicts().isEmpty());
-        requireRefusal(cluster, "twice", 0, false);
+        requireRejection(cluster, "twice", 0, false);
         cluster.converge();
         cluster.requireCounts(3);
     }
@@ -157,7 +157,7 @@ final class DamageScenarios {
         cluster.require("the older copy continues", !cluster.world.node(1).id.equals(older) && cluster.count(1) == 2);
         cluster.require(
                 "the damaged node keeps its store", cluster.world.node(0).id.equals(current));
-        requireRefusal(cluster, "beside an older copy", 0, false);
+        requireRejection(cluster, "beside an older copy", 0, false);
         cluster.converge();
         cluster.requireCounts(1);
     }

@@ -166,8 +166,8 @@ final class FeedMirror {
             at = null;
             exportShard = 0;
             return true;
-        } catch (WrongClusterException refusal) {
-            require(isAtAnotherCluster(), "a cluster accepts its own cursors", refusal.getMessage());
+        } catch (WrongClusterException rejection) {
+            require(isAtAnotherCluster(), "a cluster accepts its own cursors", rejection.getMessage());
             return false;
         }
     }

@@ -69,8 +69,8 @@ enum FeedMutation implements Mutation {
             }
         }
     },
-    /** A node refuses a cursor from a node that is ahead of it. */
-    FEED_REFUSES_CURSOR_AHEAD(Detector.seeds()) {
+    /** A node rejects a cursor from a node that is ahead of it. */
+    FEED_REJECTS_CURSOR_AHEAD(Detector.seeds()) {
         @Override
         public ChangeBatch changes(ClusterReader reader, ClusterPosition after, int limit) {
             reader.requireAllUpTo(after);

@@ -57,7 +57,7 @@ final class FeedPageChecker {
         } catch (GoneException gone) {
             require(
                     lacksUnreadDeltas(),
-                    "a cursor is refused only if the node cannot continue from it",
+                    "a cursor is rejected only if the node cannot continue from it",
                     gone.getMessage());
             // An export would end with this cursor.
             at = reader.end();

@@ -143,7 +143,7 @@ final class FeedScenarios {
             mirrors.forEach(mirror -> mirror.moveTo(cluster.world.node(node)));
             mirrors.forEach(FeedMirror::catchUp);
         }
-        cluster.require("node 2 refuses both exports", cluster.counter(Counter.EXPORTS_DEFERRED) == 2);
+        cluster.require("node 2 rejects both exports", cluster.counter(Counter.EXPORTS_DEFERRED) == 2);
         cluster.converge();
         cluster.requireMemberCounts(2);
     }
@@ -158,7 +158,7 @@ final class FeedScenarios {
         mirrors.forEach(FeedMirror::catchUp);
         mirrors.forEach(mirror -> mirror.moveTo(cluster.world.node(2)));
         mirrors.forEach(FeedMirror::catchUp);
-        cluster.require("node 2 refuses both exports", cluster.counter(Counter.EXPORTS_DEFERRED) == 2);
+        cluster.require("node 2 rejects both exports", cluster.counter(Counter.EXPORTS_DEFERRED) == 2);
         cluster.converge();
         cluster.requireCounts(1);
     }

@@ -212,13 +212,13 @@ final class MessageInvariants {
     }
 
     /**
-     * Checks the refusing side, which reports every refusal that indicates a fault. The refused side is not checked,
-     * because it also reports a peer's graceful stop as a refusal.
+     * Checks the rejecting side, which reports every rejection that indicates a fault. The rejected side is not checked,
+     * because it also reports a peer's graceful stop as a rejection.
      */
     void linkEvent(SimNode node, LinkEvent event) {
-        if (event.kind() == LinkEvent.Kind.REFUSED) {
+        if (event.kind() == LinkEvent.Kind.REJECTED) {
             throw new InvariantViolation(
-                    "no link between correct nodes is refused", node, InvariantViolation.ANY, event.toString());
+                    "no link between correct nodes is rejected", node, InvariantViolation.ANY, event.toString());
         }
     }
 }

@@ -129,7 +129,7 @@ final class SimCell {
                     node.clock.now(),
                     gossip.members().with(identity.accept(map, hasData()).cell()));
         } catch (IllegalStateException e) {
-            world.trace.log(node.index, () -> "refuses the map " + map);
+            world.trace.log(node.index, () -> "rejects the map " + map);
         }
     }
 
@@ -158,7 +158,7 @@ final class SimCell {
             world.trace.log(node.index, () -> "OPERATOR: " + name);
             return true;
         } catch (IllegalStateException e) {
-            world.trace.log(node.index, () -> "refuses to " + name + ": " + e.getMessage());
+            world.trace.log(node.index, () -> "does not " + name + ": " + e.getMessage());
             return false;
         }
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** The network between nodes: opens connections, carries frames, and breaks connections. */
 final class SimNetwork {
-    private static final int REFUSED_MICROS = 2_000;
+    private static final int REJECTED_MICROS = 2_000;
 
     /** The maximum time after which a connection attempt without a response fails. */
     static final int TIMEOUT_MAX_MICROS = 2_000_000;
@@ -64,7 +64,7 @@ final class SimNetwork {
                 world.nodes.stream().filter(node -> node.isAt(address)).findFirst();
         int a = from.node.index;
         if (target.isEmpty() || partitions.isPartitioned(a, target.get().index)) {
-            notConnected(from, link, random.between(REFUSED_MICROS, TIMEOUT_MAX_MICROS), "no response");
+            notConnected(from, link, random.between(REJECTED_MICROS, TIMEOUT_MAX_MICROS), "no response");
             return;
         }
         world.time.after(delayMicros(a, target.get().index), () -> arrive(from, link, target.get()));
@@ -74,7 +74,7 @@ final class SimNetwork {
         int a = from.node.index;
         int b = target.index;
         if (partitions.isPartitioned(a, b) || partitions.isPartitioned(b, a) || target.isPoweredOff()) {
-            notConnected(from, link, random.between(REFUSED_MICROS, TIMEOUT_MAX_MICROS), "no response");
+            notConnected(from, link, random.between(REJECTED_MICROS, TIMEOUT_MAX_MICROS), "no response");
         } else if (target.process() == null || !from.isAlive()) {
             notConnected(from, link, delayMicros(b, a), "connection refused");
         } else {

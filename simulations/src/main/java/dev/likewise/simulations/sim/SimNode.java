@@ -156,7 +156,7 @@ final class SimNode {
             new CellIdentity(id, store.members()).checkSetting(cell);
             return true;
         } catch (IllegalStateException e) {
-            world.trace.log(index, () -> "refuses to start: " + e.getMessage());
+            world.trace.log(index, () -> "does not start: " + e.getMessage());
             return false;
         }
     }

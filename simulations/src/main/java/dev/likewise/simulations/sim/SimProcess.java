@@ -360,7 +360,7 @@ final class SimProcess implements LinkDriver {
         for (PendingWrite write : writes) {
             deliver(write.onCompletion(
                     Runnable::run,
-                    (result, durability) -> ended.accept(result.kind() != WriteResult.Kind.CLOCK_REFUSED),
+                    (result, durability) -> ended.accept(result.kind() != WriteResult.Kind.CLOCK_REJECTED),
                     reason -> ended.accept(false)));
         }
         if (writes.isEmpty()) {
@@ -416,20 +416,20 @@ final class SimProcess implements LinkDriver {
         }
     }
 
-    /** Runs {@code likewise cluster retire}, which the node may refuse. */
+    /** Runs {@code likewise cluster retire}, which the node may reject. */
     void retire(ReplicaId replica) {
         world.dismissed.add(replica);
         command(() -> gossip.requestRetirement(node.clock.now(), replica));
     }
 
-    /** Runs {@code likewise cluster join}, which the node may refuse. */
+    /** Runs {@code likewise cluster join}, which the node may reject. */
     void join(ClusterId cluster, boolean force) {
         world.trace.log(node.index, () -> "OPERATOR: joins cluster " + cluster + (force ? " by force" : ""));
         world.dismissed.add(node.id);
         command(() -> gossip.join(node.clock.now(), gossip.donorIn(cluster, force)));
     }
 
-    /** Runs {@code likewise cluster accept-loss}, which the node may refuse. */
+    /** Runs {@code likewise cluster accept-loss}, which the node may reject. */
     void acceptLoss(boolean force) {
         command(() -> gossip.acceptLoss(node.clock.now(), force));
     }
@@ -439,7 +439,7 @@ final class SimProcess implements LinkDriver {
             try {
                 command.run();
             } catch (IllegalStateException e) {
-                world.trace.log(node.index, () -> "refuses: " + e.getMessage());
+                world.trace.log(node.index, () -> "rejects: " + e.getMessage());
             }
         });
     }

@@ -26,7 +26,7 @@ final class AcknowledgedLikes implements AutoCloseable {
     private final Set<Integer> statuses = new ConcurrentSkipListSet<>();
     private final List<Future<?>> persistent = new ArrayList<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private volatile String lastRefusal = "";
+    private volatile String lastRejection = "";
     private final AtomicInteger users = new AtomicInteger();
     private final String post;
 
@@ -62,7 +62,7 @@ final class AcknowledgedLikes implements AutoCloseable {
                         acknowledged.add(user);
                         user = nextUser();
                     } else {
-                        lastRefusal = response.body();
+                        lastRejection = response.body();
                     }
                 }
                 return null;
@@ -78,8 +78,8 @@ final class AcknowledgedLikes implements AutoCloseable {
     }
 
     /** Returns the node's response to the last like that it rejected, or an empty string if there was none. */
-    String lastRefusal() {
-        return lastRefusal;
+    String lastRejection() {
+        return lastRejection;
     }
 
     /** Returns the statuses of all responses to likes. */

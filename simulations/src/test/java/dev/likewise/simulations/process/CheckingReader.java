@@ -21,7 +21,7 @@ final class CheckingReader implements AutoCloseable {
     private final LikeClient client = new LikeClient();
     private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
     private final AtomicInteger responded = new AtomicInteger();
-    private final AtomicInteger refused = new AtomicInteger();
+    private final AtomicInteger rejected = new AtomicInteger();
     private final Future<?> running;
 
     private CheckingReader(String url, String post, AcknowledgedLikes likes) {
@@ -40,13 +40,13 @@ final class CheckingReader implements AutoCloseable {
 
     private void read(String url, String post, AcknowledgedLikes likes) throws InterruptedException {
         long least = likes.size();
-        client.count(url, post).ifPresentOrElse(count -> check(count >= least, count + " < " + least), this::refused);
+        client.count(url, post).ifPresentOrElse(count -> check(count >= least, count + " < " + least), this::rejected);
         String user = likes.anybody();
         LikeClient.HttpResult liked = client.ask(url + "/v1/me/liked?posts=" + post, user);
         if (liked.isAcknowledgement()) {
             check(liked.body().contains("true"), user + ": " + liked.body());
         } else {
-            refused();
+            rejected();
         }
     }
 
@@ -57,8 +57,8 @@ final class CheckingReader implements AutoCloseable {
         }
     }
 
-    private void refused() {
-        refused.incrementAndGet();
+    private void rejected() {
+        rejected.incrementAndGet();
     }
 
     /** Returns the number of successful reads. */
@@ -67,8 +67,8 @@ final class CheckingReader implements AutoCloseable {
     }
 
     /** Returns the number of failed reads. */
-    int refusals() {
-        return refused.get();
+    int rejections() {
+        return rejected.get();
     }
 
     /** Stops, and asserts that no response was wrong. */

@@ -52,7 +52,7 @@ class DiskFailureTest {
      */
     private static void verifyOnlyReads(AcknowledgedLikes likes, CheckingReader reader, Runnable again) {
         int responded = reader.responded();
-        int refused = reader.refusals();
+        int rejected = reader.rejections();
         AtomicInteger acknowledged = new AtomicInteger(-1);
         await().during(A_WHILE).until(() -> {
             again.run();
@@ -60,20 +60,20 @@ class DiskFailureTest {
             return acknowledged.getAndSet(now) == now;
         });
         await().until(() -> reader.responded() > responded);
-        assertThat(reader.refusals()).isEqualTo(refused);
+        assertThat(reader.rejections()).isEqualTo(rejected);
     }
 
     /** Filling once is not enough, because the store may delete some of its files before it next needs space. */
-    private static void fillUntilRefused(LoopDisk disk, AcknowledgedLikes likes) {
+    private static void fillUntilRejected(LoopDisk disk, AcknowledgedLikes likes) {
         await().until(() -> {
             disk.fill();
-            return likes.lastRefusal().contains("no space left");
+            return likes.lastRejection().contains("no space left");
         });
-        awaitRefusal(likes, "no space left");
+        awaitRejection(likes, "no space left");
     }
 
-    private static void awaitRefusal(AcknowledgedLikes likes, String reason) {
-        await().untilAsserted(() -> assertThat(likes.lastRefusal())
+    private static void awaitRejection(AcknowledgedLikes likes, String reason) {
+        await().untilAsserted(() -> assertThat(likes.lastRejection())
                 .contains("\"status\":503")
                 .contains("not-writable")
                 .contains(reason)
@@ -107,7 +107,7 @@ class DiskFailureTest {
                 AcknowledgedLikes likes = new AcknowledgedLikes("p1")) {
             startAndTap(node, likes);
             try (CheckingReader reader = CheckingReader.of(node.url(), "p1", likes)) {
-                fillUntilRefused(disk, likes);
+                fillUntilRejected(disk, likes);
                 // Free space fluctuates, because RocksDB deletes its own files.
                 verifyOnlyReads(likes, reader, disk::fill);
                 disk.freeSpace();
@@ -128,7 +128,7 @@ class DiskFailureTest {
                 NodeProcess node = node(disk);
                 AcknowledgedLikes likes = new AcknowledgedLikes("p1")) {
             startAndTap(node, likes);
-            fillUntilRefused(disk, likes);
+            fillUntilRejected(disk, likes);
             node.freeze();
             disk.losePower();
             node.kill();
@@ -147,7 +147,7 @@ class DiskFailureTest {
             startAndTap(node, likes);
             try (CheckingReader reader = CheckingReader.of(node.url(), "p1", likes)) {
                 try (ChildProcess strace = node.failSyncs(1)) {
-                    awaitRefusal(likes, "Input/output error");
+                    awaitRejection(likes, "Input/output error");
                     verifyOnlyReads(likes, reader, strace::requireAlive);
                 }
                 awaitMore(likes);
@@ -174,7 +174,7 @@ class DiskFailureTest {
             startAndTap(node, likes);
             try (CheckingReader reader = CheckingReader.of(node.url(), "p1", likes)) {
                 limitFiles(node, "1000");
-                awaitRefusal(likes, "File too large");
+                awaitRejection(likes, "File too large");
                 verifyOnlyReads(likes, reader, () -> {});
                 limitFiles(node, "unlimited");
                 awaitMore(likes);
@@ -205,7 +205,7 @@ class DiskFailureTest {
                 node.freeze();
                 disk.failToReadOnly();
                 node.thaw();
-                awaitRefusal(likes, "Read-only file system");
+                awaitRejection(likes, "Read-only file system");
                 verifyOnlyReads(likes, reader, () -> {});
                 end(likes, reader);
             }

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A client of one region that retries a request only if it is certain that the request had no effect: after a refused
+ * A client of one region that retries a request only if it is certain that the request had no effect: after a rejected
  * connection, a GOAWAY that excludes the request, or a 503 with {@code Retry-After}. Each new connection goes to the
  * next node. It implements HTTP itself, because libraries silently retry in more cases. Not thread-safe.
  */

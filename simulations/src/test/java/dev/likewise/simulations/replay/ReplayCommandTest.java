@@ -272,7 +272,7 @@ class ReplayCommandTest {
 
         CommandRun run = CommandRun.of("replay", file.toString(), "--url", us.url());
 
-        assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(run.err()).contains("line 2 was not accepted").contains("400: no such thing");
     }
 

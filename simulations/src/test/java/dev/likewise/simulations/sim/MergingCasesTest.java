@@ -122,7 +122,7 @@ class MergingCasesTest {
     }
 
     @Test
-    void logOfACopiedDiskIsRefusedByItsChain() {
+    void logOfACopiedDiskIsRejectedByItsChain() {
         assertThat(readFork(null)).isEqualTo(1);
     }
 

@@ -55,7 +55,7 @@ public final class Postgres implements AutoCloseable {
     }
 
     private void run(String program, String... arguments) throws IOException {
-        // PostgreSQL refuses to run as root.
+        // PostgreSQL does not run as root.
         List<String> command = new ArrayList<>(
                 ROOT ? List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups") : List.of());
         command.addAll(List.of(programs.resolve(program).toString(), "--pgdata=" + data));

@@ -60,7 +60,7 @@ public final class Relay implements AutoCloseable {
             Socket node = new Socket(InetAddress.getLoopbackAddress(), targetPort);
             start(() -> copy(client, node, false));
             copy(node, client, true);
-        } catch (IOException refused) {
+        } catch (IOException rejected) {
             close(client);
         }
     }

@@ -58,7 +58,7 @@ class BucketTest {
         "400, AuthorizationHeaderMalformed, specify --s3-region eu-west-1",
         "404, NoSuchBucket, create the bucket cold"
     })
-    void theCaFileIsUsedAndARefusalNamesItsRemedy(int status, String code, String remedy) throws Exception {
+    void theCaFileIsUsedAndARejectionNamesItsRemedy(int status, String code, String remedy) throws Exception {
         byte[] body = ("<Error><Code>" + code + "</Code><Message>no</Message></Error>").getBytes(UTF_8);
         try (TlsServer s3 = new TlsServer(dir, Certificate.VALID, exchange -> {
             try (exchange) {

@@ -320,18 +320,18 @@ class ColdStorageTest {
         byte[] commitBytes = Files.readAllBytes(commit);
 
         Files.delete(commit);
-        assertThat(refusal(rebuilt)).contains(commit.getFileName() + " is missing");
+        assertThat(rejection(rebuilt)).contains(commit.getFileName() + " is missing");
         byte[] flipped = commitBytes.clone();
         flipped[flipped.length - 6] ^= 1;
         Files.write(commit, flipped);
-        assertThat(refusal(rebuilt)).contains(commit.getFileName() + " is damaged");
+        assertThat(rejection(rebuilt)).contains(commit.getFileName() + " is damaged");
         Files.write(commit, commitBytes);
         // A valid file, but not the one that the commit lists.
         Files.write(cy, Files.readAllBytes(bob));
-        assertThat(refusal(rebuilt)).contains(cy.getFileName() + " is damaged");
+        assertThat(rejection(rebuilt)).contains(cy.getFileName() + " is damaged");
         Files.delete(cy);
         String until = Text.time(withBob.at());
-        assertThat(refusal(rebuilt)).contains(cy.getFileName() + " is missing", "--until " + until);
+        assertThat(rejection(rebuilt)).contains(cy.getFileName() + " is missing", "--until " + until);
         assertThat(rebuilt.ok("export").lines()).hasSize(1);
 
         assertThat(rebuild(rebuilt, "--until", until).exitCode()).isEqualTo(ExitCode.OK);
@@ -365,7 +365,7 @@ class ColdStorageTest {
         assertThat(rebuilt.ok("export").out()).contains("ann").doesNotContain("bob");
     }
 
-    private String refusal(Forum forum) {
+    private String rejection(Forum forum) {
         CommandRun run = rebuild(forum);
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
         return run.err();
@@ -520,7 +520,7 @@ class ColdStorageTest {
     }
 
     @Test
-    void aServerThatReplacesFilesIsRefused() {
+    void aServerThatReplacesFilesIsRejected() {
         ArchiveStorage careless = new ArchiveStorage() {
             @Override
             public boolean create(String name, byte[] bytes) throws IOException {

@@ -52,7 +52,7 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
     private final Path directory;
     private final NotificationRules.Policy policy;
     private final List<FeedLine> feed = new ArrayList<>();
-    private final List<Runnable> refused = new ArrayList<>();
+    private final List<Runnable> rejected = new ArrayList<>();
     private Instant now = Instant.parse("2030-01-01T00:00:00Z");
     private final Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
     private HybridTimestamp version = HybridTimestamp.ZERO;
@@ -68,7 +68,7 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
 
     void start() {
         meters = new SimpleMeterRegistry();
-        refused.clear();
+        rejected.clear();
         Outbox outbox = new Outbox(this, outboxMax, clock, meters);
         notifier = new Notifier(directory, policy, () -> off, outbox, this, clock, meters);
     }
@@ -161,8 +161,8 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
     void receiverIsDown(boolean isDown) {
         receiverIsDown = isDown;
         if (!isDown) {
-            refused.forEach(Runnable::run);
-            refused.clear();
+            rejected.forEach(Runnable::run);
+            rejected.clear();
         }
     }
 
@@ -192,7 +192,7 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
             report.delivered(delivery);
         };
         if (receiverIsDown) {
-            refused.add(deliver);
+            rejected.add(deliver);
         } else {
             deliver.run();
         }

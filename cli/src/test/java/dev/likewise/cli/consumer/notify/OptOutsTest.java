@@ -58,7 +58,7 @@ class OptOutsTest {
     }
 
     @Test
-    void aFileThatIsTooLargeIsRefused() throws IOException {
+    void aFileThatIsTooLargeIsRejected() throws IOException {
         Path path = replace("\n".repeat(OptOuts.LINES_MAX + 1));
         assertThatThrownBy(() -> NotifyCommand.openOffFile(path)).hasMessageContaining("at most 1000000");
 

@@ -103,7 +103,7 @@ class WebhookOptionsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"s3cret", "Host: s3cret", "Webhook-Id: s3cret", "X-Key: s3cret\u0001", "Authorization: s3cret"})
-    void anUnusableHeaderIsRefusedAndNotShown(String header) {
+    void anUnusableHeaderIsRejectedAndNotShown(String header) {
         assertThatThrownBy(() -> attempt("http://ann:s3cret@127.0.0.1:1", "--webhook-header", header))
                 .isInstanceOf(Failure.class)
                 .hasMessageNotContaining("s3cret");
@@ -120,8 +120,8 @@ class WebhookOptionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"403, the proxy refused the tunnel with status 403", "407, put the proxy's user and password"})
-    void aProxyThatRefusesIsNamed(int status, String cause) throws IOException {
+    @CsvSource({"403, the proxy rejected the tunnel with status 403", "407, put the proxy's user and password"})
+    void aProxyThatRejectsIsNamed(int status, String cause) throws IOException {
         try (ServerSocket proxy = respondOnce("HTTP/1.1 " + status + " No\r\nContent-Length: 0\r\n\r\n")) {
             environment = Map.of("HTTPS_PROXY", "127.0.0.1:" + proxy.getLocalPort());
 

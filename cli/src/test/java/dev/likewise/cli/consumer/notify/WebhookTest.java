@@ -93,7 +93,7 @@ class WebhookTest {
     }
 
     @Test
-    void aSlowOrRefusedDeliveryDoesNotHoldUpTheOthers() {
+    void aSlowOrRejectedDeliveryDoesNotHoldUpTheOthers() {
         CompletableFuture<Integer> slow = new CompletableFuture<>();
         receiver.status = call -> switch (call.id()) {
             case "id-1" -> slow.join();
@@ -122,7 +122,7 @@ class WebhookTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\n", "whsec_c2hvcnQ=", "whsec_not base64!", "MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"})
-    void aWrongSecretIsRefusedAndNotShown(String text) throws IOException {
+    void aWrongSecretIsRejectedAndNotShown(String text) throws IOException {
         Path file = Files.writeString(dir.resolve("wrong"), text);
 
         assertThatThrownBy(() -> Webhook.secrets(file))

@@ -4,7 +4,7 @@ import dev.likewise.client.Change;
 import dev.likewise.client.ChangeFeed;
 import dev.likewise.client.ChangeFeed.FeedPage;
 import dev.likewise.client.Likewise;
-import dev.likewise.client.RefusedException;
+import dev.likewise.client.RejectedException;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.Relation;
@@ -83,7 +83,7 @@ final class FeedReader {
      * Returns the records of the next page if it has arrived.
      *
      * @param onResponse is called on another thread when the next call has something to process
-     * @throws ConnectException if the cluster refuses the request, and repeating it cannot help
+     * @throws ConnectException if the cluster rejects the request, and repeating it cannot help
      */
     List<SourceRecord> poll(Runnable onResponse) {
         List<SourceRecord> records = List.of();
@@ -115,7 +115,7 @@ final class FeedReader {
     private void failed(Throwable failure) {
         requestAtNanos = System.nanoTime() + RETRY_INTERVAL.toNanos();
         boolean isInvalid =
-                failure instanceof RefusedException refused && refused.problem().status() == 400;
+                failure instanceof RejectedException rejected && rejected.problem().status() == 400;
         // An export cannot continue at a gateway if it began at a node.
         if (ChangeFeed.hasExpired(failure)
                 || (isInvalid && !offset.exportCursor().isEmpty())) {
@@ -145,8 +145,8 @@ final class FeedReader {
     }
 
     static boolean isDenied(Throwable failure) {
-        return failure instanceof RefusedException refused
-                && Set.of(401, 403).contains(refused.problem().status());
+        return failure instanceof RejectedException rejected
+                && Set.of(401, 403).contains(rejected.problem().status());
     }
 
     private List<SourceRecord> accept(FeedPage page) {

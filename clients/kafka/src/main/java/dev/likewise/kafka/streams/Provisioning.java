@@ -175,7 +175,7 @@ final class Provisioning {
         try {
             onceKnown(() -> admin.alterConsumerGroupOffsets(group, start).all());
         } catch (KafkaException e) {
-            // Kafka refuses the change once another instance has joined the group.
+            // Kafka rejects the change once another instance has joined the group.
             if (!hasOffsets(group)) {
                 throw e;
             }

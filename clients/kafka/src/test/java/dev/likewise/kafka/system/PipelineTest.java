@@ -287,7 +287,7 @@ class PipelineTest {
     }
 
     @Test
-    void unsafeSettingsAndTopicsAreRefused() throws Exception {
+    void unsafeSettingsAndTopicsAreRejected() throws Exception {
         try (Deployment deployment = new Deployment(dir);
                 Admin admin = deployment.broker.admin()) {
             admin.createTopics(List.of(new NewTopic("a.state", 1, (short) 1), new NewTopic("b.changes", 1, (short) 1)))

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import dev.likewise.client.Likewise;
 import dev.likewise.client.LikewiseException;
 import dev.likewise.client.PostLikes;
-import dev.likewise.client.RefusedException;
+import dev.likewise.client.RejectedException;
 import dev.likewise.client.Tap;
 import dev.likewise.client.TapResult;
 import dev.likewise.client.UserClient;
@@ -68,12 +68,12 @@ class LikeController {
                 .body(new Heart(result.liked(), result.count()));
     }
 
-    /** A refusal is final. After any other failure, the caller may retry with the same key. */
+    /** A rejection is final. After any other failure, the caller may retry with the same key. */
     @ExceptionHandler
     ProblemDetail failed(LikewiseException e) {
-        if (e instanceof RefusedException refused) {
-            HttpStatusCode status = HttpStatusCode.valueOf(refused.problem().status());
-            return ProblemDetail.forStatusAndDetail(status, refused.problem().detail());
+        if (e instanceof RejectedException rejected) {
+            HttpStatusCode status = HttpStatusCode.valueOf(rejected.problem().status());
+            return ProblemDetail.forStatusAndDetail(status, rejected.problem().detail());
         }
         return ProblemDetail.forStatus(HttpStatus.SERVICE_UNAVAILABLE);
     }

@@ -78,7 +78,7 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
     /** Receives the messages that a node sends unprompted. Runs on the link's event loop. */
     interface Listener {
         /** Returns why a node with this status must not be used, in which case the link is closed. */
-        default Optional<String> refusal(CellNodeStatus status) {
+        default Optional<String> rejection(CellNodeStatus status) {
             return Optional.empty();
         }
 
@@ -309,9 +309,9 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
         Replies message = Replies.parseFrom(frame.content().nioBuffer());
         lastMessageNanos = System.nanoTime();
         if (message.hasStatus()) {
-            Optional<String> refusal = listener.refusal(message.getStatus());
-            if (refusal.isPresent()) {
-                close(refusal.get());
+            Optional<String> rejection = listener.rejection(message.getStatus());
+            if (rejection.isPresent()) {
+                close(rejection.get());
                 return;
             }
             updateState(message.getStatus());
@@ -410,8 +410,8 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause instanceof WebSocketClientHandshakeException refused && refused.response() != null) {
-            int status = refused.response().status().code();
+        if (cause instanceof WebSocketClientHandshakeException rejected && rejected.response() != null) {
+            int status = rejected.response().status().code();
             close(
                     status == 503
                             ? "the node is starting"

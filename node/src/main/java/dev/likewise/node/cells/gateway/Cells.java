@@ -102,7 +102,7 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
 
     /** A gateway must not publish what the node protects. It may be stricter, which allows a rolling restart. */
     @Override
-    public Optional<String> refusal(CellNodeStatus status) {
+    public Optional<String> rejection(CellNodeStatus status) {
         return settings.missingProtection(status.getAdmissionRulesMap())
                 .map(setting -> "the node keeps private what this gateway would publish (expected: " + setting
                         + " on this gateway too)");
@@ -268,7 +268,7 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
         private final List<CellLink> tried = new ArrayList<>();
 
         /** The last error, except that {@code MISDIRECTED} is never replaced, because a newer map may still help. */
-        private ServiceException refusal;
+        private ServiceException rejection;
 
         Attempts(
                 Cell cell,
@@ -287,7 +287,7 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
 
         CompletableFuture<Reply> next() {
             CellLink link = selectNode(cell.name(), user, kind != Kind.READ, dependsOnKey, tried);
-            if (link == null || (refusal != null && hasMapChanged())) {
+            if (link == null || (rejection != null && hasMapChanged())) {
                 return CompletableFuture.failedFuture(noNodeLeft());
             }
             (tried.isEmpty() ? calls : retries).increment();
@@ -306,15 +306,15 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
             if (problem.code() == ErrorCode.OUTCOME_UNKNOWN) {
                 unknown.run();
             }
-            if (!CellResponses.is(refusal, ErrorCode.MISDIRECTED)) {
-                refusal = problem;
+            if (!CellResponses.is(rejection, ErrorCode.MISDIRECTED)) {
+                rejection = problem;
             }
             return next();
         }
 
         private boolean mayFailOver(ErrorCode type) {
             return switch (type) {
-                case MISDIRECTED, NOT_WRITABLE, CLOCK_REFUSED -> true;
+                case MISDIRECTED, NOT_WRITABLE, CLOCK_REJECTED -> true;
                 // Another node may have retained more of the change feed.
                 case NOT_READABLE, OUTCOME_UNKNOWN, EVENTS_GONE -> kind != Kind.WRITE_ONCE;
                 default -> false;
@@ -326,19 +326,19 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
         }
 
         private ServiceException noNodeLeft() {
-            if (hasMapChanged() || (refusal == null && cell.urls().stream().anyMatch(links::isOnFirstAttempt))) {
+            if (hasMapChanged() || (rejection == null && cell.urls().stream().anyMatch(links::isOnFirstAttempt))) {
                 return new ServiceException(ErrorCode.MISDIRECTED, "the cell map has just changed");
             }
             if (dependsOnKey
-                    && !CellResponses.is(refusal, ErrorCode.MISDIRECTED)
+                    && !CellResponses.is(rejection, ErrorCode.MISDIRECTED)
                     && selectNode(cell.name(), user, true, false, tried) != null) {
                 return KeyRegion.unavailable(cell.name());
             }
             boolean isMoreSpecific = kind != Kind.READ
-                    || CellResponses.is(refusal, ErrorCode.MISDIRECTED)
-                    || CellResponses.is(refusal, ErrorCode.EVENTS_GONE);
-            return refusal != null && isMoreSpecific
-                    ? refusal
+                    || CellResponses.is(rejection, ErrorCode.MISDIRECTED)
+                    || CellResponses.is(rejection, ErrorCode.EVENTS_GONE);
+            return rejection != null && isMoreSpecific
+                    ? rejection
                     : CellResponses.unavailable(kind != Kind.READ, "no node of cell " + cell.name() + " is available");
         }
     }

@@ -220,7 +220,7 @@ public final class RemoteWrites implements Writes {
     /**
      * The result of {@link #sendTap}.
      *
-     * @param node the node that has executed the tap; empty if the response is a refusal
+     * @param node the node that has executed the tap; empty if the response is a rejection
      * @param partsAreLate whether another cell has not sent its part of the count in time
      */
     public record TapReply(ForwardResponseFrame response, Optional<ReplicaId> node, boolean partsAreLate) {}
@@ -229,7 +229,7 @@ public final class RemoteWrites implements Writes {
      * Sends a tap to its user's home node, and meanwhile fetches the other cells' parts of its count.
      *
      * @param keyName the name of the idempotency key, for error messages
-     * @return never fails; a refusal is part of the response
+     * @return never fails; a rejection is part of the response
      * @throws ServiceException if this process was paused, so that the age of the tap is unknown
      */
     public CompletableFuture<TapReply> sendTap(TapRequest request, String keyName) {
@@ -283,7 +283,7 @@ public final class RemoteWrites implements Writes {
         if (!pending.isPortable()) {
             throw new IllegalStateException("invariant broken: only a node can run the change of a register");
         }
-        if (refusal().isPresent()) {
+        if (rejection().isPresent()) {
             return SubmitResult.NOT_WRITABLE;
         }
         if (inFlight.incrementAndGet() > WRITES_MAX) {
@@ -343,7 +343,7 @@ public final class RemoteWrites implements Writes {
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> rejection() {
         return view.isJoining() ? Optional.of("the gateway has no cell map yet") : Optional.empty();
     }
 }

@@ -78,7 +78,7 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
             if (!range().isEmpty()
                     && (backend.cell().map().equals(CellMap.EMPTY)
                             || backend.cell().whyOutdated().isPresent())) {
-                // A write would make this node refuse the map that is on its way, or would never reach the cell.
+                // A write would make this node reject the map that is on its way, or would never reach the cell.
                 throw misdirected();
             }
             switch (call.getCallCase()) {
@@ -253,7 +253,7 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
     public void reply(CallReply.Builder reply) {
         // If the cell has split during the read, a page of an export would lack the other half.
         if (call.getRequest().getRead().getMethod().equals("GET") && !hasRangeOfRequest()) {
-            refuse(misdirected());
+            reject(misdirected());
             return;
         }
         Optional<Reads> reads = backend.cell().reads(range());
@@ -285,7 +285,7 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
     }
 
     @Override
-    public void refuse(ServiceException problem) {
+    public void reject(ServiceException problem) {
         send(CallReply.newBuilder().setProblem(Problems.encode(problem)));
     }
 
@@ -295,7 +295,7 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
         boolean isRead = call.getRequest().getRead().getMethod().equals("GET")
                 || call.getRequest().getRead().getTarget().startsWith(Dispatcher.FOR_GATEWAYS);
         link.reserve(isRead ? chargedTo() : Client.TRUSTED, complete.getSerializedSize())
-                .ifPresentOrElse(rejection -> refuse(ServiceException.of(rejection)), () -> link.send(complete));
+                .ifPresentOrElse(rejection -> reject(ServiceException.of(rejection)), () -> link.send(complete));
     }
 
     private Fence fence() {

@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
 public final class LocalCell implements OwnCell, EngineListener, Monitored, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalCell.class);
 
-    /** A gateway repeats a refused map twice a second, so after this long it has been corrected or stopped. */
-    private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** A gateway repeats a rejected map twice a second, so after this long it has been corrected or stopped. */
+    private static final long REJECTION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
      * @param counts counts this node's half of the users before and during a split; otherwise {@code null}
@@ -67,7 +67,7 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
         }
 
         synchronized Optional<T> get() {
-            return Optional.ofNullable(value).filter(any -> System.nanoTime() - atNanos < REFUSAL_NANOS);
+            return Optional.ofNullable(value).filter(any -> System.nanoTime() - atNanos < REJECTION_NANOS);
         }
     }
 
@@ -77,7 +77,7 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
     private final PeerLinks links;
     private final Worker countWorker;
     private volatile State state = new State(CellState.NONE, UserRange.ALL, false, null);
-    private final Recent<String> refusal = new Recent<>();
+    private final Recent<String> rejection = new Recent<>();
     private final Recent<CellMap> offered = new Recent<>();
     private final Recent<Boolean> servedElsewhere = new Recent<>();
     private volatile Optional<String> outdated = Optional.empty();
@@ -204,7 +204,7 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
                     cell.map());
         }
         if (before.cell().isNone()) {
-            refusal.set(null);
+            rejection.set(null);
         }
         changeListener.run();
         return recounts;
@@ -254,20 +254,20 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
         } catch (IllegalStateException e) {
             String reason =
                     e.getMessage() + (reinstalls ? ". To start a new installation instead, restart the node" : "");
-            if (refusal.get().filter(reason::equals).isEmpty()) {
-                LOG.warn("Refusing a gateway's cell map: {}", reason);
+            if (rejection.get().filter(reason::equals).isEmpty()) {
+                LOG.warn("Rejecting a gateway's cell map: {}", reason);
             }
             if (isFirst && !hasData) {
                 lostInstallation = map;
             }
-            refusal.set(reason);
+            rejection.set(reason);
             throw new IllegalStateException(reason, e);
         }
     }
 
     /** Returns why a gateway cannot use this node. Never blocks. */
     public Optional<String> mismatch() {
-        return outdated.or(refusal::get);
+        return outdated.or(rejection::get);
     }
 
     /**
@@ -351,7 +351,7 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
     }
 
     void requireWritable() {
-        engine.writes().refusal().ifPresent(reason -> {
+        engine.writes().rejection().ifPresent(reason -> {
             throw new NotWrittenException(reason);
         });
     }

@@ -75,7 +75,7 @@ public record SplitRoutes(Splits splits) implements Feature {
             return new ServiceException(ErrorCode.NOT_WRITABLE, failure.getMessage()).retryAfter(RETRY_SECONDS);
         }
         return new ServiceException(
-                failure instanceof IllegalArgumentException ? ErrorCode.BAD_REQUEST : ErrorCode.SPLIT_REFUSED,
+                failure instanceof IllegalArgumentException ? ErrorCode.BAD_REQUEST : ErrorCode.SPLIT_REJECTED,
                 failure.getMessage());
     }
 }

@@ -166,7 +166,7 @@ public final class ChangesFeature implements Feature {
         });
     }
 
-    /** Decoding checks the cluster. This comes before other refusals, so it includes cursors of gateways and exports. */
+    /** Decoding checks the cluster. This comes before other rejections, so it includes cursors of gateways and exports. */
     private void requireSameCluster(ClusterReader reader, FeedQuery query) {
         for (String cursor : query.cursorsIn(cell.range())) {
             position(reader, query.slice(), cursor);

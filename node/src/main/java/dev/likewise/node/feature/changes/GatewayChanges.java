@@ -178,15 +178,15 @@ public final class GatewayChanges implements Feature {
     }
 
     /**
-     * Reads a page. Another installation may have other ranges, so a cursor is refused as expired or unsuitable only
-     * after each cell has had the chance to refuse it as that of another cluster.
+     * Reads a page. Another installation may have other ranges, so a cursor is rejected as expired or unsuitable only
+     * after each cell has had the chance to reject it as that of another cluster.
      */
     private <T> T read(FeedQuery query, BiFunction<CellMap, FeedQuery, T> page) {
         CellMap map = map();
         try {
             return page.apply(map, query);
         } catch (ServiceException e) {
-            if (refusesCursor(e)) {
+            if (rejectsCursor(e)) {
                 UserRange users = query.users().orElse(UserRange.ALL);
                 map.cells().stream()
                         .filter(cell -> cell.range().from() < users.to()
@@ -203,14 +203,14 @@ public final class GatewayChanges implements Feature {
                 CellResponses.await(
                         requestPage(cell, target(FeedQuery.CHANGES, query.next(part, 1), 1) + "&after=" + part));
             } catch (ServiceException e) {
-                if (!refusesCursor(e)) {
+                if (!rejectsCursor(e)) {
                     throw e;
                 }
             }
         }
     }
 
-    private static boolean refusesCursor(ServiceException problem) {
+    private static boolean rejectsCursor(ServiceException problem) {
         return isGone(problem) || problem.code() == ErrorCode.MISDIRECTED || problem.code() == ErrorCode.BAD_REQUEST;
     }
 

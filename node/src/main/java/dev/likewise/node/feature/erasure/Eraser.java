@@ -187,7 +187,7 @@ public final class Eraser implements Erasures, Monitored {
     private <T> CompletableFuture<T> runOn(Worker worker, Callable<T> work) {
         return worker.submit(Duration.ZERO, result -> {
             try {
-                engine.readRefusal().ifPresent(reason -> {
+                engine.readRejection().ifPresent(reason -> {
                     throw new IllegalStateException(reason);
                 });
                 result.complete(work.call());
@@ -280,7 +280,7 @@ public final class Eraser implements Erasures, Monitored {
 
     /** Returns false if no request is open. */
     private boolean passIfDue() throws InterruptedException {
-        if (engine.writes().refusal().isPresent()) {
+        if (engine.writes().rejection().isPresent()) {
             return true;
         }
         try {

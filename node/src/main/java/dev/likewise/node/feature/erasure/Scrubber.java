@@ -138,7 +138,7 @@ final class Scrubber {
     /** Runs a scrub if one is due. After a failure, the next attempt is due within an hour or after a restart. */
     void scrubIfDue() throws InterruptedException {
         long now = clock.wallMicros();
-        if (now < notBeforeMicros || engine.writes().refusal().isPresent()) {
+        if (now < notBeforeMicros || engine.writes().rejection().isPresent()) {
             return;
         }
         try {

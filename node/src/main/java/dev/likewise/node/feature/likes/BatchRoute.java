@@ -159,7 +159,7 @@ final class BatchRoute implements Route {
                     responder.executor(),
                     WINDOW,
                     false,
-                    (line, reason) -> refuse(line, services.writes().errorFor(reason)),
+                    (line, reason) -> rejectWithSuccessors(line, services.writes().errorFor(reason)),
                     this::submitMore);
         }
 
@@ -307,7 +307,7 @@ final class BatchRoute implements Route {
                         completed();
                     },
                     reason -> {
-                        refuse(line, WriteErrors.outcomeUnknown(reason));
+                        rejectWithSuccessors(line, WriteErrors.outcomeUnknown(reason));
                         completed();
                     });
         }
@@ -316,8 +316,8 @@ final class BatchRoute implements Route {
             if (line.originalOutcome() != null) {
                 accept(line, TapStatus.REPLAYED, line.originalOutcome(), durability);
                 submit(successor(line, line.originalOutcome()));
-            } else if (result.kind() == WriteResult.Kind.CLOCK_REFUSED) {
-                refuse(line, WriteErrors.clockRefused());
+            } else if (result.kind() == WriteResult.Kind.CLOCK_REJECTED) {
+                rejectWithSuccessors(line, WriteErrors.clockRejected());
             } else {
                 TapOutcome outcome = line.tap().outcome(result, result.counterEntries());
                 accept(line, TapStatus.of(outcome.kind()), outcome, durability);
@@ -343,7 +343,7 @@ final class BatchRoute implements Route {
         }
 
         /** Also rejects the line's successors, because a retry of this line alone could override them. */
-        private void refuse(Line line, ServiceException problem) {
+        private void rejectWithSuccessors(Line line, ServiceException problem) {
             services.counters().sheds().count(problem.shed());
             reject(line, problem);
             Queue<Line> waiting = successors.remove(line.tap().key());

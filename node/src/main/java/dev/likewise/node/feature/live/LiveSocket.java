@@ -178,7 +178,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
             rates.countSocketMessage(request);
             dispatch(JsonBody.read("message", text, ClientMessage.class));
         } catch (ServiceException problem) {
-            refuse(problem, idOf(text));
+            reject(problem, idOf(text));
         }
     }
 
@@ -260,7 +260,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         try {
             credentials.identify(token, this, bearer -> onAuthenticated(credentials.callerOf(request, bearer)));
         } catch (ServiceException problem) {
-            refuse(problem);
+            reject(problem);
         }
     }
 
@@ -282,7 +282,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
 
     /** Called if the token is rejected. */
     @Override
-    public void refuse(ServiceException problem) {
+    public void reject(ServiceException problem) {
         verifyingToken = false;
         if (problem.code() == ErrorCode.UNAUTHORIZED) {
             socket.close(WebSocket.UNAUTHORIZED, problem.getMessage());
@@ -291,7 +291,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
             socket.close(WebSocketCloseStatus.TRY_AGAIN_LATER, problem.getMessage());
         } else {
             updateReading();
-            refuse(problem, null);
+            reject(problem, null);
         }
     }
 
@@ -368,7 +368,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         }
     }
 
-    private void refuse(ServiceException problem, String id) {
+    private void reject(ServiceException problem, String id) {
         services.counters().sheds().count(problem.shed());
         send(SocketMessages.error(problem, id));
     }
@@ -515,10 +515,10 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         }
 
         @Override
-        public void refuse(ServiceException problem) {
+        public void reject(ServiceException problem) {
             executor().execute(() -> {
                 shared.counters().count(Via.SOCKET, like, TapCounters.TapStatus.of(problem));
-                LiveSocket.this.refuse(problem, id);
+                LiveSocket.this.reject(problem, id);
                 finish();
             });
         }

@@ -260,8 +260,8 @@ final class AdoptRoute implements Route {
 
         private void admit(Move move) {
             Executor loop = responder.executor();
-            Requester verdict = responder.onRefusal(rejection -> loop.execute(() -> {
-                if (rejection.code() == ErrorCode.REFUSED_BY_FILTER || rejection.code() == ErrorCode.HELD_BY_FILTER) {
+            Requester verdict = responder.onRejection(rejection -> loop.execute(() -> {
+                if (rejection.code() == ErrorCode.REJECTED_BY_FILTER || rejection.code() == ErrorCode.HELD_BY_FILTER) {
                     rejected.add(move);
                 } else {
                     failure = rejection;
@@ -320,7 +320,7 @@ final class AdoptRoute implements Route {
             if (failure == null) {
                 responder.guard(afterStage);
             } else {
-                responder.refuse(failure);
+                responder.reject(failure);
             }
         }
 
@@ -338,8 +338,8 @@ final class AdoptRoute implements Route {
             return write.onCompletion(
                     responder.executor(),
                     (result, durability) -> {
-                        if (result.kind() == WriteResult.Kind.CLOCK_REFUSED) {
-                            failure = WriteErrors.clockRefused();
+                        if (result.kind() == WriteResult.Kind.CLOCK_REJECTED) {
+                            failure = WriteErrors.clockRejected();
                         } else if (write.backdated().isPresent() && isLike(write.key())) {
                             LwwRegister now = result.register();
                             session = session.after(new Session.Tap(

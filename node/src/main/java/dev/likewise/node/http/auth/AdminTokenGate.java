@@ -40,7 +40,7 @@ final class AdminTokenGate implements Gate, Authenticator {
             throw BearerCredentials.missingToken();
         }
         if (!tokens.current().contains(given)) {
-            counters.refused().count(TokenFault.ADMIN);
+            counters.rejected().count(TokenFault.ADMIN);
             throw BearerCredentials.invalid("not a valid admin token");
         }
     }

@@ -143,7 +143,7 @@ public final class Auth implements Monitored, AutoCloseable {
     @Override
     public void checkHealth(HealthCheck check) {
         files.forEach(file -> file.checkHealth(check));
-        double rejected = check.metrics().increase("likewise_tokens_refused_total", "reason", "key", "signature");
+        double rejected = check.metrics().increase("likewise_tokens_rejected_total", "reason", "key", "signature");
         if (MetricSamples.extrapolate(rejected, Alert.UNKNOWN_KEY_WINDOW) >= Threshold.UNKNOWN_KEY_TOKENS.value()) {
             Stream<Path> keyFiles = Stream.concat(
                     jwt.flatMap(JwtSettings::jwksFile).stream(), jwt.flatMap(JwtSettings::secretFile).stream());

@@ -180,7 +180,7 @@ public final class BearerCredentials implements Credentials {
     private void applyVerdict(Verdict verdict, Consumer<Caller> next) {
         RejectedToken rejected = verdict.rejected();
         if (rejected != null) {
-            counters.refused().count(rejected.fault());
+            counters.rejected().count(rejected.fault());
             throw rejected(rejected);
         }
         next.accept(verdict.caller());
@@ -191,7 +191,7 @@ public final class BearerCredentials implements Credentials {
         try {
             return tokenOf(request);
         } catch (ServiceException e) {
-            counters.refused().count(TokenFault.MALFORMED);
+            counters.rejected().count(TokenFault.MALFORMED);
             throw e;
         }
     }

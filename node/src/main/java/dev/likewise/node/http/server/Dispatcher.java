@@ -39,11 +39,11 @@ public final class Dispatcher {
          * Called for each request, before routing.
          *
          * @param client the other end of the connection
-         * @throws ServiceException to refuse the request
+         * @throws ServiceException to reject the request
          */
         default void beforeRouting(InetAddress client, HttpHeaders headers) {}
 
-        /** @throws ServiceException to refuse a request that has a route */
+        /** @throws ServiceException to reject a request that has a route */
         void check(Request request);
 
         /** Returns a gate that checks this gate first and then the other. */
@@ -118,7 +118,7 @@ public final class Dispatcher {
          */
         void responded(String route, HttpMethod method, HttpResponseStatus status, long nanos);
 
-        /** The request was refused because of load. */
+        /** The request was rejected because of load. */
         default void shed(ShedReason reason) {}
     }
 
@@ -159,7 +159,7 @@ public final class Dispatcher {
         return limits;
     }
 
-    /** @throws ServiceException if the request has no route or is refused */
+    /** @throws ServiceException if the request has no route or is rejected */
     Request open(HttpRequest head, Connection connection) {
         gate.beforeRouting(connection.client(), head.headers());
         Request.Target target = Request.Target.parse(head.uri());

@@ -137,7 +137,7 @@ final class Http1 extends HttpRequestDecoder {
     }
 
     /** Responds with a problem when no request head could be read, and then closes the connection. */
-    void refuse(ServiceException problem) {
+    void reject(ServiceException problem) {
         HttpRequest head = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
         head.setDecoderResult(DecoderResult.failure(problem));
         opened();
@@ -147,7 +147,7 @@ final class Http1 extends HttpRequestDecoder {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
         if (event == Connection.Event.REQUEST_TIMEOUT && !inBody) {
-            refuse(RequestHandler.requestTimeout());
+            reject(RequestHandler.requestTimeout());
         } else if (event instanceof Connection.Event && pendingRequests == 0) {
             if (event == Connection.Event.INPUT_ENDED || !connection.receiving.isRunning()) {
                 connection.close();

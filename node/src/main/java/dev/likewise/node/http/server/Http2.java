@@ -319,9 +319,9 @@ final class Http2 extends ChannelDuplexHandler {
                 requireTarget(fields);
                 return HttpConversionUtil.toHttpRequest(channel.stream().id(), fields, false);
             } catch (ServiceException problem) {
-                return refused(fields, problem);
+                return rejected(fields, problem);
             } catch (Http2Exception | IllegalArgumentException e) {
-                return refused(fields, ServiceException.field("request", "request: a bad :method, :path or header"));
+                return rejected(fields, ServiceException.field("request", "request: a bad :method, :path or header"));
             }
         }
 
@@ -374,7 +374,7 @@ final class Http2 extends ChannelDuplexHandler {
     }
 
     /** Keeps only what the response depends on: whether it has a body, and which origin may read it. */
-    private static HttpRequest refused(Http2Headers fields, ServiceException problem) {
+    private static HttpRequest rejected(Http2Headers fields, ServiceException problem) {
         HttpMethod method =
                 HttpMethod.HEAD.asciiName().contentEquals(fields.method()) ? HttpMethod.HEAD : HttpMethod.GET;
         HttpRequest head = new DefaultHttpRequest(HttpVersion.HTTP_1_1, method, "/", Request.UNCHECKED_HEADERS);

@@ -16,10 +16,10 @@ import java.util.Set;
  * The counters that all routes share. Counting never blocks. Thread-safe.
  *
  * @param sheds the requests that were shed
- * @param refused the rejected tokens
+ * @param rejected the rejected tokens
  * @param tokens the cache of verified tokens
  */
-public record HttpCounters(EnumCounters<ShedReason> sheds, EnumCounters<TokenFault> refused, CacheCounters tokens)
+public record HttpCounters(EnumCounters<ShedReason> sheds, EnumCounters<TokenFault> rejected, CacheCounters tokens)
         implements Monitored {
     public HttpCounters() {
         this(new EnumCounters<>(ShedReason.class), new EnumCounters<>(TokenFault.class), new CacheCounters());
@@ -27,12 +27,12 @@ public record HttpCounters(EnumCounters<ShedReason> sheds, EnumCounters<TokenFau
 
     @Override
     public void writeMetrics(MetricWriter out) {
-        out.counter("likewise_shed_total", "Requests, messages and lines that were refused for a temporary reason.")
+        out.counter("likewise_shed_total", "Requests, messages and lines that were rejected for a temporary reason.")
                 .each("reason", sheds);
         out.counter(
-                        "likewise_tokens_refused_total",
-                        "Requests and messages that were refused for their token, by reason.")
-                .each("reason", refused);
+                        "likewise_tokens_rejected_total",
+                        "Requests and messages that were rejected for their token, by reason.")
+                .each("reason", rejected);
         out.cache("tokens", tokens.hits(), tokens.misses());
     }
 
@@ -53,7 +53,7 @@ public record HttpCounters(EnumCounters<ShedReason> sheds, EnumCounters<TokenFau
         }
     }
 
-    /** Why a token was refused. */
+    /** Why a token was rejected. */
     public enum TokenFault {
         /** It cannot be read, or lacks a required claim. */
         MALFORMED,

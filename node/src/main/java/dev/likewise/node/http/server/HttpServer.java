@@ -183,7 +183,7 @@ public final class HttpServer implements AutoCloseable {
     /**
      * Runs a read that a sibling has forwarded. Call this on the responder's executor.
      *
-     * @throws ServiceException to refuse the read
+     * @throws ServiceException to reject the read
      */
     public void runForwarded(String user, ForwardedRead read, Responder responder) {
         dispatcher.runForwarded(user, read, this, responder);
@@ -318,7 +318,7 @@ public final class HttpServer implements AutoCloseable {
         protected ChannelHandler newNonSslHandler(ChannelHandlerContext ctx) {
             ctx.pipeline().remove(AlpnDetector.class);
             Http1.addTo(ctx.pipeline(), connection)
-                    .refuse(ServiceException.field("scheme", "scheme: http (expected: https, this port speaks TLS)"));
+                    .reject(ServiceException.field("scheme", "scheme: http (expected: https, this port speaks TLS)"));
             return null;
         }
     }

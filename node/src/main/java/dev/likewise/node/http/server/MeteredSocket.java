@@ -142,12 +142,12 @@ public final class MeteredSocket extends ChannelDuplexHandler implements Evictab
         paused = true;
         if (!opened) {
             openingDeadline = channel.eventLoop()
-                    .schedule(this::refuse, server.timeouts().requestMillis(), TimeUnit.MILLISECONDS);
+                    .schedule(this::reject, server.timeouts().requestMillis(), TimeUnit.MILLISECONDS);
         }
         setReading(wantsInput);
     }
 
-    private void refuse() {
+    private void reject() {
         server.budgets().countUnservedConnection(client);
         context.close();
     }

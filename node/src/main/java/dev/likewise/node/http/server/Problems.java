@@ -65,7 +65,7 @@ public final class Problems {
             case WORK_REQUIRED -> type(code, 403, "A new visitor must solve a challenge");
             case NOT_ALLOWED -> type(code, 403, "The user may not perform this action on the comment");
             case COMMENTS_CLOSED -> type(code, 403, "The user may not comment on this post");
-            case REFUSED_BY_FILTER -> type(code, 403, "The site's filter rejected the request");
+            case REJECTED_BY_FILTER -> type(code, 403, "The site's filter rejected the request");
             case HELD_BY_FILTER -> type(code, 403, "The site's filter is holding this like");
             case NOT_FOUND -> type(code, 404, "The resource was not found");
             case REQUEST_TIMEOUT -> type(code, 408, "The request timed out");
@@ -74,9 +74,9 @@ public final class Problems {
             case CONFLICT -> type(code, 409, "The request conflicts with the current state");
             case AUDIT_RUNNING -> type(code, 409, "Another audit is in progress");
             case RETIRE_ELSEWHERE -> type(code, 409, "The request must be sent to another node");
-            case SPLIT_REFUSED -> type(code, 409, "The request conflicts with the state of the cell");
+            case SPLIT_REJECTED -> type(code, 409, "The request conflicts with the state of the cell");
             case BACKUP_RUNNING -> type(code, 409, "Another backup is in progress");
-            case BACKUP_REFUSED -> type(code, 409, "The backup destination cannot be used");
+            case BACKUP_REJECTED -> type(code, 409, "The backup destination cannot be used");
             case WRONG_CLUSTER -> type(code, 409, "The cursor belongs to another cluster");
             case EVENTS_GONE -> type(code, 410, "The requested events are no longer retained");
             case CONTENT_TOO_LARGE -> type(code, 413, "The body is too large");
@@ -88,7 +88,7 @@ public final class Problems {
             case NOT_WRITABLE -> type(code, 503, "This node is not accepting writes");
             case NOT_READABLE -> type(code, 503, "This node is not serving reads");
             case OUTCOME_UNKNOWN -> type(code, 503, "The outcome of the write is unknown; retry it");
-            case CLOCK_REFUSED -> type(code, 503, "This node's clock is wrong");
+            case CLOCK_REJECTED -> type(code, 503, "This node's clock is wrong");
             case BACKUP_FAILED -> type(code, 503, "The backup failed");
         };
     }

@@ -121,7 +121,7 @@ public final class Query {
     }
 
     /**
-     * Refuses unknown parameters, for routes where an ignored parameter would mislead the client.
+     * Rejects unknown parameters, for routes where an ignored parameter would mislead the client.
      *
      * @param reason is added to the problem's detail
      */

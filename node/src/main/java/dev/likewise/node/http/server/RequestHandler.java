@@ -92,7 +92,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
                 readBody(content);
             }
         } catch (ServiceException problem) {
-            refuseEarly(problem);
+            rejectEarly(problem);
         } finally {
             ReferenceCountUtil.release(message);
         }
@@ -125,7 +125,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             exchange.request = server.dispatcher().open(head, connection);
             ServiceException.throwIfPresent(exchange.headLease.transferTo(exchange.request.chargedTo()));
         } catch (ServiceException problem) {
-            exchange.reject(problem);
+            exchange.rejectAfterBody(problem);
             return;
         }
         exchange.body = new Body(
@@ -175,13 +175,13 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
     /**
      * Responds before the request is complete. The channel is closed, since the unread rest could look like a request.
      */
-    private void refuseEarly(ServiceException problem) {
-        Exchange refused = receiving;
+    private void rejectEarly(ServiceException problem) {
+        Exchange rejected = receiving;
         receiving = null;
         acceptsRequests = false;
-        refused.started = true;
-        refused.last = true;
-        refused.refuse(problem);
+        rejected.started = true;
+        rejected.last = true;
+        rejected.reject(problem);
     }
 
     static ServiceException malformed(String part) {
@@ -330,9 +330,9 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         draining |= event == Connection.Event.DRAIN;
         if (receiving != null && event == Connection.Event.REQUEST_TIMEOUT) {
-            refuseEarly(requestTimeout());
+            rejectEarly(requestTimeout());
         } else if (receiving != null && event == Connection.Event.INPUT_ENDED) {
-            refuseEarly(malformed("body"));
+            rejectEarly(malformed("body"));
         } else if (stream != null && (draining || event == Connection.Event.INPUT_ENDED)) {
             stream.end();
         }
@@ -434,22 +434,22 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
                 body.admit();
             } catch (ServiceException tooLarge) {
                 if (this == receiving) {
-                    refuseEarly(tooLarge);
+                    rejectEarly(tooLarge);
                 } else {
-                    reject(tooLarge);
+                    rejectAfterBody(tooLarge);
                 }
             }
             advance();
         }
 
         /** Rejects the request. Usually its body is skipped first, so that the connection remains usable. */
-        void reject(ServiceException why) {
+        void rejectAfterBody(ServiceException why) {
             // A client that expects 100 may or may not send its body now, so the next request cannot be found.
             // On a stream, an early response costs no connection, and spares an overloaded node the body.
             boolean early = head.headers().contains(HttpHeaderNames.EXPECT)
                     || (isHttp2() && why.code() == ErrorCode.OVERLOADED);
             if (early && this == receiving) {
-                refuseEarly(why);
+                rejectEarly(why);
                 return;
             }
             problem = why;
@@ -470,9 +470,9 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             }
 
             @Override
-            public void refuse(ServiceException why) {
+            public void reject(ServiceException why) {
                 if (!dropped && !started) {
-                    reject(why);
+                    rejectAfterBody(why);
                     advance();
                 }
             }
@@ -482,7 +482,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             started = true;
             setWorking(true);
             if (problem != null) {
-                refuse(problem);
+                reject(problem);
             } else if (request.isSafe()) {
                 connection.socket().run(this::run);
             } else {
@@ -509,7 +509,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             if (dropped || !context.channel().isActive()) {
                 release();
             } else if (connection.isAbandoned()) {
-                refuse(new ServiceException(
+                reject(new ServiceException(
                         ErrorCode.REQUEST_TIMEOUT, "the client disconnected before the node processed this request"));
             } else {
                 run();

@@ -14,7 +14,7 @@ public interface Responder extends Requester {
 
     /** Responds with a problem. */
     @Override
-    default void refuse(ServiceException problem) {
+    default void reject(ServiceException problem) {
         respond(Problems.response(problem));
     }
 }

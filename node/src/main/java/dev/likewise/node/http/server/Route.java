@@ -27,7 +27,7 @@ public interface Route {
     /**
      * Called on the event loop before the body is read, so that a shed request costs little.
      *
-     * @throws ServiceException to refuse the request
+     * @throws ServiceException to reject the request
      */
     default void admit(Request request) {}
 }

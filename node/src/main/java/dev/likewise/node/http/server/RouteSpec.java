@@ -16,7 +16,7 @@ public record RouteSpec(HttpMethod method, String template, Media media, BodyMod
     public enum BodyMode {
         /** The body is skipped. A read has no use for one. */
         IGNORED(Media.NONE),
-        /** No body, or an empty object. Other content would have no effect, so it is refused. */
+        /** No body, or an empty object. Other content would have no effect, so it is rejected. */
         NONE(Media.JSON),
         /** JSON, kept for {@link Request#body}. */
         JSON(Media.JSON),

@@ -56,7 +56,7 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
                         failure == null
                                 ? Response.uncached(
                                         retired.safe() ? HttpResponseStatus.OK : HttpResponseStatus.ACCEPTED, retired)
-                                : refusal("not retired: ", failure)));
+                                : rejection("not retired: ", failure)));
     }
 
     /** {@code POST /v1/admin/join}: responds before the node re-bootstraps. */
@@ -75,7 +75,7 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
         decision.whenComplete((value, failure) -> responder.respond(
                 failure == null
                         ? Response.uncached(HttpResponseStatus.ACCEPTED, Map.of(field, value.toString()))
-                        : refusal("nothing has changed: ", failure)));
+                        : rejection("nothing has changed: ", failure)));
     }
 
     private static ClusterId clusterId(String text) {
@@ -86,10 +86,10 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
         }
     }
 
-    private static Response refusal(String outcome, Throwable failure) {
+    private static Response rejection(String outcome, Throwable failure) {
         return Problems.response(
-                failure instanceof ServiceException refused
-                        ? refused
+                failure instanceof ServiceException rejected
+                        ? rejected
                         : new ServiceException(ErrorCode.NOT_WRITABLE, outcome + failure.getMessage())
                                 .retryAfter(RETIRE_RETRY_SECONDS));
     }
@@ -134,7 +134,7 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
                 failure instanceof BackupException known ? known.reason() : BackupException.Reason.FAILED;
         return switch (reason) {
             case RUNNING -> new ServiceException(ErrorCode.BACKUP_RUNNING, failure.getMessage());
-            case REFUSED -> new ServiceException(ErrorCode.BACKUP_REFUSED, failure.getMessage());
+            case REJECTED -> new ServiceException(ErrorCode.BACKUP_REJECTED, failure.getMessage());
             case FAILED ->
                 new ServiceException(ErrorCode.BACKUP_FAILED, failure.getMessage()).retryAfter(BACKUP_RETRY_SECONDS);
         };

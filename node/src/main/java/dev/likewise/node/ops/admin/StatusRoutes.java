@@ -74,7 +74,7 @@ final class StatusRoutes {
         services.view().notReady().ifPresent(reasons::add);
         services.writes()
                 .delegate()
-                .refusal()
+                .rejection()
                 .filter(reason -> !reasons.contains(reason))
                 .ifPresent(reasons::add);
         return reasons;
@@ -110,7 +110,7 @@ final class StatusRoutes {
                         freshness.asOf(),
                         List.copyOf(freshness.behind()),
                         new TreeMap<>(freshness.lagMillis()),
-                        new NodeStatus.Links(links("up"), links("down"), links("refused")),
+                        new NodeStatus.Links(links("up"), links("down"), links("rejected")),
                         new NodeStatus.MemberList(
                                 view.members().active().size(),
                                 view.members().retired().size()),

@@ -171,7 +171,7 @@ public final class HealthMonitor implements AutoCloseable {
         HealthCheck check = new HealthCheck(machine, config.data(), samples, clock.instant());
         components.checkHealth(check);
         publish(new HealthReport(
-                machine, links.linked(), check.issues(), engine.readRefusal().isEmpty()));
+                machine, links.linked(), check.issues(), engine.readRejection().isEmpty()));
         warnings = check.warnings();
         if (logs) {
             warningLog.log(warnings, check.now());

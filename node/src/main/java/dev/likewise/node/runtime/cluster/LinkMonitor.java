@@ -213,7 +213,7 @@ public record LinkMonitor(NodeConfig config, Engine engine, PeerLinks links) imp
             if (peer.isIdentified() || belongsToMember || isConflict) {
                 continue;
             }
-            if (peer.isRefused()) {
+            if (peer.isRejected()) {
                 String detail = "This address is configured as a peer and is reachable, but the handshake failed: "
                         + peer.reason();
                 check.raise(Alert.LINK_DOWN

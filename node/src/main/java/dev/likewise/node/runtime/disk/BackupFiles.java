@@ -4,7 +4,7 @@ import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.Trees;
 import dev.likewise.node.runtime.disk.StoreBackups.BackupManifest;
 import dev.likewise.node.runtime.store.RocksNodeStore;
-import dev.likewise.node.runtime.store.StoreRefusedException;
+import dev.likewise.node.runtime.store.StoreRejectedException;
 import dev.likewise.node.security.CheckedText;
 import dev.likewise.node.security.VisitorKeyFile;
 import dev.likewise.replication.store.StoreException;
@@ -67,10 +67,10 @@ public final class BackupFiles {
             List<String> damage = new ArrayList<>(files.expect(dir));
             damage.addAll(files.damage());
             return damage;
-        } catch (StoreRefusedException e) {
-            throw DiskException.refused(e.getMessage());
+        } catch (StoreRejectedException e) {
+            throw DiskException.rejected(e.getMessage());
         } catch (IOException | StoreException e) {
-            throw DiskException.refused(
+            throw DiskException.rejected(
                     "'" + dir + "' cannot be read (" + (e instanceof IOException io ? Trees.reason(io) : e.getMessage())
                             + "): run this command as the owner of its files");
         }

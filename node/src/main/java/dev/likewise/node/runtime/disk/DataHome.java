@@ -13,7 +13,7 @@ import dev.likewise.node.runtime.store.DiskFaults;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.StoreDamagedException;
 import dev.likewise.node.runtime.store.StoreIdentity;
-import dev.likewise.node.runtime.store.StoreRefusedException;
+import dev.likewise.node.runtime.store.StoreRejectedException;
 import dev.likewise.replication.cells.CellIdentity;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.replica.Replica.StartMode;
@@ -87,8 +87,8 @@ public final class DataHome {
                 throw e;
             }
             return store;
-        } catch (StoreRefusedException e) {
-            throw DiskException.refused("data: " + e.getMessage());
+        } catch (StoreRejectedException e) {
+            throw DiskException.rejected("data: " + e.getMessage());
         } catch (IOException | UncheckedIOException e) {
             throw unwritable(e);
         }
@@ -113,9 +113,9 @@ public final class DataHome {
                 requireCreatable();
             }
         } catch (StoreException e) {
-            throw DiskException.refused("data: " + e.getMessage());
+            throw DiskException.rejected("data: " + e.getMessage());
         } catch (IllegalStateException e) {
-            throw DiskException.refused(e.getMessage());
+            throw DiskException.rejected(e.getMessage());
         } catch (IOException | UncheckedIOException e) {
             throw unwritable(e);
         }
@@ -123,12 +123,12 @@ public final class DataHome {
 
     private void requireDataDirectory() {
         if (files.isRestoring()) {
-            throw DiskException.refused(
+            throw DiskException.rejected(
                     "data: '" + config.data()
                             + "' holds an unfinished restore (expected: a completed one): run 'likewise restore' again, or use another directory");
         }
         if (Restore.isSource(config.data())) {
-            throw DiskException.refused("data: '" + config.data()
+            throw DiskException.rejected("data: '" + config.data()
                     + "' is a backup or a quarantined store, and would run as a copy of its node"
                     + " (expected: a data directory): run 'likewise restore "
                     + config.data().toAbsolutePath() + " --data DIR' first");
@@ -137,13 +137,13 @@ public final class DataHome {
 
     private void requireCreatable() throws IOException {
         if (!config.bootstrap() && config.peers().isEmpty()) {
-            throw DiskException.refused("data: '" + config.data()
+            throw DiskException.rejected("data: '" + config.data()
                     + "' is empty (expected: --bootstrap for the first nodes of a cluster,"
                     + " --peer HOST:PORT to join one, or the"
                     + " directory that this node had before)");
         }
         if (Files.exists(files.unfinishedBackup())) {
-            throw DiskException.refused("data: '" + files.unfinishedBackup() + "' exists without a store, and a node"
+            throw DiskException.rejected("data: '" + files.unfinishedBackup() + "' exists without a store, and a node"
                     + " would delete it (expected: an empty directory): move it away, or use another directory");
         }
         requireWritable();
@@ -249,7 +249,7 @@ public final class DataHome {
     private void requireUnused() throws IOException {
         for (Path dir : List.of(config.data(), standIn())) {
             if (FileLocks.isLocked(dir.resolve("db").resolve("LOCK"))) {
-                throw DiskException.refused("data: " + dir.resolve("db")
+                throw DiskException.rejected("data: " + dir.resolve("db")
                         + " is in use by another process: stop it, or use another data directory");
             }
         }
@@ -311,7 +311,7 @@ public final class DataHome {
         return faults;
     }
 
-    /** Refuses to bootstrap in a non-empty directory, which may hold part of a node that was moved here. */
+    /** Does not bootstrap in a non-empty directory, which may hold part of a node that was moved here. */
     private void requireEmpty() throws IOException {
         // An unfinished start has written 'joining' first. Without it, any other marker is that of a lost store.
         Set<String> leftovers = new HashSet<>(DataFiles.withCopies("joining", "db.new", "lost+found"));
@@ -320,7 +320,7 @@ public final class DataHome {
         }
         List<String> others = Trees.unknownEntries(config.data(), leftovers);
         if (!others.isEmpty()) {
-            throw DiskException.refused("data: '" + config.data() + "' is not empty and holds no store, but '"
+            throw DiskException.rejected("data: '" + config.data() + "' is not empty and holds no store, but '"
                     + others.get(0) + "' (expected: an empty directory for --bootstrap, or the one that this node had"
                     + " before)");
         }
@@ -328,7 +328,7 @@ public final class DataHome {
 
     private void requireOwn(ReplicaId replica, String firstRemedy) {
         if (!replica.region().equals(config.region()) || !replica.node().equals(config.name())) {
-            throw DiskException.refused("data: '" + config.data() + "' belongs to " + replica + " (expected: "
+            throw DiskException.rejected("data: '" + config.data() + "' belongs to " + replica + " (expected: "
                     + config.region() + "/" + config.name() + "): " + firstRemedy
                     + "correct region and name, or use another directory");
         }

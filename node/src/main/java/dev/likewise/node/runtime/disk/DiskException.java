@@ -11,7 +11,7 @@ public final class DiskException extends RuntimeException {
     }
 
     /** The request is invalid; nothing was changed. */
-    static DiskException refused(String message) {
+    static DiskException rejected(String message) {
         return new DiskException(message, false, null);
     }
 

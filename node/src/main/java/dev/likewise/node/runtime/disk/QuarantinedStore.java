@@ -74,7 +74,7 @@ public record QuarantinedStore(
     /** Returns all quarantined stores in a data directory, oldest first. */
     public static List<QuarantinedStore> all(Path data) {
         if (!Files.isDirectory(data)) {
-            throw DiskException.refused("'" + data + "' is not a directory: specify a node's data directory");
+            throw DiskException.rejected("'" + data + "' is not a directory: specify a node's data directory");
         }
         DataFiles files = new DataFiles(data);
         if (!Files.isDirectory(files.quarantineRoot())) {
@@ -154,10 +154,10 @@ public record QuarantinedStore(
         QuarantinedStore one = all.stream()
                 .filter(store -> store.incarnation().equals(incarnation))
                 .findFirst()
-                .orElseThrow(() -> DiskException.refused(
+                .orElseThrow(() -> DiskException.rejected(
                         "'" + incarnation + "' is not quarantined in '" + data + "': " + namesOf(all)));
         if (one.recovery() == RecoveryState.NOT_YET) {
-            throw DiskException.refused(
+            throw DiskException.rejected(
                     "'" + incarnation + "' has writes that have not been recovered: run the node until"
                             + " 'likewise salvage' reports that they have");
         }

@@ -66,7 +66,7 @@ final class Rebootstrap {
     private static Optional<List<String>> intent(DataFiles files) {
         Optional<List<String>> intent = files.read(FILE);
         if (intent.filter(List::isEmpty).isPresent()) {
-            throw DiskException.refused(
+            throw DiskException.rejected(
                     "both copies of '" + files.dir().resolve(FILE)
                             + "' are damaged: move the data directory aside, then start the node with a running --peer or restore a backup");
         }

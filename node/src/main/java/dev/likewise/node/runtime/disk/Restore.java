@@ -9,7 +9,7 @@ import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.disk.StoreBackups.BackupManifest;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.StoreIdentity;
-import dev.likewise.node.runtime.store.StoreRefusedException;
+import dev.likewise.node.runtime.store.StoreRejectedException;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
@@ -120,7 +120,7 @@ public final class Restore {
     }
 
     private static DiskException notABackup(Path dir, String reason) {
-        return DiskException.refused(
+        return DiskException.rejected(
                 "'" + dir + "' is not a backup (" + reason + "): specify a directory created by 'likewise backup'");
     }
 
@@ -154,7 +154,7 @@ public final class Restore {
     }
 
     private static DiskException damaged(Path backup, List<String> damage) {
-        return DiskException.refused(
+        return DiskException.rejected(
                 "'" + backup + "' is damaged (" + String.join("; ", damage)
                         + "): restore another backup. If no other copy of the"
                         + " data is left, copy its 'db' into a new data directory, start the node there, and follow 'likewise status'");
@@ -181,7 +181,7 @@ public final class Restore {
             List<String> others =
                     Trees.unknownEntries(dir, data.isRestoring() ? RESTORE_LEFTOVERS : Set.of(LOST_AND_FOUND));
             if (!others.isEmpty()) {
-                throw DiskException.refused(
+                throw DiskException.rejected(
                         RocksNodeStore.exists(dir)
                                 ? "'" + dir + "' holds a node's store: stop that node if it runs and move the directory"
                                         + " away, or specify an empty one"
@@ -231,7 +231,7 @@ public final class Restore {
             // This process holds it: reported below.
         }
         if (lock == null) {
-            throw DiskException.refused("'" + data.dir() + "' is in use by another restore: wait for it to finish");
+            throw DiskException.rejected("'" + data.dir() + "' is in use by another restore: wait for it to finish");
         }
         return lock;
     }
@@ -288,13 +288,13 @@ public final class Restore {
                             .filter(store.members().cluster()::conflictsWith)
                             .isPresent()
                     || !identity.cluster().equals(source.cluster().orElse(identity.cluster()))) {
-                throw DiskException.refused(
+                throw DiskException.rejected(
                         "'" + backup + "' is an inconsistent backup, it holds a store of " + identity.replica()
                                 + " but is labelled as a backup of " + source.replica() + ": use another one");
             }
             return new Adjusted(identity.cluster(), join.isPresent() ? prepareJoin(store, join.get()) : found(store));
-        } catch (StoreRefusedException e) {
-            throw DiskException.refused("the backup cannot be read: " + e.getMessage());
+        } catch (StoreRejectedException e) {
+            throw DiskException.rejected("the backup cannot be read: " + e.getMessage());
         } catch (StoreException e) {
             if (e.isDiskFull()) {
                 throw failed(new IOException("no space left on device", e));

@@ -116,7 +116,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
         }
     }
 
-    /** Returns why the last backup failed, was refused or was interrupted, even before a restart. */
+    /** Returns why the last backup failed, was rejected or was interrupted, even before a restart. */
     Optional<String> failure() {
         return failure.reason();
     }
@@ -177,7 +177,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
         try {
             prepare(dir);
         } catch (IOException e) {
-            throw new BackupException(Reason.REFUSED, "'" + dir + "' cannot be written (" + Trees.reason(e) + ")", e);
+            throw new BackupException(Reason.REJECTED, "'" + dir + "' cannot be written (" + Trees.reason(e) + ")", e);
         }
         boolean made = false;
         try {
@@ -203,7 +203,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
 
     private Path directory(BackupName name) throws BackupException {
         return backupDir
-                .orElseThrow(() -> refused("this node has no directory for backups: start it with backup-dir"))
+                .orElseThrow(() -> rejected("this node has no directory for backups: start it with backup-dir"))
                 .toAbsolutePath()
                 .normalize()
                 .resolve(name.text());
@@ -211,16 +211,16 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
 
     private void requirePossible(Path dir) throws BackupException {
         if (joining.getAsBoolean()) {
-            throw refused(
+            throw rejected(
                     "this node has not completed its initial sync or rebuild: use another node, or see 'likewise status'");
         }
         if (Files.exists(dir) && !Files.isDirectory(dir)) {
-            throw refused("'" + dir + "' is not a directory");
+            throw rejected("'" + dir + "' is not a directory");
         }
     }
 
-    private static BackupException refused(String reason) {
-        return new BackupException(Reason.REFUSED, reason);
+    private static BackupException rejected(String reason) {
+        return new BackupException(Reason.REJECTED, reason);
     }
 
     /** Creates the directory, or checks that it is empty and writable. */
@@ -228,7 +228,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
         PrivateFiles.createDirectories(dir);
         List<String> others = Trees.unknownEntries(dir, Set.of("lost+found"));
         if (!others.isEmpty()) {
-            throw refused("'" + dir + "' is not empty, it holds '" + others.get(0) + "': choose another name");
+            throw rejected("'" + dir + "' is not empty, it holds '" + others.get(0) + "': choose another name");
         }
         PrivateFiles.restrict(dir);
         // From here on, no node starts in this directory.
@@ -279,7 +279,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
         // Two mounts of one file system are different FileStores.
         if (free < bytes + reserve
                 && Files.getAttribute(dir, "unix:dev").equals(Files.getAttribute(files.dir(), "unix:dev"))) {
-            throw refused("'" + dir + "' is on the store's disk, which has " + (free >> 20)
+            throw rejected("'" + dir + "' is on the store's disk, which has " + (free >> 20)
                     + " MiB free, but the copy and the node need " + (((bytes + reserve) >> 20) + 1)
                     + " MiB: delete old backups, or put backup-dir on another disk");
         }
@@ -384,7 +384,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
                     .filter(lines -> !lines.isEmpty())
                     .map(lines -> {
                         if (!lines.get(0).equals(TITLE)) {
-                            throw DiskException.refused("'" + dir + "' is a '" + lines.get(0) + "', not a '" + TITLE
+                            throw DiskException.rejected("'" + dir + "' is a '" + lines.get(0) + "', not a '" + TITLE
                                     + "', so another version wrote it: use that version");
                         }
                         List<String> values = lines.stream()

@@ -315,7 +315,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
         if (!stored) {
             throw new StoreException(
                     "the recovered writes or their report could not be stored: "
-                            + engine.writes().refusal().orElse("check the disk"),
+                            + engine.writes().rejection().orElse("check the disk"),
                     null);
         }
     }

@@ -142,7 +142,7 @@ final class WriteRecoveryReport implements AutoCloseable {
         } else if (tap.isWithheld(result)) {
             withheld(tap);
         } else if (result.kind() == WriteResult.Kind.SUPERSEDED
-                || result.kind() == WriteResult.Kind.CLOCK_REFUSED) {
+                || result.kind() == WriteResult.Kind.CLOCK_REJECTED) {
             superseded++;
             line(describe(tap, SUPERSEDED));
         } else {

@@ -384,7 +384,7 @@ public final class Engine implements Monitored {
      * will retry.
      */
     public void rethrowIfUnreported(RuntimeException caught) {
-        if (!(caught instanceof NotWrittenException) && writes.refusal().isEmpty()) {
+        if (!(caught instanceof NotWrittenException) && writes.rejection().isEmpty()) {
             throw caught;
         }
     }
@@ -401,7 +401,7 @@ public final class Engine implements Monitored {
      * Returns why reads should go to another node, or empty if this node serves them. A disk that fails only on writes
      * does not affect reads.
      */
-    public Optional<String> readRefusal() {
+    public Optional<String> readRejection() {
         return recovery.current().isReadable()
                 ? lifecycle.status().forReads()
                 : Optional.of("the store has failed and is closed until it can be reopened");

@@ -137,7 +137,7 @@ public final class LocalWrites implements Writes {
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> rejection() {
         return lifecycle.status().forWrites();
     }
 

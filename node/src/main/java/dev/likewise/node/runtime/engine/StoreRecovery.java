@@ -154,7 +154,7 @@ final class StoreRecovery {
     private void resume(EngineStore store) {
         saveKnownMembers(store);
         hooks.membersSaved();
-        // beginRecovery holds the same lock, so the refusal of an immediate new failure is not removed here.
+        // beginRecovery holds the same lock, so the rejection of an immediate new failure is not removed here.
         synchronized (this) {
             if (isHalted()) {
                 return;

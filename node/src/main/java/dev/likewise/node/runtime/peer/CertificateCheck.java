@@ -38,7 +38,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         WAITING,
         WITHOUT_TLS,
         CERTIFIED,
-        REFUSED
+        REJECTED
     }
 
     private final CertifiedRegion self;
@@ -46,7 +46,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
     private final Instant connected;
     private final boolean dialled;
     private final int waitMillis;
-    private final Consumer<ConnectionFailure> refused;
+    private final Consumer<ConnectionFailure> rejected;
     private State state = State.WAITING;
     private String region;
 
@@ -55,7 +55,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
      * @param term the validity of this node's certificate
      * @param connected when the connection was established
      * @param waitMillis the time limit of the handshake
-     * @param refused receives the reason if the handshake fails, and must close the connection
+     * @param rejected receives the reason if the handshake fails, and must close the connection
      */
     CertificateCheck(
             CertifiedRegion self,
@@ -63,13 +63,13 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
             Instant connected,
             boolean dialled,
             int waitMillis,
-            Consumer<ConnectionFailure> refused) {
+            Consumer<ConnectionFailure> rejected) {
         this.self = self;
         this.term = term;
         this.connected = connected;
         this.dialled = dialled;
         this.waitMillis = waitMillis;
-        this.refused = refused;
+        this.rejected = rejected;
     }
 
     /** Defers the event until the handshake completes. */
@@ -79,7 +79,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
                 .schedule(
                         () -> {
                             if (state == State.WAITING) {
-                                refuse(new ConnectionFailure(
+                                reject(new ConnectionFailure(
                                         ConnectionFailure.Kind.TIMEOUT,
                                         "the TLS handshake timed out after " + waitMillis + " ms"));
                             }
@@ -97,7 +97,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
             if (handshake.isSuccess()) {
                 identify(ctx);
             } else {
-                refuse(reason(handshake.cause()));
+                reject(reason(handshake.cause()));
             }
         } else {
             ctx.fireUserEventTriggered(event);
@@ -110,7 +110,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
             SslHandler tls = ctx.pipeline().get(SslHandler.class);
             certificate = (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
         } catch (SSLException e) {
-            refuse(reason(e));
+            reject(reason(e));
             return;
         }
         Optional<String> certified = self.regionOf(certificate);
@@ -123,9 +123,9 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         String wrong = "a certificate for " + CertifiedRegion.uris(certificate) + " (expected: " + self.uriPrefix()
                 + " and the region)";
         if (dialled) {
-            refuse(new ConnectionFailure(ConnectionFailure.Kind.TLS, "the other side has " + wrong));
+            reject(new ConnectionFailure(ConnectionFailure.Kind.TLS, "the other side has " + wrong));
         } else {
-            // The connection must be active to send the refusal.
+            // The connection must be active to send the rejection.
             ctx.fireChannelActive();
             rejectInput(ctx, wrong);
         }
@@ -133,7 +133,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (state == State.REFUSED) {
+        if (state == State.REJECTED) {
             return;
         }
         if (message instanceof Frame frame) {
@@ -154,7 +154,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         ctx.fireChannelRead(message);
     }
 
-    /** Accepts a malformed replica id, because the protocol refuses it later. */
+    /** Accepts a malformed replica id, because the protocol rejects it later. */
     private static boolean isInRegion(String region, String replica) {
         try {
             return ReplicaId.parse(replica).region().equals(region);
@@ -164,14 +164,14 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
     }
 
     private void rejectInput(ChannelHandlerContext ctx, String detail) {
-        state = State.REFUSED;
+        state = State.REJECTED;
         ctx.fireChannelRead(new MalformedFrame(detail, false));
     }
 
-    private void refuse(ConnectionFailure why) {
-        if (state != State.REFUSED) {
-            state = State.REFUSED;
-            refused.accept(why);
+    private void reject(ConnectionFailure why) {
+        if (state != State.REJECTED) {
+            state = State.REJECTED;
+            rejected.accept(why);
         }
     }
 
@@ -180,7 +180,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         Throwable real = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
         if (real instanceof SSLException || (real instanceof IOException && state == State.WAITING)) {
             // With TLS 1.3 the client learns only after its handshake that the server rejects its certificate.
-            refuse(reason(real));
+            reject(reason(real));
         } else {
             ctx.fireExceptionCaught(cause);
         }

@@ -40,7 +40,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private Channel channel;
     private boolean closing;
     private boolean mute;
-    private boolean refused;
+    private boolean rejected;
     private String reason = "the connection was closed by the other side";
     private long droppedFrames;
     private long bytesIn;
@@ -82,9 +82,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
             closeNow(failure.reason());
         } else {
             table.handshakeFailed(this, failure.reason());
-            // Operators see the same state as when the protocol refuses a Hello.
-            refused = true;
-            closeNow("refused: " + failure.reason());
+            // Operators see the same state as when the protocol rejects a Hello.
+            rejected = true;
+            closeNow("rejected: " + failure.reason());
         }
     }
 
@@ -110,7 +110,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Explains the mistake to a browser or curl. The protocol's refusal is suppressed, since they cannot read frames.
+     * Explains the mistake to a browser or curl. The protocol's rejection is suppressed, since they cannot read frames.
      */
     private void respondHttp() {
         ByteBuf response = ByteBufUtil.writeUtf8(
@@ -202,8 +202,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /** Whether the connection was closed because the TLS handshake or the certificate check failed. */
-    boolean isRefused() {
-        return refused;
+    boolean isRejected() {
+        return rejected;
     }
 
     void setReading(boolean on) {

@@ -87,7 +87,7 @@ final class FaultHandler extends ChannelDuplexHandler {
         try {
             claimed = ReplicaId.parse(replica).fullName();
         } catch (IllegalArgumentException e) {
-            // The protocol refuses a malformed id, and no fault can name it.
+            // The protocol rejects a malformed id, and no fault can name it.
             return;
         }
         belongsTo(claimed);

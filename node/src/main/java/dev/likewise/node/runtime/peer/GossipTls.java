@@ -110,7 +110,7 @@ final class GossipTls implements Monitored, AutoCloseable {
 
     /**
      * The first handler of an accepted connection. Reports a peer without TLS, so that the peer gets a readable
-     * refusal.
+     * rejection.
      */
     ChannelHandler server() {
         return new OptionalSslHandler(contexts.current().server()) {

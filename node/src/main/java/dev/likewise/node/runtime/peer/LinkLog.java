@@ -49,7 +49,7 @@ public final class LinkLog {
         this.ticks = ticks;
     }
 
-    /** Logs that a link came up, went down or was refused. */
+    /** Logs that a link came up, went down or was rejected. */
     public void logEvent(LinkEvent event) {
         switch (event.kind()) {
             case UP -> up(event.peer(), event.detail());
@@ -61,7 +61,7 @@ public final class LinkLog {
             case PEER_STOPPING -> {
                 // An orderly shutdown needs no warning, and the DOWN event follows.
             }
-            case REFUSED, REFUSED_BY_PEER -> {
+            case REJECTED, REJECTED_BY_PEER -> {
                 if (shouldLog(event.peer(), event.detail())) {
                     LOG.warn("Link to {} {}: {}", event.peer(), event.kind(), event.detail());
                 }

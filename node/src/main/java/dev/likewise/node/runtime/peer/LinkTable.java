@@ -167,7 +167,7 @@ final class LinkTable implements LinkDriver {
 
     /** Reports a failed TLS handshake. */
     void handshakeFailed(Connection connection, String reason) {
-        inbox.linkEvent(new LinkEvent(LinkEvent.Kind.REFUSED, connection.address(), reason));
+        inbox.linkEvent(new LinkEvent(LinkEvent.Kind.REJECTED, connection.address(), reason));
     }
 
     void opened(Connection connection) {
@@ -201,7 +201,7 @@ final class LinkTable implements LinkDriver {
             }
         }
         if (links.remove(connection.link(), connection)) {
-            gossip.closed(clock.get(), connection.link(), connection.reason(), connection.isRefused());
+            gossip.closed(clock.get(), connection.link(), connection.reason(), connection.isRejected());
         }
         connectionsChanged.run();
         if (open.isEmpty() && whenEmpty != null) {

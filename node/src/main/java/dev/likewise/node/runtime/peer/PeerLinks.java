@@ -315,8 +315,8 @@ public final class PeerLinks implements Retirements, Monitored {
         boolean taken = onLoop(() -> {
             try {
                 command.accept(response);
-            } catch (IllegalStateException refused) {
-                response.completeExceptionally(new ServiceException(ErrorCode.CONFLICT, refused.getMessage()));
+            } catch (IllegalStateException rejected) {
+                response.completeExceptionally(new ServiceException(ErrorCode.CONFLICT, rejected.getMessage()));
             }
         });
         if (!taken) {

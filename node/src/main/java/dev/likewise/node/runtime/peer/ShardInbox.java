@@ -10,7 +10,7 @@ import java.util.Optional;
 /** Receives everything that arrives from peers. Called on the gossip event loop only; no method may throw. */
 public interface ShardInbox {
     /**
-     * Puts an input into a shard's mailbox. Must not block or refuse. A correct peer has at most one window per shard
+     * Puts an input into a shard's mailbox. Must not block or reject. A correct peer has at most one window per shard
      * in flight; {@link #pendingBytes} guards against other peers.
      */
     void deliver(int shard, Input input);
@@ -21,7 +21,7 @@ public interface ShardInbox {
      */
     void membersChanged(MemberTable members);
 
-    /** Called when a link comes up, goes down or is refused. Must not block. */
+    /** Called when a link comes up, goes down or is rejected. Must not block. */
     void linkEvent(LinkEvent event);
 
     /** See {@link LinkDriver#isIntactSince}. Must not block. */

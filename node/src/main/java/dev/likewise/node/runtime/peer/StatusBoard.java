@@ -74,7 +74,7 @@ final class StatusBoard {
         if (link.up()) {
             return "up";
         }
-        return link.refused() ? "refused" : "down";
+        return link.rejected() ? "rejected" : "down";
     }
 
     /**

@@ -71,7 +71,7 @@ public final class DataDirectory {
     /** Creates a store that {@link #open} can open. */
     void create(StoreIdentity identity, MemberTable members) {
         if (holdsStore()) {
-            throw new StoreRefusedException(dir + " already holds a store: open it, or use an empty directory");
+            throw new StoreRejectedException(dir + " already holds a store: open it, or use an empty directory");
         }
         Path unfinished = dir.resolve(UNFINISHED);
         try {
@@ -217,7 +217,7 @@ public final class DataDirectory {
 
     private void requireStore() {
         if (!holdsStore()) {
-            throw new StoreRefusedException("no store in " + dir + ": it has to be created first");
+            throw new StoreRejectedException("no store in " + dir + ": it has to be created first");
         }
     }
 
@@ -225,7 +225,7 @@ public final class DataDirectory {
      * Reads the identity of the store in a data directory, even if it is damaged or another process has it open.
      * Does not modify the directory. Blocks.
      *
-     * @throws StoreRefusedException if there is no store, or another version wrote it
+     * @throws StoreRejectedException if there is no store, or another version wrote it
      * @throws StoreException if the store cannot be read; if the store is in use, a retry may succeed
      */
     public static StoreIdentity identity(Path dir) {
@@ -272,7 +272,7 @@ public final class DataDirectory {
             return Tables.open(path, options, mode);
         } catch (IOException e) {
             if (e.getMessage() != null && e.getMessage().contains("/LOCK:")) {
-                throw new StoreRefusedException(
+                throw new StoreRejectedException(
                         path + " is in use by another process: stop it, or use another data directory", e);
             }
             throw e;
@@ -304,19 +304,19 @@ public final class DataDirectory {
         }
     }
 
-    private StoreRefusedException formatMismatch(String detail) {
-        return new StoreRefusedException(dir + " was written by another version (" + detail
+    private StoreRejectedException formatMismatch(String detail) {
+        return new StoreRejectedException(dir + " was written by another version (" + detail
                 + "): run that version, or use another data directory");
     }
 
     /** Rejects a store that belongs to another cluster. */
     public static void requireCluster(Path dir, StoreIdentity identity, String cluster, ShardPlacement placement) {
         if (!identity.cluster().equals(cluster)) {
-            throw new StoreRefusedException(dir + " belongs to cluster '" + identity.cluster() + "', not '" + cluster
+            throw new StoreRejectedException(dir + " belongs to cluster '" + identity.cluster() + "', not '" + cluster
                     + "': correct the cluster's name" + USE_ANOTHER_DIRECTORY);
         }
         if (!identity.placement().equals(placement)) {
-            throw new StoreRefusedException(dir + " was created with " + text(identity.placement()) + ", not "
+            throw new StoreRejectedException(dir + " was created with " + text(identity.placement()) + ", not "
                     + text(placement) + ", which cannot be changed: correct the settings" + USE_ANOTHER_DIRECTORY);
         }
     }

@@ -181,7 +181,7 @@ public final class RocksNodeStore implements EngineStore {
      * Creates and opens a store. Blocks; durable on return.
      *
      * @param dir the data directory, which is created if missing
-     * @throws StoreRefusedException if a store already exists, or the directory is in use
+     * @throws StoreRejectedException if a store already exists, or the directory is in use
      * @throws StoreException if the disk fails
      */
     public static RocksNodeStore create(Path dir, StoreIdentity identity, StoreSettings options) {
@@ -197,7 +197,7 @@ public final class RocksNodeStore implements EngineStore {
     /**
      * Opens a store of any cluster. Blocks; after a crash it replays the WAL, see {@link StoreSettings#walBytesMax}.
      *
-     * @throws StoreRefusedException if the store is missing, in use, or written by another version
+     * @throws StoreRejectedException if the store is missing, in use, or written by another version
      * @throws StoreDamagedException if opening it would lose data
      * @throws StoreException if the disk fails
      */
@@ -225,7 +225,7 @@ public final class RocksNodeStore implements EngineStore {
     /**
      * Opens a store and checks its cluster.
      *
-     * @throws StoreRefusedException like {@link #open(Path, StoreSettings)}, or if cluster, shards or spread differ
+     * @throws StoreRejectedException like {@link #open(Path, StoreSettings)}, or if cluster, shards or spread differ
      * @throws StoreException if the disk fails
      */
     public static RocksNodeStore open(Path dir, String cluster, ShardPlacement placement, StoreSettings options) {
@@ -233,7 +233,7 @@ public final class RocksNodeStore implements EngineStore {
         try {
             DataDirectory.requireCluster(dir, store.identity, cluster, placement);
             return store;
-        } catch (StoreRefusedException e) {
+        } catch (StoreRejectedException e) {
             store.close();
             throw e;
         }

@@ -80,7 +80,7 @@ record TableFile(Path path, long bytes, int checksum) {
         FileChannel direct = null;
         try {
             direct = FileChannel.open(path, StandardOpenOption.READ, directOption());
-            // Some file systems refuse direct I/O only at the first read, which must not pass for damage.
+            // Some file systems reject direct I/O only at the first read, which must not pass for damage.
             direct.read(BUFFER.get().clear(), 0);
             return direct;
         } catch (IOException | ReflectiveOperationException | UnsupportedOperationException unsupported) {

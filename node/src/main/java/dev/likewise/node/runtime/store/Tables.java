@@ -574,7 +574,7 @@ final class Tables implements AutoCloseable {
         }
 
         /**
-         * Refuses new threads and waits until all others have left. The caller must not be inside.
+         * Rejects new threads and waits until all others have left. The caller must not be inside.
          *
          * @return whether this call shut the guard
          */

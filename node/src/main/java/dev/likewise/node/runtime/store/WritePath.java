@@ -12,10 +12,10 @@ import org.slf4j.LoggerFactory;
  * Writes and syncs the WAL, and decides what is allowed after a failure. Thread-safe.
  *
  * <ul>
- *   <li>If a write fails because the disk is full, nothing was written. Writes are refused until there is enough free
+ *   <li>If a write fails because the disk is full, nothing was written. Writes are rejected until there is enough free
  *       space to make progress, so that the store does not alternate between the two states.
  *   <li>Any other write failure, and any sync failure, is permanent: the state of the page cache is unknown, so a retry
- *       could report lost data as durable. Writes are refused until the log is discarded or replayed.
+ *       could report lost data as durable. Writes are rejected until the log is discarded or replayed.
  * </ul>
  */
 final class WritePath {

@@ -99,7 +99,7 @@ class CellIdentityTest {
         Trees.remove(config(name).data());
     }
 
-    private static void awaitRefusal(Node node, String words) {
+    private static void awaitRejection(Node node, String words) {
         await().untilAsserted(() ->
                 assertThat(node.view().peers()).map(PeerStatus::reason).anyMatch(reason -> reason.contains(words)));
     }
@@ -118,7 +118,7 @@ class CellIdentityTest {
         await().until(gateway.client()::isMapConverged);
 
         Node misdirected = nodes.start(config("c-2", b));
-        awaitRefusal(misdirected, "correct --peer or --cell");
+        awaitRejection(misdirected, "correct --peer or --cell");
         await().untilAsserted(() -> assertThat(misdirected.view().health().toString())
                 .contains("the handshake failed", "correct --peer or --cell")
                 .doesNotContain("network", "no node has responded"));
@@ -130,7 +130,7 @@ class CellIdentityTest {
     }
 
     @Test
-    void dataOfAnotherCellIsRefusedAfterThePeerIsCorrected() throws Exception {
+    void dataOfAnotherCellIsRejectedAfterThePeerIsCorrected() throws Exception {
         installAndSplit();
         // Without a gateway, cell b does not learn that cell c exists, and takes the node for a guest.
         gateway.close();
@@ -143,7 +143,7 @@ class CellIdentityTest {
         Node corrected = nodes.start(config("c-2", c));
 
         awaitAllLikes(a(), b, c);
-        awaitRefusal(corrected, "use an empty directory");
+        awaitRejection(corrected, "use an empty directory");
         assertThat(c.view().members().active()).containsExactly(c.view().self());
         nodes.stop("c-2");
         assertThatThrownBy(() -> nodes.start(config("c-2", c)))
@@ -171,7 +171,7 @@ class CellIdentityTest {
         a().faults().orElseThrow().healLink("eu");
         a().retirements().retire(absent);
 
-        awaitRefusal(a(), "are in different cells");
+        awaitRejection(a(), "are in different cells");
         assertThat(a().splits().progress().step()).isEqualTo("handing-over");
         assertThat(a().registersOf(0, Optional.empty(), LIKES)).hasSize(held);
         a().retirements().retire(c.view().self());
@@ -215,7 +215,7 @@ class CellIdentityTest {
     }
 
     @Test
-    void cellThatRestartsEmptyIsRefusedAndReported() throws Exception {
+    void cellThatRestartsEmptyIsRejectedAndReported() throws Exception {
         cells.cell("a", "eu");
         nodes = cells.cell("b", "eu");
         gateway = cells.gateway("eu");
@@ -276,7 +276,7 @@ class CellIdentityTest {
     }
 
     @Test
-    void separatelyBootstrappedCellsWithOneClusterNameRefuseEachOther() throws Exception {
+    void separatelyBootstrappedCellsWithOneClusterNameRejectEachOther() throws Exception {
         Node a = cells.cell("a", "eu").get("eu");
         nodes = cells.cell("b", "eu");
         gateway = cells.gateway("eu");
@@ -288,13 +288,13 @@ class CellIdentityTest {
                 .with("cell", "b")
                 .with("peer", "127.0.0.1:" + a.gossipAddress().getPort()));
 
-        awaitRefusal(b, "is in cluster " + a.view().members().cluster());
+        awaitRejection(b, "is in cluster " + a.view().members().cluster());
         assertThat(List.of(TestCluster.count(a, "p"), TestCluster.count(b, "p")))
                 .containsOnly(1L);
     }
 
     @Test
-    void nodeRefusesToStartWithAnotherCellSetting() throws Exception {
+    void nodeDoesNotStartWithAnotherCellSetting() throws Exception {
         nodes = cells.cell("a", "eu");
         gateway = cells.gateway("eu");
         Client.of(gateway, "a", 0).like("p");

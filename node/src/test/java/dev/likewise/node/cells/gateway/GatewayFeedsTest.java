@@ -254,7 +254,7 @@ class GatewayFeedsTest {
     }
 
     @Test
-    void cursorOfAnotherInstallationIsRefusedWhateverItsCellsAndShards(@TempDir Path dir) throws Exception {
+    void cursorOfAnotherInstallationIsRejectedWhateverItsCellsAndShards(@TempDir Path dir) throws Exception {
         Node a = cells.cell("a", "us").get("us");
         Node b = cells.cell("b", "us").get("us");
         startGateway();

@@ -422,7 +422,7 @@ class GatewayTest {
     }
 
     @Test
-    void gatewayWithoutPrivateReadsRefusesANodeThatHasThem() throws Exception {
+    void gatewayWithoutPrivateReadsRejectsANodeThatHasThem() throws Exception {
         Map<String, String> settings = privateReads();
         cells.cell("a", config -> config.with(settings), "us");
         Gateway same = cells.gateway(cells.config("us").with(settings));
@@ -452,7 +452,7 @@ class GatewayTest {
     }
 
     @Test
-    void gatewayRefusesANodeThatKeepsPrivateWhatItWouldPublish() throws Exception {
+    void gatewayRejectsANodeThatKeepsPrivateWhatItWouldPublish() throws Exception {
         cells.cell("a", config -> config.with("relation", "follows:list=private", "mutes:target=user"), "us");
 
         for (String declaration : List.of("follows", "mutes:target=user:count=public")) {

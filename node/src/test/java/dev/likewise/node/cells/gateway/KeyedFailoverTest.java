@@ -72,7 +72,7 @@ class KeyedFailoverTest {
         await().until(() -> gateway.view().peers().stream().anyMatch(peer -> !peer.isUp()));
     }
 
-    private static void assertRefused(HttpResponse<String> response) {
+    private static void assertRejected(HttpResponse<String> response) {
         assertThat(response.statusCode()).as(response.body()).isEqualTo(503);
         assertThat(response.body()).contains("not-writable", AGE, "age_ms", "an id");
     }
@@ -93,8 +93,8 @@ class KeyedFailoverTest {
         ann.ok("DELETE", LIKES, "");
         stop("us");
 
-        assertRefused(ann.call("POST", LIKES, "", KEY, "k"));
-        assertRefused(ann.call("POST", LIKES, "", KEY, "k", AGE, "0"));
+        assertRejected(ann.call("POST", LIKES, "", KEY, "k"));
+        assertRejected(ann.call("POST", LIKES, "", KEY, "k", AGE, "0"));
         // The margin covers the time in transit, which a client's age omits.
         HttpResponse<String> aged = ann.ok("POST", LIKES, "", KEY, "k", AGE, millisSince(tapped - 60_000_000_000L));
 
@@ -110,10 +110,10 @@ class KeyedFailoverTest {
                 + ann.json("POST", COMMENTS, HELLO, KEY, "k").required("id").textValue() + "/like";
         stop("us");
 
-        assertRefused(ann.call("POST", COMMENTS, HELLO, KEY, "k"));
-        assertRefused(ann.call("POST", COMMENTS, HELLO, KEY, "k", AGE, "500"));
-        assertRefused(ann.call("POST", COMMENTS, "{\"text\":\"hello\",\"id\":null}", KEY, "k"));
-        assertRefused(ann.call("PUT", like, "", KEY, "l"));
+        assertRejected(ann.call("POST", COMMENTS, HELLO, KEY, "k"));
+        assertRejected(ann.call("POST", COMMENTS, HELLO, KEY, "k", AGE, "500"));
+        assertRejected(ann.call("POST", COMMENTS, "{\"text\":\"hello\",\"id\":null}", KEY, "k"));
+        assertRejected(ann.call("PUT", like, "", KEY, "l"));
 
         assertThat(ann.get(COMMENTS).required("comments")).hasSize(1);
     }
@@ -143,7 +143,7 @@ class KeyedFailoverTest {
         ann.ok("DELETE", LIKES, "");
         stop("us");
 
-        assertRefused(batch(line));
+        assertRejected(batch(line));
         assertThat(batch(line.replace("}", ",\"age_ms\":600000}")).body()).contains("\"accepted\":1");
 
         assertThat(ann.get(LIKES).required("liked").booleanValue()).isFalse();
@@ -190,7 +190,7 @@ class KeyedFailoverTest {
         }
         stop("eu");
 
-        assertRefused(ann.call("POST", LIKES, "", KEY, "k"));
+        assertRejected(ann.call("POST", LIKES, "", KEY, "k"));
         assertExecutedIn("us", ann.ok("POST", LIKES, ""));
     }
 
@@ -227,7 +227,7 @@ class KeyedFailoverTest {
     void gatewayWithoutAUrlInTheKeyRegionIsUnhealthy() {
         start("ap");
         String added = TestCells.adminUrl(cell.start(cell.config("ap").with("cell", "a")));
-        eventually(() -> assertRefused(ann.call("POST", LIKES, "", KEY, "k")));
+        eventually(() -> assertRejected(ann.call("POST", LIKES, "", KEY, "k")));
 
         assertThat(gateway.status().isHealthy()).isFalse();
         assertThat(gateway.status().settingMismatches())

@@ -289,7 +289,7 @@ class SplitTest {
                 });
                 try {
                     like(name, "busy", user, user + 1);
-                } catch (NotWrittenException refused) {
+                } catch (NotWrittenException rejected) {
                     // The range has just changed, and the other half now owns this user.
                 } catch (InterruptedException e) {
                     throw new AssertionError(e);

@@ -199,11 +199,11 @@ class ChangesRegionsTest {
             eu.retirements().retire(lost).toCompletableFuture().get();
             await().until(() -> get(eu, "/v1/changes?after=" + cursor).statusCode() == 410);
 
-            HttpResponse<String> refused = get(eu, export);
+            HttpResponse<String> rejected = get(eu, export);
             eu.faults().orElseThrow().healLink("ap");
 
-            assertThat(refused.statusCode()).isEqualTo(503);
-            assertThat(refused.body()).contains("waiting for " + ap.view().self());
+            assertThat(rejected.statusCode()).isEqualTo(503);
+            assertThat(rejected.body()).contains("waiting for " + ap.view().self());
             await().until(() -> get(eu, export).statusCode() == 200);
             assertThat(read(export, null, eu).changes()).hasSize(2);
         }

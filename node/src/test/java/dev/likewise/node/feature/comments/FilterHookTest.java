@@ -47,7 +47,7 @@ class FilterHookTest {
         filter.createContext("/", call -> {
             String hookRequest = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             HOOK_REQUESTS.add(call.getRequestHeaders().getFirst("Authorization") + " " + hookRequest);
-            String verdict = List.of("hold", "refuse", "nonsense").stream()
+            String verdict = List.of("hold", "reject", "nonsense").stream()
                     .filter(hookRequest::contains)
                     .findFirst()
                     .orElse("pass");
@@ -85,12 +85,12 @@ class FilterHookTest {
     private final UserClient alice = site.as(node, "alice");
 
     @Test
-    void filterPassesHoldsOrRefusesAndLaterVerdictOverridesIt() {
+    void filterPassesHoldsOrRejectsAndLaterVerdictOverridesIt() {
         String fine = alice.comment(post, "fine");
         String held = alice.comment(post, "hold");
         alice.comment(post, "nonsense");
-        alice.tryComment(post, "refuse").isProblem(403, "refused-by-filter");
-        alice.edit(post, fine, "refuse").isProblem(403, "refused-by-filter");
+        alice.tryComment(post, "reject").isProblem(403, "rejected-by-filter");
+        alice.edit(post, fine, "reject").isProblem(403, "rejected-by-filter");
 
         assertThat(HOOK_REQUESTS)
                 .contains("Bearer s3cret {\"type\":\"comment\",\"post\":\"" + post + "\",\"comment\":\"" + fine
@@ -110,7 +110,7 @@ class FilterHookTest {
                     config -> config.with(
                                     "filter-url",
                                     "http://127.0.0.1:" + filter.getAddress().getPort())
-                            .with("filter-on-timeout", "refuse"));
+                            .with("filter-on-timeout", "reject"));
 
             strict.as(other, "alice").tryComment("p", "nonsense").isProblem(503, "overloaded");
             assertThat(strict.as(other, "alice").texts("p")).isEmpty();
@@ -120,9 +120,9 @@ class FilterHookTest {
     @Test
     void filterChecksLikesButNotUnlikes() {
         alice.call("PUT", "/v1/me/likes/" + post).is(201);
-        alice.call("PUT", "/v1/me/likes/refuse").isProblem(403, "refused-by-filter");
+        alice.call("PUT", "/v1/me/likes/reject").isProblem(403, "rejected-by-filter");
         alice.call("PUT", "/v1/me/likes/hold").isProblem(403, "held-by-filter");
-        alice.call("DELETE", "/v1/me/likes/refuse").is(200);
+        alice.call("DELETE", "/v1/me/likes/reject").is(200);
         assertThat(alice.get("/v1/posts/hold/likes").get("count").asLong()).isZero();
     }
 

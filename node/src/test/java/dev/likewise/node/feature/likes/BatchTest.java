@@ -235,7 +235,7 @@ public class BatchTest {
     }
 
     @Test
-    void refusedWritesAreRejectedLineByLine() {
+    void rejectedWritesAreRejectedLineByLine() {
         running.node.clockWrong = true;
         assertThat(rejectedLines(result(batch(line("u", "p", "like"))))).containsExactly(1L);
         running.node.clockWrong = false;
@@ -310,7 +310,7 @@ public class BatchTest {
         running.node.accepted = Writes.SubmitResult.OVERLOADED;
         CompletableFuture<HttpResponse<String>> response =
                 CompletableFuture.supplyAsync(() -> batch(line("u", "p", "like")));
-        await().until(() -> running.node.refusedTaps.get() > 2);
+        await().until(() -> running.node.rejectedTaps.get() > 2);
         running.node.accepted = Writes.SubmitResult.ACCEPTED;
 
         assertThat(result(response.join())).containsEntry("accepted", 1L);

@@ -110,7 +110,7 @@ public class LiveAuthTest {
     }
 
     @Test
-    void foreignOriginIsRefusedAlthoughThePortAcceptsIt() {
+    void foreignOriginIsRejectedAlthoughThePortAcceptsIt() {
         assertThat(running.get("/v1/ping", "Origin", "https://evil.example").statusCode())
                 .isLessThan(300);
         assertThat(handshake("Origin: https://evil.example").status()).isEqualTo(403);

@@ -81,7 +81,7 @@ class RelationsInRegionsTest {
     }
 
     @Test
-    void nodesWithConflictingDeclarationsRefuseToLinkAndSayWhy() {
+    void nodesWithConflictingDeclarationsDoNotLinkAndSayWhy() {
         start("us", "follows");
         start("eu", "follows");
         site.cluster.awaitConverged();

@@ -68,7 +68,7 @@ class TrendCounterTest {
 
     @Test
     void rejectedWritesAreNotCountedAsTaps() {
-        heat.add(List.of(tap("a", WriteResult.Kind.CLOCK_REFUSED)), List.of());
+        heat.add(List.of(tap("a", WriteResult.Kind.CLOCK_REJECTED)), List.of());
 
         assertThat(heat.trends().byTaps(1)).isEmpty();
     }

@@ -129,11 +129,11 @@ class ViewersFeatureTest {
         node.faults().orElseThrow().putDiskFault(new DiskFault(0, true));
 
         app.view("first", 0, 5);
-        eventually(() -> assertThat(node.writes().refusal()).isPresent());
-        HttpResponse<String> refused = app.send(lines("second", 0, 1_000));
+        eventually(() -> assertThat(node.writes().rejection()).isPresent());
+        HttpResponse<String> rejected = app.send(lines("second", 0, 1_000));
 
-        assertThat(refused.statusCode()).isEqualTo(503);
-        assertThat(refused.headers().firstValue("Retry-After")).isPresent();
+        assertThat(rejected.statusCode()).isEqualTo(503);
+        assertThat(rejected.headers().firstValue("Retry-After")).isPresent();
         // A gateway stops sending views to this node as soon as a heartbeat reports the failure.
         assertThat(app.sendToNode(lines("second", 0, 1_000)).statusCode()).isEqualTo(503);
         assertThat(app.call("GET", "/metrics", "").body()).containsPattern("likewise_views_dropped_total [1-9]");

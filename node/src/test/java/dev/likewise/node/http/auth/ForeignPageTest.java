@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Under {@code auth none}, the public port refuses cross-site requests and DNS rebinding. */
+/** Under {@code auth none}, the public port rejects cross-site requests and DNS rebinding. */
 class ForeignPageTest {
     private static final String LIKE = "POST /v1/posts/p/likes?user=ann";
 
@@ -55,7 +55,7 @@ class ForeignPageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"GET /v1/changes", "GET /v1/export", "DELETE /v1/posts/p/comments/c?user=ann"})
-    void foreignHostIsRefusedEvenIfEveryOriginIsAllowed(String request) {
+    void foreignHostIsRejectedEvenIfEveryOriginIsAllowed(String request) {
         try (RunningNode node = start("cors-origins", "*")) {
             assertThat(status(node, request, "Host: evil.example")).isEqualTo(403);
         }

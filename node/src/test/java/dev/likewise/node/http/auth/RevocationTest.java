@@ -73,7 +73,7 @@ public class RevocationTest {
     }
 
     @Test
-    void writesAreRefusedAsSoonAsTheKeyIsRemoved() throws IOException {
+    void writesAreRejectedAsSoonAsTheKeyIsRemoved() throws IOException {
         try (RunningNode node = start(300_000);
                 RedisServer redisPort = node.startRedis();
                 RedisSocket redis = new RedisSocket(redisPort.address().orElseThrow());

@@ -40,7 +40,7 @@ class GzipTest {
         });
     }
 
-    private static void assertRefused(byte[] body) {
+    private static void assertRejected(byte[] body) {
         assertThatThrownBy(() -> inflate(body, MAX))
                 .isInstanceOf(ServiceException.class)
                 .hasMessage("body: not gzip, as Content-Encoding says");
@@ -77,21 +77,21 @@ class GzipTest {
         byte[] fields = {2, 0, 9, 9, 'n', 0, 'c', 'c', 0, 7, 7};
         assertThat(inflate(joined(head, fields, deflated), MAX)).asString().isEqualTo("like");
         head[3] = 32;
-        assertRefused(joined(head, deflated));
+        assertRejected(joined(head, deflated));
     }
 
     @Test
     void invalidGzipIsRejected() throws IOException {
         byte[] valid = packed("a body that is long enough to be cut in many places".getBytes(US_ASCII));
         for (int length = 0; length < valid.length; length++) {
-            assertRefused(Arrays.copyOf(valid, length));
+            assertRejected(Arrays.copyOf(valid, length));
         }
-        assertRefused(joined(valid, new byte[] {0}));
-        assertRefused(joined(valid, "and more".getBytes(US_ASCII)));
+        assertRejected(joined(valid, new byte[] {0}));
+        assertRejected(joined(valid, "and more".getBytes(US_ASCII)));
         for (int at = valid.length - 8; at < valid.length; at++) {
             byte[] wrong = valid.clone();
             wrong[at] ^= 1;
-            assertRefused(wrong);
+            assertRejected(wrong);
         }
     }
 
@@ -106,8 +106,8 @@ class GzipTest {
             }
             try {
                 assertThat(inflate(mutant, 64)).hasSizeLessThanOrEqualTo(64);
-            } catch (ServiceException refused) {
-                assertThat(refused.code()).isIn(ErrorCode.BAD_REQUEST, ErrorCode.CONTENT_TOO_LARGE);
+            } catch (ServiceException rejected) {
+                assertThat(rejected.code()).isIn(ErrorCode.BAD_REQUEST, ErrorCode.CONTENT_TOO_LARGE);
             }
         }
         assertThatThrownBy(() -> inflate(packed(new byte[MAX + 1]), MAX))

@@ -72,7 +72,7 @@ public class Http2Test {
     }
 
     @Test
-    void excessStreamsAreRefusedAsRetryable() throws InterruptedException {
+    void excessStreamsAreRejectedAsRetryable() throws InterruptedException {
         holdTaps();
         try (Http2Client client = running.http2()) {
             List<Integer> streams = new ArrayList<>();

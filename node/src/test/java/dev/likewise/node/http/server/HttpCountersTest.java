@@ -66,13 +66,13 @@ public class HttpCountersTest {
     }
 
     @Test
-    void refusedWriteIsNotCountedAsShed() {
+    void rejectedWriteIsNotCountedAsShed() {
         try (RunningNode running = new RunningNode()) {
             running.node.accepted = SubmitResult.NOT_WRITABLE;
             running.node.notReady = Optional.of("the node is shutting down");
             running.like("p", "u1");
 
-            assertThat(running.counters.taps().get(Via.HTTP, true, TapStatus.REFUSED))
+            assertThat(running.counters.taps().get(Via.HTTP, true, TapStatus.REJECTED))
                     .isEqualTo(1);
             for (ShedReason reason : ShedReason.values()) {
                 assertThat(running.counters.sheds().get(reason))
@@ -95,7 +95,7 @@ public class HttpCountersTest {
                     .isEqualTo(1);
             assertThat(running.counters.taps().get(Via.BATCH, true, TapStatus.REPLAYED))
                     .isEqualTo(2);
-            assertThat(running.counters.taps().get(Via.BATCH, true, TapStatus.REFUSED))
+            assertThat(running.counters.taps().get(Via.BATCH, true, TapStatus.REJECTED))
                     .isEqualTo(1);
             assertThat(running.counters.taps().get(Via.BATCH, false, TapStatus.UNCHANGED))
                     .isEqualTo(1);
@@ -136,9 +136,9 @@ public class HttpCountersTest {
             running.get("/v1/posts/p/likes", "Authorization", "Bearer " + good);
 
             assertThat(Stream.of(TokenFault.values())
-                            .filter(fault -> running.counters.refused().get(fault) > 0)
+                            .filter(fault -> running.counters.rejected().get(fault) > 0)
                             .map(fault -> MetricWriter.label(fault) + " "
-                                    + running.counters.refused().get(fault)))
+                                    + running.counters.rejected().get(fault)))
                     .containsExactly("malformed 2", "signature 2", "expired 1");
         }
     }

@@ -54,7 +54,7 @@ public class LoggedRequestsTest {
     }
 
     @Test
-    void tapsAndRefusals() {
+    void tapsAndRejections() {
         try (RunningNode running = new RunningNode()) {
             assertStatus(running.like(POST, USER), 201);
             assertStatus(running.like(POST, USER, "Idempotency-Key", "k"), 200);
@@ -67,7 +67,7 @@ public class LoggedRequestsTest {
             assertStatus(running.like(POST, USER), 503);
             running.node.accepted = Writes.SubmitResult.NOT_WRITABLE;
             assertStatus(running.like(POST, USER), 503);
-            // A gateway rejects only the lines of the cell that refuses.
+            // A gateway rejects only the lines of the cell that rejects.
             assertStatus(batch(running, line("like")), ThroughGateway.isOn() ? 200 : 503);
             running.node.accepted = Writes.SubmitResult.OVERLOADED;
             assertStatus(running.like(POST, USER), 503);
@@ -164,7 +164,7 @@ public class LoggedRequestsTest {
         });
         filter.start();
         try (RunningNode running =
-                TestNodes.withFilter("http://127.0.0.1:" + filter.getAddress().getPort(), "refuse")) {
+                TestNodes.withFilter("http://127.0.0.1:" + filter.getAddress().getPort(), "reject")) {
             assertStatus(running.send("POST", COMMENTS, USER, "{\"text\":\"" + WORDS + "\"}"), 503);
         } finally {
             filter.stop(0);

@@ -33,7 +33,7 @@ class ReadPoolTest {
         }
 
         @Override
-        public void refuse(ServiceException problem) {
+        public void reject(ServiceException problem) {
             throw new AssertionError(problem);
         }
     };
@@ -64,7 +64,7 @@ class ReadPoolTest {
     void readThatWaitsTooLongBehindItsOwnAddressIsRateLimited() {
         record Reader(Client chargedTo, Executor executor, CompletableFuture<String> outcome) implements Requester {
             @Override
-            public void refuse(ServiceException problem) {
+            public void reject(ServiceException problem) {
                 outcome.complete(problem.code().name());
             }
         }

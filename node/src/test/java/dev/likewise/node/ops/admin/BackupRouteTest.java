@@ -89,7 +89,7 @@ class BackupRouteTest {
     @ParameterizedTest
     @CsvSource({
         "RUNNING, 409, /problems/backup-running",
-        "REFUSED, 409, /problems/backup-refused",
+        "REJECTED, 409, /problems/backup-rejected",
         "FAILED, 503, /problems/backup-failed"
     })
     void failedBackupReportsItsCause(Reason reason, int status, String type) {

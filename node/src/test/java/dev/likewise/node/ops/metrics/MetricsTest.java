@@ -148,7 +148,7 @@ class MetricsTest {
                 .isEqualTo(1);
         assertThat(taps(after, "http", "like", "superseded") - taps(before, "http", "like", "superseded"))
                 .isEqualTo(1);
-        assertThat(taps(after, "http", "unlike", "refused") - taps(before, "http", "unlike", "refused"))
+        assertThat(taps(after, "http", "unlike", "rejected") - taps(before, "http", "unlike", "rejected"))
                 .isEqualTo(1);
         assertThat(taps(after, "http", "like", "replayed") - taps(before, "http", "like", "replayed"))
                 .isEqualTo(1);

@@ -50,7 +50,7 @@ class BackupTest {
         return node.backups().backUp(new BackupName(name)).toCompletableFuture().get();
     }
 
-    private static BackupException refusal(Node node, String name) {
+    private static BackupException rejection(Node node, String name) {
         try {
             backUp(node, name);
         } catch (ExecutionException e) {
@@ -122,7 +122,7 @@ class BackupTest {
             assertThat(again.view().self()).isNotEqualTo(old);
             awaitTotals(300, us, again, ap);
             cluster.awaitConverged();
-            await().until(() -> again.writes().refusal().isEmpty());
+            await().until(() -> again.writes().rejection().isEmpty());
             likes(again, 300, 330);
             awaitTotals(330, us, again, ap);
             assertThat(us.view().members().isRetired(old)).isTrue();
@@ -213,7 +213,7 @@ class BackupTest {
             assertThat(QuarantinedStore.all(data("eu"))).isEmpty();
 
             Node us = cluster.start(cluster.config("us"));
-            await().until(() -> us.writes().refusal().isEmpty());
+            await().until(() -> us.writes().rejection().isEmpty());
             likes(us, 250, 260);
             awaitTotals(260, us, again);
             cluster.awaitConverged();
@@ -252,7 +252,7 @@ class BackupTest {
 
             awaitTotals(180, us, eu);
             cluster.awaitConverged();
-            await().until(() -> eu.writes().refusal().isEmpty());
+            await().until(() -> eu.writes().rejection().isEmpty());
             likes(eu, 170, 200);
             awaitTotals(200, us, eu);
         }
@@ -274,8 +274,8 @@ class BackupTest {
             Node again = cluster.start(cluster.config("eu"));
 
             assertThat(again.view().notReady()).isPresent();
-            assertThat(again.writes().refusal()).isPresent();
-            assertThat(refusal(again, "other").getMessage())
+            assertThat(again.writes().rejection()).isPresent();
+            assertThat(rejection(again, "other").getMessage())
                     .isEqualTo(
                             "this node has not completed its initial sync or rebuild: use another node, or see 'likewise status'");
             assertThat(QuarantinedStore.all(data("eu")).get(0).recovery()).isEqualTo(RecoveryState.NOT_YET);
@@ -293,8 +293,8 @@ class BackupTest {
         replacing("backup-us", "us").run();
         replacing("backup-eu", "eu").run();
         try (TestCluster cluster = new TestCluster(dir)) {
-            assertThat(cluster.start(cluster.config("us")).writes().refusal()).isPresent();
-            assertThat(cluster.start(cluster.config("eu")).writes().refusal()).isPresent();
+            assertThat(cluster.start(cluster.config("us")).writes().rejection()).isPresent();
+            assertThat(cluster.start(cluster.config("eu")).writes().rejection()).isPresent();
         }
         QuarantinedStore quarantined = QuarantinedStore.all(data("us")).get(0);
         Path old = Files.move(data("us"), dir.resolve("old-us"));
@@ -433,10 +433,10 @@ class BackupTest {
                             "cluster-id " + us.view().members().cluster(),
                             "replica " + us.view().self());
 
-            assertRefused(us, "empty", "is not empty, it holds 'SHA256SUMS': choose another name");
-            assertRefused(us, "us", "is not empty, it holds 'backed-up': choose another name");
+            assertRejected(us, "empty", "is not empty, it holds 'SHA256SUMS': choose another name");
+            assertRejected(us, "us", "is not empty, it holds 'backed-up': choose another name");
             Files.createFile(dir.resolve("file"));
-            assertRefused(us, "file", "is not a directory");
+            assertRejected(us, "file", "is not a directory");
             assertThat(names(empty)).containsExactly("SHA256SUMS", "backup", "db");
             assertThat(names(data("us"))).doesNotContain("backup.new");
         }
@@ -459,23 +459,23 @@ class BackupTest {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us =
                     cluster.start(cluster.config("us").with("bootstrap", "true").with("backup-dir", file.toString()));
-            assertRefused(us, "a", "'" + file.resolve("a") + "' cannot be written");
+            assertRejected(us, "a", "'" + file.resolve("a") + "' cannot be written");
         }
     }
 
     @Test
-    void nodeWithoutABackupDirectoryRefusesBackups() throws Exception {
+    void nodeWithoutABackupDirectoryRejectsBackups() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us =
                     cluster.start(cluster.config("us").with("bootstrap", "true").with("backup-dir"));
-            assertRefused(us, "a", "this node has no directory for backups: start it with backup-dir");
+            assertRejected(us, "a", "this node has no directory for backups: start it with backup-dir");
         }
     }
 
-    private static void assertRefused(Node node, String name, String reason) {
-        BackupException refusal = refusal(node, name);
-        assertThat(refusal.reason()).isEqualTo(Reason.REFUSED);
-        assertThat(refusal).hasMessageContaining(reason);
+    private static void assertRejected(Node node, String name, String reason) {
+        BackupException rejection = rejection(node, name);
+        assertThat(rejection.reason()).isEqualTo(Reason.REJECTED);
+        assertThat(rejection).hasMessageContaining(reason);
     }
 
     @Test

@@ -139,7 +139,7 @@ class DamagedBackupTest {
         cluster.stop("us");
         Trees.remove(dir.resolve("us"));
         Files.delete(backup.resolve("db/CURRENT"));
-        assertThatThrownBy(() -> new Restore(backup, dir.resolve("refused"), Optional.empty()).run())
+        assertThatThrownBy(() -> new Restore(backup, dir.resolve("rejected"), Optional.empty()).run())
                 .hasMessageContaining("copy its 'db' into a new data directory, start the node there");
 
         FileDamage.copy(backup.resolve("db"), dir.resolve("us/db"));

@@ -108,7 +108,7 @@ final class LikeModel {
         return lost;
     }
 
-    /** Asserts that every read is either refused or correct, and returns whether none was refused. */
+    /** Asserts that every read is either rejected or correct, and returns whether none was rejected. */
     boolean check(Node node) throws Exception {
         Optional<Set<Like>> exported = export(node);
         exported.ifPresent(found -> compare("export", found.stream(), like -> true));

@@ -208,7 +208,7 @@ class RandomDamageTest {
         story.append(", reported");
         if (!isLinked) {
             eventually().until(() -> hasAlert(us, DAMAGED));
-            assertThat(us.writes().refusal()).isPresent();
+            assertThat(us.writes().rejection()).isPresent();
             model.check(us);
             assertThat(content(file)).as("evidence").isEqualTo(evidence);
         }

@@ -45,7 +45,7 @@ class RebootstrapTest {
 
     private static void awaitNewIncarnation(Node node, ReplicaId old) {
         await().until(() -> !node.view().self().equals(old));
-        await().until(() -> node.writes().refusal().isEmpty());
+        await().until(() -> node.writes().rejection().isEmpty());
     }
 
     private List<String> report(String region, ReplicaId old) throws IOException {
@@ -229,9 +229,9 @@ class RebootstrapTest {
             ReplicaId old = eu.view().self();
             Path obstacle = Files.createDirectories(dir.resolve("eu/rebootstrapping.new"));
             us.retirements().retire(old).toCompletableFuture().get();
-            await().until(() -> eu.writes().refusal().isPresent());
+            await().until(() -> eu.writes().rejection().isPresent());
 
-            assertThat(eu.writes().refusal().orElseThrow()).contains("re-bootstrapping", "is retired");
+            assertThat(eu.writes().rejection().orElseThrow()).contains("re-bootstrapping", "is retired");
             assertThat(total(eu)).isEqualTo(100);
             assertThat(eu.view().self()).isEqualTo(old);
             assertThat(Files.exists(dir.resolve("eu/quarantined"))).isFalse();

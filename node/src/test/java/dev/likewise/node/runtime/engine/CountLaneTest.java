@@ -107,9 +107,9 @@ class CountLaneTest {
             await().until(() -> count(node) == 4);
             node.disk.syncsFail = true;
             node.like("p1", "lost");
-            await().until(() -> node.engine.writes().refusal().isPresent());
+            await().until(() -> node.engine.writes().rejection().isPresent());
             node.disk.syncsFail = false;
-            await().until(() -> node.engine.writes().refusal().isEmpty());
+            await().until(() -> node.engine.writes().rejection().isEmpty());
 
             assertThat(count(node))
                     .as("the new replica has received nothing yet")

@@ -119,7 +119,7 @@ final class EngineFixture implements AutoCloseable {
         TestTap tap = new TestTap();
         SubmitResult accepted = engine.writes().submit(tap.like(post, user));
         if (accepted != SubmitResult.ACCEPTED) {
-            throw new AssertionError(accepted + " " + engine.writes().refusal());
+            throw new AssertionError(accepted + " " + engine.writes().rejection());
         }
         return tap;
     }

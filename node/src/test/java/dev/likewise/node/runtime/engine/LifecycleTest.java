@@ -94,7 +94,7 @@ class LifecycleTest {
     }
 
     @Test
-    void onlyOperatorsSeePathsInARefusal() {
+    void onlyOperatorsSeePathsInARejection() {
         String message = "us/n1 cannot write to /srv/us/db (/srv/us/db/1.wal: Input/output error)";
         lifecycle.raise(Fault.STORE_FAILED, message);
 

@@ -24,7 +24,7 @@ class StoreFailureTest {
 
     @Test
     void tapWhoseSyncFailsIsNeitherAcknowledgedNorCounted() throws Exception {
-        // A recovery attempt would replace the reason of the refusal.
+        // A recovery attempt would replace the reason of the rejection.
         EngineSettings noRecovery = new EngineSettings(1, 100, 50, 100, 2, 3_600_000);
         try (EngineFixture node = EngineFixture.running(noRecovery)) {
             EngineFixture.responded(node.likes("p1", 5));
@@ -34,7 +34,7 @@ class StoreFailureTest {
             assertFails(lost, "cannot make writes durable");
             assertThat(node.engine.writes().submit(new TestTap().like("p1", "later")))
                     .isEqualTo(SubmitResult.NOT_WRITABLE);
-            assertThat(node.engine.writes().refusal())
+            assertThat(node.engine.writes().rejection())
                     .hasValueSatisfying(why -> assertThat(why).contains("durable"));
             assertThat(node.engine.counters().writesAcknowledged()).isEqualTo(5);
         }
@@ -65,7 +65,7 @@ class StoreFailureTest {
             assertFails(node.like("p1", "lost"), "durable");
             await().until(() -> node.disk.opened.get() > 2);
             node.disk.syncsFail = false;
-            await().until(() -> node.engine.writes().refusal().isEmpty());
+            await().until(() -> node.engine.writes().rejection().isEmpty());
 
             assertThat(node.engine.reads().counterEntries(POST).count()).isEqualTo(5);
             assertThat(present(node, "lost")).isFalse();
@@ -79,12 +79,12 @@ class StoreFailureTest {
         try (EngineFixture node = EngineFixture.running()) {
             EngineFixture.responded(node.likes("p1", 5));
             node.disk.writesFail = true;
-            assertFails(node.like("p1", "refused"), "cannot write");
+            assertFails(node.like("p1", "rejected"), "cannot write");
             assertThat(node.engine.reads().counterEntries(POST).count()).isEqualTo(5);
             node.disk.writesFail = false;
-            await().until(() -> node.engine.writes().refusal().isEmpty());
+            await().until(() -> node.engine.writes().rejection().isEmpty());
 
-            EngineFixture.responded(List.of(node.like("p1", "refused")));
+            EngineFixture.responded(List.of(node.like("p1", "rejected")));
             assertThat(node.engine.reads().counterEntries(POST).count()).isEqualTo(6);
             assertThat(node.disk.opened.get()).isEqualTo(1);
         }
@@ -96,11 +96,11 @@ class StoreFailureTest {
             EngineFixture.responded(node.likes("p1", 5));
             node.disk.writesNeedReopen = true;
             node.disk.writesFail = true;
-            assertFails(node.like("p1", "refused"), "cannot write");
+            assertFails(node.like("p1", "rejected"), "cannot write");
             node.disk.writesFail = false;
-            await().until(() -> node.engine.writes().refusal().isEmpty());
+            await().until(() -> node.engine.writes().rejection().isEmpty());
 
-            EngineFixture.responded(List.of(node.like("p1", "refused")));
+            EngineFixture.responded(List.of(node.like("p1", "rejected")));
             assertThat(node.engine.reads().counterEntries(POST).count()).isEqualTo(6);
             assertThat(node.disk.opened.get()).isEqualTo(2);
         }
@@ -118,7 +118,7 @@ class StoreFailureTest {
             assertThat(node.engine.reads().counterEntries(POST).count()).isGreaterThanOrEqualTo(5);
             node.disk.writesFail = false;
             node.disk.syncsWait = false;
-            await().until(() -> node.engine.writes().refusal().isEmpty());
+            await().until(() -> node.engine.writes().rejection().isEmpty());
 
             assertThat(present(node, "unknown")).isTrue();
             assertThat(node.engine.reads().counterEntries(POST).count()).isEqualTo(6);
@@ -135,14 +135,14 @@ class StoreFailureTest {
             assertFails(node.like("p1", "lost"), "durable");
             await().until(() -> node.disk.trials.get() > 2);
 
-            // The refusal reports the current obstacle, not the original failure.
-            assertThat(node.engine.writes().refusal()).contains("no room to open");
+            // The rejection reports the current obstacle, not the original failure.
+            assertThat(node.engine.writes().rejection()).contains("no room to open");
             assertThat(present(node, "u1")).isTrue();
             assertThat(node.engine.reads().counterEntries(POST).count()).isGreaterThanOrEqualTo(5);
             assertThat(node.disk.opened.get()).isEqualTo(1);
             node.disk.syncsFail = false;
             node.disk.opensFail = false;
-            await().until(() -> node.engine.writes().refusal().isEmpty());
+            await().until(() -> node.engine.writes().rejection().isEmpty());
             assertThat(node.engine.reads().counterEntries(POST).count()).isEqualTo(5);
             assertThat(present(node, "lost")).isFalse();
         }
@@ -170,7 +170,7 @@ class StoreFailureTest {
         try (EngineFixture node = EngineFixture.running()) {
             AtomicReference<String> quarantined = node.quarantined;
             node.disk.writesFail = true;
-            assertFails(node.like("p1", "refused"), "cannot write");
+            assertFails(node.like("p1", "rejected"), "cannot write");
             node.engine.membersChanged(MemberTable.EMPTY
                     .with(EngineFixture.SELF, ClusterMember.UNKNOWN)
                     .with(EngineFixture.SELF, ClusterMember.UNKNOWN.asRetired()));
@@ -179,7 +179,7 @@ class StoreFailureTest {
             await().until(() -> quarantined.get() != null);
 
             assertThat(quarantined.get()).contains("is retired");
-            assertThat(node.engine.writes().refusal())
+            assertThat(node.engine.writes().rejection())
                     .hasValueSatisfying(why -> assertThat(why).contains("re-bootstrapping"));
         }
     }
@@ -192,7 +192,7 @@ class StoreFailureTest {
             EngineFixture.responded(node.likes("p1", 1));
             await().until(() -> node.sentCount() == 1);
             node.disk.writesFail = true;
-            assertFails(node.like("p1", "refused"), "cannot write");
+            assertFails(node.like("p1", "rejected"), "cannot write");
             MemberTable members = MemberTable.EMPTY.with(PEER, ClusterMember.UNKNOWN);
             node.engine.membersChanged(members);
             assertThat(node.engine.members()).isEqualTo(MemberTable.EMPTY);
@@ -211,7 +211,7 @@ class StoreFailureTest {
         assertFails(node.like("p1", "lost"), "durable");
         node.close();
 
-        assertThat(node.engine.writes().refusal()).contains("the node is shutting down");
+        assertThat(node.engine.writes().rejection()).contains("the node is shutting down");
     }
 
     private static boolean present(EngineFixture node, String user) {

@@ -237,7 +237,7 @@ class WritePathTest {
                     .failsWithin(Waits.TIMEOUT)
                     .withThrowableOfType(ExecutionException.class)
                     .withMessageContaining("invariant broken: poison");
-            assertThat(node.engine.writes().refusal())
+            assertThat(node.engine.writes().rejection())
                     .hasValueSatisfying(why -> assertThat(why).contains("invariant broken: poison"));
             assertThat(node.supervisor.stopReason()).isPresent();
             assertThat(node.engine.writes().submit(new TestTap().like("p2", "u1")))

@@ -117,10 +117,10 @@ class GossipTlsTest {
         return start("eu/eu-1/a", Optional.of(files("eu", eu, ours)));
     }
 
-    private static void awaitRefusal(TestNode node, String... parts) {
+    private static void awaitRejection(TestNode node, String... parts) {
         await().untilAsserted(() -> assertThat(node.notes)
-                .filteredOn(note -> note.kind() == LinkEvent.Kind.REFUSED
-                        || note.kind() == LinkEvent.Kind.REFUSED_BY_PEER)
+                .filteredOn(note -> note.kind() == LinkEvent.Kind.REJECTED
+                        || note.kind() == LinkEvent.Kind.REJECTED_BY_PEER)
                 .anySatisfy(note -> assertThat(note.detail()).contains(parts)));
     }
 
@@ -128,7 +128,7 @@ class GossipTlsTest {
     private static void awaitReason(TestNode node, String... parts) {
         await().untilAsserted(() -> assertThat(node.links.status()).anySatisfy(peer -> {
             assertThat(peer.reason()).contains(parts);
-            assertThat(peer.state()).isEqualTo("refused");
+            assertThat(peer.state()).isEqualTo("rejected");
         }));
     }
 
@@ -157,7 +157,7 @@ class GossipTlsTest {
                 Optional.of(files("us", usElsewhere, ours, new CertifiedRegion("other", "us"))),
                 there.address);
 
-        awaitRefusal(here, "the other side has a certificate for [spiffe://test/eu]", "spiffe://other/");
+        awaitRejection(here, "the other side has a certificate for [spiffe://test/eu]", "spiffe://other/");
         awaitReason(here, "spiffe://test/eu");
         assertNeverConnected(here, there);
     }
@@ -170,7 +170,7 @@ class GossipTlsTest {
                     .contains("a certificate for [spiffe://other/us]")
                     .contains("expected: spiffe://test/");
         }
-        awaitRefusal(there, "a certificate for [spiffe://other/us]");
+        awaitRejection(there, "a certificate for [spiffe://other/us]");
     }
 
     @Test
@@ -178,8 +178,8 @@ class GossipTlsTest {
         TestNode there = startEu();
         TestNode here = start("ap/ap-1/b", Optional.of(files("us", us, ours)), there.address);
 
-        awaitRefusal(there, "a certificate for spiffe://test/us presented by ap/ap-1/b");
-        awaitRefusal(here, "a certificate for spiffe://test/us presented by ap/ap-1/b");
+        awaitRejection(there, "a certificate for spiffe://test/us presented by ap/ap-1/b");
+        awaitRejection(here, "a certificate for spiffe://test/us presented by ap/ap-1/b");
         assertNeverConnected(here, there);
     }
 
@@ -188,8 +188,8 @@ class GossipTlsTest {
         TestNode there = startEu();
         TestNode here = start("us/us-1/b", Optional.of(files("us", usFromUntrustedCa, ours)), there.address);
 
-        awaitRefusal(there, "the other side presented no certificate from a CA in gossip-tls-ca-file");
-        awaitRefusal(here, "the other side does not accept our certificate");
+        awaitRejection(there, "the other side presented no certificate from a CA in gossip-tls-ca-file");
+        awaitRejection(here, "the other side does not accept our certificate");
         awaitReason(here, "does not accept our certificate");
         assertNeverConnected(here, there);
     }
@@ -200,8 +200,8 @@ class GossipTlsTest {
         TestNode here = start(
                 "us/us-1/b", Optional.of(files("us", authority.issueExpired("spiffe://test/us"), ours)), there.address);
 
-        awaitRefusal(there, "the other side's certificate has expired");
-        awaitRefusal(here, "this node's certificate expired at", "gossip-tls-cert-file");
+        awaitRejection(there, "the other side's certificate has expired");
+        awaitRejection(here, "this node's certificate expired at", "gossip-tls-cert-file");
     }
 
     @Test
@@ -219,13 +219,13 @@ class GossipTlsTest {
 
         try (RawPeer peer = new RawPeer(there)) {
             peer.write(Arrays.copyOf(sent.array(), sent.position()));
-            awaitRefusal(there, "aborted the TLS handshake", "timeout");
+            awaitRejection(there, "aborted the TLS handshake", "timeout");
         }
         assertThat(there.notes).noneMatch(note -> note.detail().contains("certificate"));
     }
 
     @Test
-    void resetAndTimeoutOfAHandshakeAreFailedDialsAndNoRefusals() throws IOException {
+    void resetAndTimeoutOfAHandshakeAreFailedDialsAndNoRejections() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + server.getLocalPort();
             TestNode here = start("us/us-1/b", Optional.of(files("us", us, ours)), address);
@@ -250,7 +250,7 @@ class GossipTlsTest {
         TestNode here =
                 start("us/us-1/b", Optional.of(files("us", usFromUntrustedCa, untrustedCaCertificate)), there.address);
 
-        awaitRefusal(here, "the other side's certificate is not trusted");
+        awaitRejection(here, "the other side's certificate is not trusted");
         assertNeverConnected(here, there);
     }
 
@@ -265,7 +265,7 @@ class GossipTlsTest {
                     .isInstanceOf(SSLException.class)
                     .hasMessageContaining("certificate");
         }
-        awaitRefusal(there, "presented no certificate");
+        awaitRejection(there, "presented no certificate");
     }
 
     /** TLS 1.2 would allow repeated renegotiation. */
@@ -286,11 +286,11 @@ class GossipTlsTest {
         try (RawPeer peer = new RawPeer(there)) {
             peer.hello("us/us-1/b");
             Frame response = peer.read().orElseThrow();
-            assertThat(response.getRefusal().getReason()).contains("without TLS", "gossip-tls-cert-file");
+            assertThat(response.getRejection().getReason()).contains("without TLS", "gossip-tls-cert-file");
             assertThat(peer.read()).isEmpty();
         }
         TestNode here = start("us/us-1/b", Optional.empty(), there.address);
-        awaitRefusal(here, "without TLS");
+        awaitRejection(here, "without TLS");
         assertNeverConnected(here, there);
     }
 
@@ -310,9 +310,9 @@ class GossipTlsTest {
         TestNode there = start("eu/eu-1/a", Optional.empty());
         TestNode here = start("us/us-1/b", Optional.of(files("us", us, ours)), there.address);
 
-        awaitRefusal(here, "the other side does not speak TLS", "gossip-tls-cert-file");
+        awaitRejection(here, "the other side does not speak TLS", "gossip-tls-cert-file");
         awaitReason(here, "does not speak TLS");
-        awaitRefusal(there, "received a TLS handshake on a plaintext gossip port", "gossip-tls-cert-file");
+        awaitRejection(there, "received a TLS handshake on a plaintext gossip port", "gossip-tls-cert-file");
         assertNeverConnected(here, there);
     }
 
@@ -321,7 +321,7 @@ class GossipTlsTest {
         TestNode there = startEu();
         GossipTlsFiles files = files("us", usFromUntrustedCa, ours);
         TestNode here = start("us/us-1/b", Optional.of(files), there.address);
-        awaitRefusal(here, "does not accept our certificate");
+        awaitRejection(here, "does not accept our certificate");
 
         write(files, us, ours);
 
@@ -375,7 +375,7 @@ class GossipTlsTest {
             assertThat(one.socket.getInputStream().read()).isEqualTo(-1);
             assertThat(two.socket.getInputStream().read()).isEqualTo(-1);
         }
-        awaitRefusal(there, "the TLS handshake timed out after");
+        awaitRejection(there, "the TLS handshake timed out after");
         TestNode here = start("us/us-1/b", Optional.of(files("us", us, ours)), there.address);
         await().until(() -> here.isUpTo(there));
     }

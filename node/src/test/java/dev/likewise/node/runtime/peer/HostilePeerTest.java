@@ -8,7 +8,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.proto.DeltasFrame;
 import dev.likewise.replication.proto.Frame;
-import dev.likewise.replication.proto.RefusalFrame;
+import dev.likewise.replication.proto.RejectionFrame;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.netty.util.LeakPresenceDetector;
@@ -46,7 +46,7 @@ class HostilePeerTest {
             assertThat(response.body()).contains("gossip port");
             await().until(() -> eu.links.openConnections() == 0);
             assertThat(eu.notes)
-                    .anyMatch(note -> note.kind() == LinkEvent.Kind.REFUSED
+                    .anyMatch(note -> note.kind() == LinkEvent.Kind.REJECTED
                             && note.detail().contains("HTTP"));
         }
     }
@@ -55,15 +55,15 @@ class HostilePeerTest {
     void oversizedFrameIsRejectedWithAReasonDespiteUnreadInput() throws IOException {
         try (TestNode eu = TestNode.start("eu/eu-1/a");
                 RawPeer peer = new RawPeer(eu).hello("us/us-1/b")) {
-            // More than a socket buffers: a plain close would reset the connection and lose the refusal.
+            // More than a socket buffers: a plain close would reset the connection and lose the rejection.
             byte[] huge = new byte[4 << 20];
             huge[0] = 0x7f;
             peer.write(huge);
 
-            RefusalFrame refusal = peer.readToLast().getRefusal();
+            RejectionFrame rejection = peer.readToLast().getRejection();
 
-            assertThat(refusal.getCode()).isEqualTo(RefusalFrame.Code.MALFORMED);
-            assertThat(refusal.getReason()).contains("2130706432 bytes");
+            assertThat(rejection.getCode()).isEqualTo(RejectionFrame.Code.MALFORMED);
+            assertThat(rejection.getReason()).contains("2130706432 bytes");
         }
     }
 
@@ -79,7 +79,7 @@ class HostilePeerTest {
                 bytes[0] |= 0x40;
                 try (RawPeer peer = new RawPeer(eu)) {
                     peer.write(bytes);
-                    assertThat(peer.readToLast().hasRefusal())
+                    assertThat(peer.readToLast().hasRejection())
                             .as("seed %s, %s", SEED, i)
                             .isTrue();
                 }

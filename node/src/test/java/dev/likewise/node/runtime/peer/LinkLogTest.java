@@ -47,36 +47,36 @@ class LinkLogTest {
         return logged;
     }
 
-    private void refused(String peer, String reason) {
-        log.logEvent(new LinkEvent(LinkEvent.Kind.REFUSED, peer, reason));
+    private void rejected(String peer, String reason) {
+        log.logEvent(new LinkEvent(LinkEvent.Kind.REJECTED, peer, reason));
     }
 
     @Test
-    void refusalIsLoggedAtMostOnceAnHour() {
+    void rejectionIsLoggedAtMostOnceAnHour() {
         for (int i = 0; i < 5; i++) {
-            refused(EU, "another cluster");
+            rejected(EU, "another cluster");
             ticks += HOUR / 5;
         }
-        assertThat(logged()).containsExactly("WARN Link to eu/eu-1/a REFUSED: another cluster");
+        assertThat(logged()).containsExactly("WARN Link to eu/eu-1/a REJECTED: another cluster");
 
-        refused(EU, "another cluster");
-        refused(EU, "another protocol");
+        rejected(EU, "another cluster");
+        rejected(EU, "another protocol");
         assertThat(logged())
                 .containsExactly(
-                        "WARN Link to eu/eu-1/a REFUSED: another cluster",
-                        "WARN Link to eu/eu-1/a REFUSED: another protocol");
+                        "WARN Link to eu/eu-1/a REJECTED: another cluster",
+                        "WARN Link to eu/eu-1/a REJECTED: another protocol");
     }
 
     @Test
     void sourcePortIsIgnoredButDialledPortIsNot() {
-        refused("127.0.0.1:50001", "an HTTP request came");
-        refused("127.0.0.1:50002", "an HTTP request came");
-        refused(ADDRESS, "an HTTP request came");
+        rejected("127.0.0.1:50001", "an HTTP request came");
+        rejected("127.0.0.1:50002", "an HTTP request came");
+        rejected(ADDRESS, "an HTTP request came");
 
         assertThat(logged())
                 .containsExactly(
-                        "WARN Link to 127.0.0.1:50001 REFUSED: an HTTP request came",
-                        "WARN Link to 127.0.0.1:9081 REFUSED: an HTTP request came");
+                        "WARN Link to 127.0.0.1:50001 REJECTED: an HTTP request came",
+                        "WARN Link to 127.0.0.1:9081 REJECTED: an HTTP request came");
     }
 
     @Test
@@ -103,15 +103,15 @@ class LinkLogTest {
     void flappingLinkIsNotLoggedAgainUntilItIsStable() {
         for (int i = 0; i < 20; i++) {
             log.logEvent(new LinkEvent(LinkEvent.Kind.UP, EU, ADDRESS));
-            log.logEvent(new LinkEvent(LinkEvent.Kind.REFUSED_BY_PEER, EU, "a certificate for another"));
-            log.logEvent(new LinkEvent(LinkEvent.Kind.DOWN, EU, "refused by the peer: a certificate for another"));
+            log.logEvent(new LinkEvent(LinkEvent.Kind.REJECTED_BY_PEER, EU, "a certificate for another"));
+            log.logEvent(new LinkEvent(LinkEvent.Kind.DOWN, EU, "rejected by the peer: a certificate for another"));
             ticks += 600;
         }
         assertThat(logged())
                 .containsExactly(
                         "INFO Link to eu/eu-1/a UP 127.0.0.1:9081",
-                        "WARN Link to eu/eu-1/a REFUSED_BY_PEER: a certificate for another",
-                        "INFO Link to eu/eu-1/a DOWN: refused by the peer: a certificate for another",
+                        "WARN Link to eu/eu-1/a REJECTED_BY_PEER: a certificate for another",
+                        "INFO Link to eu/eu-1/a DOWN: rejected by the peer: a certificate for another",
                         "INFO Link to eu/eu-1/a UP 127.0.0.1:9081");
 
         ticks += 10_000;
@@ -125,21 +125,21 @@ class LinkLogTest {
     @Test
     void stoppingPeerCausesNoWarning() {
         log.logEvent(new LinkEvent(LinkEvent.Kind.PEER_STOPPING, EU, EU + " is shutting down"));
-        log.logEvent(new LinkEvent(LinkEvent.Kind.DOWN, EU, "refused by the peer: " + EU + " is shutting down"));
+        log.logEvent(new LinkEvent(LinkEvent.Kind.DOWN, EU, "rejected by the peer: " + EU + " is shutting down"));
 
         assertThat(logged())
-                .containsExactly("INFO Link to eu/eu-1/a DOWN: refused by the peer: eu/eu-1/a is shutting down");
+                .containsExactly("INFO Link to eu/eu-1/a DOWN: rejected by the peer: eu/eu-1/a is shutting down");
     }
 
     @Test
     void unknownPeersUseBoundedMemory() {
-        refused(EU, "another cluster");
+        rejected(EU, "another cluster");
         for (int i = 0; i < 2_000; i++) {
-            refused("10.0." + i / 250 + "." + i % 250 + ":1", "garbled");
+            rejected("10.0." + i / 250 + "." + i % 250 + ":1", "garbled");
         }
         logged();
 
-        refused(EU, "another cluster");
+        rejected(EU, "another cluster");
         assertThat(logged()).hasSize(1);
     }
 }

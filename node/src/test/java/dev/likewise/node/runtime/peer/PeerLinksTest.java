@@ -53,8 +53,8 @@ class PeerLinksTest {
     }
 
     @Test
-    @SuppressWarnings("try") // closed early, so that the peer refuses from then on
-    void silentPeerIsAwaitedButRefusingPeerIsNot() throws IOException {
+    @SuppressWarnings("try") // closed early, so that the peer rejects from then on
+    void silentPeerIsAwaitedButRejectingPeerIsNot() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 TestNode us = TestNode.start("us/us-1/b", "127.0.0.1:" + silent.getLocalPort())) {
             assertThat(us.links.awaitClockCompared(100)).isFalse();
@@ -169,14 +169,14 @@ class PeerLinksTest {
     }
 
     @Test
-    void anotherClusterIsRefused() {
+    void anotherClusterIsRejected() {
         GossipSettings other = new GossipSettings(
                 "other", TestNode.PLACEMENT, new TreeMap<>(), List.of(), 20, TestNode.TIMEOUT_MILLIS, 5, 50);
         try (TestNode eu = TestNode.start("eu/eu-1/a");
                 TestNode us = TestNode.start("us/us-1/b", other, TestNode.settings(), eu.address)) {
             await().untilAsserted(() -> assertThat(us.links.status())
                     .anyMatch(peer -> peer.address().equals(eu.address)
-                            && peer.state().equals("refused")
+                            && peer.state().equals("rejected")
                             && peer.reason().contains("cluster")));
         }
     }

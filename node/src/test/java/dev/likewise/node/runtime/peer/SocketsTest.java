@@ -32,7 +32,7 @@ class SocketsTest {
         assertThat(seenBy(at, own)).isEqualTo(own);
     }
 
-    /** The kernel would refuse to bind or route, which would prevent an otherwise possible link. */
+    /** The kernel would fail to bind or route, which would prevent an otherwise possible link. */
     @ParameterizedTest
     @CsvSource({
         "127.0.0.2, 127.0.0.1, true",

@@ -164,7 +164,7 @@ class DamagedStoreTest {
     /** RocksDB itself accepts a truncated manifest, and silently returns to an earlier state. */
     @ParameterizedTest
     @ValueSource(strings = {".sst", WriteAheadLog.SUFFIX, "MANIFEST", "CURRENT"})
-    void storeWithATruncatedFileIsRefusedUntouched(String kind, @TempDir Path crashed) throws Exception {
+    void storeWithATruncatedFileIsRejectedUntouched(String kind, @TempDir Path crashed) throws Exception {
         Path file;
         try (RocksNodeStore store = withAnnInATableAndBobInTheLog()) {
             store.flush();

@@ -32,8 +32,8 @@ class DataDirectoryTest {
         dir = temp.resolve("some").resolve("data");
     }
 
-    private static void refused(ThrowingCallable call, String... parts) {
-        assertThatThrownBy(call).isInstanceOf(StoreRefusedException.class).hasMessageContainingAll(parts);
+    private static void rejected(ThrowingCallable call, String... parts) {
+        assertThatThrownBy(call).isInstanceOf(StoreRejectedException.class).hasMessageContainingAll(parts);
     }
 
     @Test
@@ -51,33 +51,33 @@ class DataDirectoryTest {
     }
 
     @Test
-    void missingStoreIsRefused() throws IOException {
-        refused(() -> StoreFiles.open(dir), "no store in " + dir, "created first");
+    void missingStoreIsRejected() throws IOException {
+        rejected(() -> StoreFiles.open(dir), "no store in " + dir, "created first");
         Files.createDirectories(dir);
-        refused(() -> StoreFiles.open(dir), "no store in " + dir);
+        rejected(() -> StoreFiles.open(dir), "no store in " + dir);
         assertThat(dir).isEmptyDirectory();
     }
 
     @Test
-    void creatingTwiceIsRefused() {
+    void creatingTwiceIsRejected() {
         StoreFiles.create(dir).close();
-        refused(() -> StoreFiles.create(dir), dir.toString(), "already holds a store", "empty directory");
+        rejected(() -> StoreFiles.create(dir), dir.toString(), "already holds a store", "empty directory");
         StoreFiles.open(dir).close();
     }
 
     @Test
-    void storeThatIsOpenIsRefused() {
+    void storeThatIsOpenIsRejected() {
         try (RocksNodeStore store = StoreFiles.create(dir)) {
-            refused(() -> StoreFiles.open(dir), "in use by another process", "stop it");
+            rejected(() -> StoreFiles.open(dir), "in use by another process", "stop it");
             assertThat(store.shard(0).state()).isNotNull();
         }
         StoreFiles.open(dir).close();
     }
 
     @Test
-    void otherClusterIsRefused() {
+    void otherClusterIsRejected() {
         StoreFiles.create(dir).close();
-        refused(
+        rejected(
                 () -> RocksNodeStore.open(dir, "prod", PLACEMENT, SMALL),
                 "belongs to cluster 'test', not 'prod'",
                 "correct the cluster's name, or use another data directory");
@@ -85,17 +85,17 @@ class DataDirectoryTest {
     }
 
     @Test
-    void otherShardsOrSpreadAreRefused() {
+    void otherShardsOrSpreadAreRejected() {
         StoreFiles.create(dir).close();
-        refused(
+        rejected(
                 () -> RocksNodeStore.open(dir, "test", new ShardPlacement(16, 1), SMALL),
                 "created with 3 shards and spread 1, not 16 shards and spread 1",
                 "cannot be changed");
-        refused(() -> RocksNodeStore.open(dir, "test", new ShardPlacement(3, 2), SMALL), "not 3 shards and spread 2");
+        rejected(() -> RocksNodeStore.open(dir, "test", new ShardPlacement(3, 2), SMALL), "not 3 shards and spread 2");
     }
 
     @Test
-    void otherFormatIsRefused() throws IOException {
+    void otherFormatIsRejected() throws IOException {
         StoreFiles.create(dir).close();
         try (Database database = new DataDirectory(dir).open(SMALL, Tables.OpenMode.READ_WRITE)) {
             Batch batch = new Batch();
@@ -104,16 +104,16 @@ class DataDirectoryTest {
             batch.put(Family.META);
             database.write(batch);
         }
-        refused(() -> StoreFiles.open(dir), "another version", "format 1, expected 6", "run that version");
+        rejected(() -> StoreFiles.open(dir), "another version", "format 1, expected 6", "run that version");
     }
 
     @Test
-    void foreignDatabaseIsRefused() throws RocksDBException, IOException {
+    void foreignDatabaseIsRejected() throws RocksDBException, IOException {
         Path db = Files.createDirectories(dir.resolve("db"));
         try (Options options = new Options().setCreateIfMissing(true)) {
             RocksDB.open(options, db.toString()).close();
         }
-        refused(() -> StoreFiles.open(dir), "another version", "families [default]");
+        rejected(() -> StoreFiles.open(dir), "another version", "families [default]");
     }
 
     @Test

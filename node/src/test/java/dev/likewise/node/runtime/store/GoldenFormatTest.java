@@ -272,17 +272,17 @@ class GoldenFormatTest {
     void truncatedOrExtendedValuesAreRejected() {
         REGISTERS
                 .keySet()
-                .forEach(name -> refuses(
+                .forEach(name -> rejects(
                         golden.get("registers " + name),
                         bytes -> Values.readRegister(bytes, GoldenFormatTest::replicaOf)));
-        refuses(golden.get("counters"), GoldenFormatTest::readCounter);
-        refuses(golden.get("meta shard"), bytes -> Values.readShardState(bytes, GoldenFormatTest::replicaOf));
-        refuses(golden.get("idempotency_records"), GoldenFormatTest::readIdempotencyRecord);
-        refuses(golden.get("meta identity"), StoreIdentity::of);
+        rejects(golden.get("counters"), GoldenFormatTest::readCounter);
+        rejects(golden.get("meta shard"), bytes -> Values.readShardState(bytes, GoldenFormatTest::replicaOf));
+        rejects(golden.get("idempotency_records"), GoldenFormatTest::readIdempotencyRecord);
+        rejects(golden.get("meta identity"), StoreIdentity::of);
     }
 
     @Test
-    void aShardStateOfAnotherVersionIsRefused() {
+    void aShardStateOfAnotherVersionIsRejected() {
         byte[] state = golden.get("meta shard");
         state[0]++;
 
@@ -295,7 +295,7 @@ class GoldenFormatTest {
         Object read(byte[] bytes);
     }
 
-    private static void refuses(byte[] valid, Reading reading) {
+    private static void rejects(byte[] valid, Reading reading) {
         for (int length = 0; length <= valid.length + 1; length++) {
             byte[] damaged = Arrays.copyOf(valid, length);
             if (length != valid.length) {

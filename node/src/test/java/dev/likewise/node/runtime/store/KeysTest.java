@@ -59,13 +59,13 @@ class KeysTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a\0b", "\u0085", "\ud800", "a\udc00", "\n"})
-    void idThatWouldBreakTheOrderIsRefused(String id) {
+    void idThatWouldBreakTheOrderIsRejected(String id) {
         assertThatThrownBy(() -> row(RegisterKey.like(id, "user"))).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> row(RegisterKey.like("post", id))).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void idThatIsTooLongIsRefused() {
+    void idThatIsTooLongIsRejected() {
         assertThatThrownBy(() -> row(RegisterKey.like("x".repeat(129), "user")))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> row(RegisterKey.like("post", "é".repeat(65))))

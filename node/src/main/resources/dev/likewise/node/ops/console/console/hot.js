@@ -6,7 +6,7 @@ const OUTCOMES = {
   unchanged: "unchanged",
   replayed: "replayed (same idempotency key)",
   superseded: "superseded by a later tap",
-  refused: "rejected",
+  rejected: "rejected",
   shed: "rejected, node overloaded",
 };
 const TAPS = "likewise_taps_total";

@@ -83,11 +83,11 @@ function sendTap() {
 
 export function showLoad() {
   const tapLog = tapLogOf(model.post);
-  const lost = tapLog.refused + tapLog.unknown;
+  const lost = tapLog.rejected + tapLog.unknown;
   text(
     statusLine,
     tapLog.taps === 0 && lost === 0
       ? `The taps go to ${model.post}, from ${USERS} users named load-0 and so on.`
-      : `${plural(tapLog.taps, "tap")} on ${model.post} acknowledged by this page, ${number(tapLog.refused)} rejected, ${number(tapLog.unknown)} without a response.${failed ? " Last: " + failed : ""}`,
+      : `${plural(tapLog.taps, "tap")} on ${model.post} acknowledged by this page, ${number(tapLog.rejected)} rejected, ${number(tapLog.unknown)} without a response.${failed ? " Last: " + failed : ""}`,
   );
 }

@@ -117,7 +117,7 @@ export class ScenarioRun {
   }
 
   /** A tap that must not be acknowledged. */
-  async refused(place, user) {
+  async rejected(place, user) {
     try {
       await this.like(place, user);
     } catch {

@@ -151,7 +151,7 @@ export const SCENARIOS = [
     async play(s) {
       await s.step(`ana likes the post in ${s.last}`, () => s.like(s.last, "ana"));
       await s.step(`${s.last}'s disk fails`, () => setDisk(s.last, { fail: true }));
-      await s.step(`ben taps there, and the tap is rejected`, () => s.refused(s.last, "ben"));
+      await s.step(`ben taps there, and the tap is rejected`, () => s.rejected(s.last, "ben"));
       await s.step(`ben tries again, in ${s.first}`, () => s.like(s.first, "ben"));
       await s.watch(`${s.last} serves reads and rejects writes`, 1500);
       await s.step("The disk works again", () => setDisk(s.last, {}));

@@ -30,8 +30,8 @@ function summarize(now) {
   if (silent) return ["critical", `${silent} is not responding`, `No response for ${clock(now.at - now.of[silent].down.since)}: ${now.of[silent].down.why}.`];
   if (asked.some((place) => now.of[place].invalid)) return ["warning", "This post id is not valid", "Enter up to 128 bytes without control characters. Reserved ids, \u201c.\u201d and \u201c..\u201d do not work."];
   if (asked.some((place) => !now.of[place].at)) return ["", "Connecting\u2026", "Waiting for the first response from each region."];
-  const refusing = asked.find((place) => now.of[place].status?.ready === false);
-  if (refusing) return ["critical", `${refusing} is rejecting writes`, `Reason: ${now.of[refusing].status.reasons[0]}.`];
+  const rejecting = asked.find((place) => now.of[place].status?.ready === false);
+  if (rejecting) return ["critical", `${rejecting} is rejecting writes`, `Reason: ${now.of[rejecting].status.reasons[0]}.`];
   return model.from === "all" ? (summarizePartition(now) ?? summarizeConnected(now)) : summarizeRegion(now, model.from);
 }
 

@@ -7,7 +7,7 @@ class TapLog {
   /** The number of acknowledged taps. */
   taps = 0;
   /** Taps that were not acknowledged. A rejected tap changes nothing, but one without a response may count. */
-  refused = 0;
+  rejected = 0;
   unknown = 0;
   /** Acknowledged taps that changed a like in the region that accepted them. */
   transitions = 0;
@@ -28,7 +28,7 @@ class TapLog {
 
   failed(problem) {
     if (problem.status === 0 || /may or may not/.test(problem.message)) this.unknown++;
-    else this.refused++;
+    else this.rejected++;
   }
 
   users() {

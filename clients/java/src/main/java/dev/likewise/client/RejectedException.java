@@ -1,14 +1,14 @@
 package dev.likewise.client;
 
 /** The cluster has rejected the call. It had no effect, and repeating it unchanged will not help. */
-public final class RefusedException extends LikewiseException {
+public final class RejectedException extends LikewiseException {
     private static final long serialVersionUID = 1L;
 
     /** The response. */
     private final Problem problem;
 
-    RefusedException(String call, Problem problem) {
-        super(call + " was refused with " + problem, null);
+    RejectedException(String call, Problem problem) {
+        super(call + " was rejected with " + problem, null);
         this.problem = problem;
     }
 

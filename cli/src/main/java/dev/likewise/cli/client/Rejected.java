@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Set;
 
 /** A node responded with an error. */
-public final class Refused extends Failure {
+public final class Rejected extends Failure {
     private static final long serialVersionUID = 1L;
     private static final String NO_REASON = "no reason given";
     private static final String WRONG_CLUSTER = "wrong-cluster";
@@ -18,13 +18,13 @@ public final class Refused extends Failure {
 
     private final Problem problem;
 
-    private Refused(String message, Problem problem) {
-        super(ExitCode.REFUSED, message);
+    private Rejected(String message, Problem problem) {
+        super(ExitCode.REJECTED, message);
         this.problem = problem;
     }
 
     /** @param option the command line option for the URL */
-    static Refused of(URI url, String option, Problem response) {
+    static Rejected of(URI url, String option, Problem response) {
         int status = response.status();
         String problem = problem(response);
         // Suggest no other port or token if the node has understood the request.
@@ -34,16 +34,16 @@ public final class Refused extends Failure {
                 ? url + ": " + problem
                 : url + " " + statusPhrase(status) + " (" + status + ": " + problem + "): "
                         + remedy(response, url, option);
-        return new Refused(message, response);
+        return new Rejected(message, response);
     }
 
     public int status() {
         return problem.status();
     }
 
-    /** Whether a node has refused a cursor because another cluster issued it. */
+    /** Whether a node has rejected a cursor because another cluster issued it. */
     public static boolean isWrongCluster(Failure failure) {
-        return failure instanceof Refused refused && refused.problem.type().equals(WRONG_CLUSTER);
+        return failure instanceof Rejected rejected && rejected.problem.type().equals(WRONG_CLUSTER);
     }
 
     @Override
@@ -64,7 +64,7 @@ public final class Refused extends Failure {
             case 410 -> "no longer has this data";
             case 429 -> "is rate limiting requests";
             case 503 -> "is unavailable";
-            default -> status >= 500 ? "failed" : "refused";
+            default -> status >= 500 ? "failed" : "rejected";
         };
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class RefusalReasonTest {
+class RejectionReasonTest {
     @Test
     void shortPlainReasonIsUnchanged() {
         assertThat(Gossip.oneLine("ein Satz über ünï 👍")).isEqualTo("ein Satz über ünï 👍");

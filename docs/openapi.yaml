@@ -5263,7 +5263,7 @@ components:
           type: boolean
     Peer:
       type: object
-      required: [replica, region, address, state, reason, dialled, lag_deltas, lag_seconds, round_trip_us, clock_offset_us, bytes_in, bytes_out]
+      required: [replica, region, address, state, reason, dialed, lag_deltas, lag_seconds, round_trip_us, clock_offset_us, bytes_in, bytes_out]
       properties:
         replica:
           description: The peer's replica id, or its address while the id is unknown.
@@ -5277,7 +5277,7 @@ components:
           enum: [up, down, rejected]
         reason:
           type: string
-        dialled:
+        dialed:
           type: boolean
         lag_deltas:
           type: integer

@@ -22,7 +22,7 @@ gateway:
 # remove permanently.
 replicas: 3
 
-# True for the first start of a new cluster. Set it to false afterwards. Otherwise a region that loses all its volumes,
+# True for the first start of a new cluster. Set it to false afterward. Otherwise a region that loses all its volumes,
 # and reaches no other region, would start a new cluster.
 bootstrap: false
 

@@ -130,7 +130,7 @@ export class LiveSocket {
     if (ms === Infinity || !this.#socket) return;
     this.#silenceTimer = this.#options.setTimeout(() => {
       if (this.#helloAt === null) return this.#onLost(0);
-      this.#helloAt += ms; // silent time does not count towards a stable connection
+      this.#helloAt += ms; // silent time does not count toward a stable connection
       if (this.#subscribed.size > 0) this.#onLost(0);
     }, ms);
   }

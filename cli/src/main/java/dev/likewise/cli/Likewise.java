@@ -93,13 +93,13 @@ public final class Likewise extends CommandGroup {
                 .getCommandSpec()
                 .usageMessage()
                 .sectionMap(Map.of(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> overview(help, sections)));
-        boolean colour = shell.outIsTerminal() && !shell.colourIsForbidden();
+        boolean color = shell.outIsTerminal() && !shell.colorIsForbidden();
         // The test tools print through picocli, and must show each result of a long run as it arrives.
         return line.setOut(new PrintWriter(shell.out(), true))
                 .setErr(shell.err())
                 .registerConverter(Duration.class, new DurationConverter())
                 .setColorScheme(CommandLine.Help.defaultColorScheme(
-                        colour ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF))
+                        color ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF))
                 // Otherwise the id "@ann" would be replaced by the contents of the file "ann".
                 .setExpandAtFiles(false)
                 .setExecutionStrategy(Likewise::execute)

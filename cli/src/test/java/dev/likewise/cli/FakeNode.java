@@ -47,7 +47,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     static {
-        // Otherwise each response waits for the acknowledgement of its headers, which takes 40 ms.
+        // Otherwise each response waits for the acknowledgment of its headers, which takes 40 ms.
         System.setProperty("sun.net.httpserver.nodelay", "true");
     }
 

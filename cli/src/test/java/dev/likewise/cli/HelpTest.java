@@ -185,7 +185,7 @@ class HelpTest {
     }
 
     @Test
-    void helpIsColouredOnlyOnATerminalWithoutNoColor() {
+    void helpIsColoredOnlyOnATerminalWithoutNoColor() {
         assertThat(CommandRun.onTerminal(Map.of(), "count", "--help").out()).contains("\u001B[");
         assertThat(CommandRun.onTerminal(Map.of("NO_COLOR", "1"), "count", "--help")
                         .out())

@@ -81,7 +81,7 @@ public record ConnectionFailure(Kind kind, String reason) {
             Pattern.compile(".*Received fatal alert: (\\w*certificate\\w*|unknown_ca)");
     private static final Pattern TUNNEL = Pattern.compile("(?:Tunnel failed|Unable to tunnel).*?\\b([0-9]{3})\\b.*");
 
-    /** Classifies an exception by the innermost of its causes that is recognised. */
+    /** Classifies an exception by the innermost of its causes that is recognized. */
     public static ConnectionFailure of(Throwable failure) {
         List<Throwable> chain = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)

@@ -116,10 +116,10 @@ class BootstrapNodesTest {
                     .mapToObj(i -> tap(eu, "p", "u" + i, true))
                     .toList());
             cluster.stop("eu");
-            Node dialling = cluster.start(cluster.config("eu").with("peer", address));
+            Node dialing = cluster.start(cluster.config("eu").with("peer", address));
 
             try (Node us = Node.start(peerless)) {
-                ClusterId existing = dialling.view().members().cluster();
+                ClusterId existing = dialing.view().members().cluster();
                 await().untilAsserted(() -> assertThat(us.view().health().toString())
                         .contains("LikewiseClusterConflict", "cluster join " + existing));
                 us.retirements()

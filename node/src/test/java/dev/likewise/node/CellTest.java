@@ -355,7 +355,7 @@ class CellTest {
         like(eu, "p", users(UPPER, 1));
         PendingWrite late = unlike(users(UPPER, 1).get(0));
         CompletableFuture<WriteResult> lateResult = BackdatedWrites.futureOf(late);
-        // The engine has checked the first tap by the time it fetches the second. Both enter the mailbox afterwards.
+        // The engine has checked the first tap by the time it fetches the second. Both enter the mailbox afterward.
         List<PendingWrite> taps = new AbstractList<>() {
             @Override
             public PendingWrite get(int index) {

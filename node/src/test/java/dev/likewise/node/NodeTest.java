@@ -244,7 +244,7 @@ class NodeTest {
     }
 
     /**
-     * The link is slower than the close timeout, so the taps would be left behind without waiting for acknowledgements.
+     * The link is slower than the close timeout, so the taps would be left behind without waiting for acknowledgments.
      */
     @Test
     void nodeSendsPendingDeltasBeforeShutdown() throws Exception {
@@ -307,8 +307,8 @@ class NodeTest {
                         .map(ILoggingEvent::getFormattedMessage)
                         .toList()
                         .containsAll(List.of(
-                                "joining: waiting for a peer to provide a snapshot; dialling 127.0.0.1:1",
-                                "Dialling 127.0.0.1:1 failed: connection refused")));
+                                "joining: waiting for a peer to provide a snapshot; dialing 127.0.0.1:1",
+                                "Dialing 127.0.0.1:1 failed: connection refused")));
                 log.list.clear();
                 cluster.stop("eu");
             }

@@ -189,7 +189,7 @@ public final class TestCluster implements AutoCloseable {
                         && nodes.values().stream().allMatch(TestCluster::hasPublished));
     }
 
-    /** The digests include a commit before its sync, whereas views and reads include it only afterwards. */
+    /** The digests include a commit before its sync, whereas views and reads include it only afterward. */
     private static boolean hasPublished(Node node) {
         return node.view().digests().stream()
                 .allMatch(digest -> digest.vector()

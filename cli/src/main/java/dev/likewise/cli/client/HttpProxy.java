@@ -59,7 +59,7 @@ public record HttpProxy(String host, int port, Optional<String> credentials) {
                 .trim();
     }
 
-    /** Explains a failed connection to a server. With a proxy, only the proxy is resolved and dialled from here. */
+    /** Explains a failed connection to a server. With a proxy, only the proxy is resolved and dialed from here. */
     public static String explain(Throwable cause, String server, Optional<HttpProxy> proxy) {
         ConnectionFailure failure = ConnectionFailure.of(cause);
         if (proxy.isEmpty()) {

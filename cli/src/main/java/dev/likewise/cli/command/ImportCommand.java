@@ -51,7 +51,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code likewise import}. It keeps no state, because the nodes recognise the lines that they already have, so running
+ * {@code likewise import}. It keeps no state, because the nodes recognize the lines that they already have, so running
  * it again resumes an interrupted import (ADR 0027).
  */
 @Command(

@@ -58,7 +58,7 @@ public final class Columns {
         this.filters = Filter.parse(conditions);
         this.ignored = List.copyOf(ignored);
         roles.forEach((name, label) -> {
-            Role role = Role.labelled(label);
+            Role role = Role.labeled(label);
             if (role == Role.ACTION && DELETION.matcher(name).find()) {
                 throw Failure.usage("an action of true is a like, but in " + name
                         + " it marks a deleted row: select the other rows with --where instead");

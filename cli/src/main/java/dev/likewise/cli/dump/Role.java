@@ -33,7 +33,7 @@ enum Role {
     }
 
     /** @throws Failure if no role has this label */
-    static Role labelled(String label) {
+    static Role labeled(String label) {
         return Arrays.stream(values())
                 .filter(role -> role.label().equals(label))
                 .findFirst()

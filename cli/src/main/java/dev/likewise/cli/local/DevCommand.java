@@ -59,7 +59,7 @@ public final class DevCommand extends BaseCommand {
     /** Leaves room for the cell's name, which prefixes the names of its nodes. */
     private static final int REGION_OF_CELL_CHARS_MAX = 28;
 
-    /** Half of the usual round trip between data centres on these continents. */
+    /** Half of the usual round trip between data centers on these continents. */
     private static final Map<String, Long> ONE_WAY_MILLIS = Map.of("eu us", 40L, "ap us", 75L, "ap eu", 110L);
 
     private static final long ONE_WAY_DEFAULT_MILLIS = 60;

@@ -33,13 +33,13 @@ public final class Output {
         return verbose;
     }
 
-    private boolean colour() {
-        return shell.outIsTerminal() && !shell.colourIsForbidden();
+    private boolean color() {
+        return shell.outIsTerminal() && !shell.colorIsForbidden();
     }
 
     /** Whether progress may be drawn and redrawn on standard error. */
     public boolean progressWanted() {
-        return shell.errIsTerminal() && !shell.colourIsForbidden() && !quiet && !json;
+        return shell.errIsTerminal() && !shell.colorIsForbidden() && !quiet && !json;
     }
 
     /** Prints one JSON object on one line. */
@@ -63,12 +63,12 @@ public final class Output {
 
     /** Prints a verdict in green or red. */
     public void verdict(boolean good, String text) {
-        line((good ? Paint.GOOD : Paint.BAD).on(text, colour()));
+        line((good ? Paint.GOOD : Paint.BAD).on(text, color()));
     }
 
     /** Prints a table that is no wider than the terminal. */
     public void table(Table table) {
-        table.lines(colour(), shell.columns().orElse(Integer.MAX_VALUE)).forEach(this::printOut);
+        table.lines(color(), shell.columns().orElse(Integer.MAX_VALUE)).forEach(this::printOut);
         shell.out().flush();
     }
 
@@ -145,7 +145,7 @@ public final class Output {
             this.code = code;
         }
 
-        /** The text in this colour, if colour is wanted. */
+        /** The text in this color, if color is wanted. */
         String on(String text, boolean wanted) {
             return wanted ? "\u001B[" + code + "m" + text + "\u001B[0m" : text;
         }

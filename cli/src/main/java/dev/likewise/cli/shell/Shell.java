@@ -98,8 +98,8 @@ public record Shell(
                 : OptionalInt.empty();
     }
 
-    /** Whether the user forbids colour, see no-color.org. */
-    public boolean colourIsForbidden() {
+    /** Whether the user forbids color, see no-color.org. */
+    public boolean colorIsForbidden() {
         return !environment.getOrDefault("NO_COLOR", "").isEmpty() || isDumbTerminal();
     }
 

@@ -44,8 +44,8 @@ public final class Table {
     }
 
     /** The lines without a limit on their width. */
-    List<String> lines(boolean colour) {
-        return lines(colour, Integer.MAX_VALUE);
+    List<String> lines(boolean color) {
+        return lines(color, Integer.MAX_VALUE);
     }
 
     /**
@@ -56,7 +56,7 @@ public final class Table {
      *
      * @param maxWidth the maximum width of a line, in terminal cells
      */
-    public List<String> lines(boolean colour, int maxWidth) {
+    public List<String> lines(boolean color, int maxWidth) {
         int[] widths = new int[headings.size()];
         boolean[] right = new boolean[headings.size()];
         for (int column = 0; column < widths.length; column++) {
@@ -65,7 +65,7 @@ public final class Table {
         List<String> lines = new ArrayList<>();
         if (headings.stream().anyMatch(heading -> !heading.isEmpty())) {
             fit(widths, right, maxWidth);
-            lines.add(Paint.BOLD.on(line(headings, widths, right), colour));
+            lines.add(Paint.BOLD.on(line(headings, widths, right), color));
         }
         for (List<String> row : rows) {
             lines.add(line(row, widths, right));

@@ -25,9 +25,9 @@ public class StatusCommandTest {
             """;
     private static final String PEERS = """
             {"peers":[
-              {"replica":"eu/eu-1/0b","region":"eu","address":"h1:9080","state":"up","reason":"","dialled":true,"lag_deltas":0,
+              {"replica":"eu/eu-1/0b","region":"eu","address":"h1:9080","state":"up","reason":"","dialed":true,"lag_deltas":0,
                "lag_seconds":0.0,"round_trip_us":812,"clock_offset_us":-1500,"bytes_in":2048,"bytes_out":512},
-              {"replica":"h3:9080","region":"","address":"h3:9080","state":"down","reason":"connection refused","dialled":true,
+              {"replica":"h3:9080","region":"","address":"h3:9080","state":"down","reason":"connection refused","dialed":true,
                "lag_deltas":7,"lag_seconds":6.25,"round_trip_us":-1,"clock_offset_us":0,"bytes_in":0,"bytes_out":0}]}
             """;
     private static final String MEMBERS = """

@@ -77,8 +77,8 @@ class ConsoleNodesPageTest {
         browser.click("#more");
         browser.click("[data-scenario=node]");
 
-        await().atMost(TIMEOUT).until(() -> !browser.all(".judgement").isEmpty());
-        browser.click(".judgement");
+        await().atMost(TIMEOUT).until(() -> !browser.all(".judgment").isEmpty());
+        browser.click(".judgment");
         assertThat((String) browser.script("return document.querySelector('.story').innerText.replace(/\\s+/g, ' ')"))
                 .contains(
                         "ben likes it at eu-2 Written by eu-2, on one disk", "Verified: ", "eu-1 2 0 0", "eu-2 2 0 0");

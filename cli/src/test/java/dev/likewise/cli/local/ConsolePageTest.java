@@ -254,7 +254,7 @@ class ConsolePageTest {
         browser.click("[data-scenario=unlike-race]");
 
         awaitOutcome();
-        assertThat(textOf(".judgement")).startsWith("Verified: ");
+        assertThat(textOf(".judgment")).startsWith("Verified: ");
     }
 
     @ParameterizedTest
@@ -413,7 +413,7 @@ class ConsolePageTest {
                 .contains("A plain PN-counter would report not known yet an error of +1 in this page");
         awaitOutcome();
 
-        browser.click(".judgement");
+        browser.click(".judgment");
         assertThat(textOf(".outcome"))
                 .startsWith("Likewise counts 5 exact A plain PN-counter would say 6 1 too many, forever Verified: ")
                 .endsWith("us 5 0 0 eu 5 0 0 ap 5 0 0");
@@ -485,7 +485,7 @@ class ConsolePageTest {
         browser.click("[data-scenario=disk]");
 
         awaitOutcome();
-        assertThat(textOf(".judgement")).startsWith("Verified: ");
+        assertThat(textOf(".judgment")).startsWith("Verified: ");
         assertThat(foot())
                 .startsWith("curl -X PUT ")
                 .contains("/v1/admin/disk && curl -X PUT ")
@@ -532,7 +532,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void singleRegionViewIsLabelled() {
+    void singleRegionViewIsLabeled() {
         open("#post=alone&from=eu");
 
         browser.awaitText(".sentence", "As seen by eu");

@@ -28,7 +28,7 @@ class NodeLogsTest {
     @TempDir
     Path dir;
 
-    /** Initialises the node's store, because an empty node whose peers do not respond never becomes ready. */
+    /** Initializes the node's store, because an empty node whose peers do not respond never becomes ready. */
     @BeforeEach
     void bootstrap() throws Exception {
         logUntil("");
@@ -94,13 +94,13 @@ class NodeLogsTest {
                 .haveExactly(
                         10,
                         new Condition<>(
-                                message -> message.matches("Dialling 127\\.0\\.0\\.1:[0-9]+ failed: .*"), "of a dial"))
-                .contains("1 more line within 10 s was suppressed: Dialling {} failed: {}");
+                                message -> message.matches("Dialing 127\\.0\\.0\\.1:[0-9]+ failed: .*"), "of a dial"))
+                .contains("1 more line within 10 s was suppressed: Dialing {} failed: {}");
     }
 
     @Test
     void textLogIsHumanReadable() throws Exception {
-        assertThat(logUntil("Dialling", "--peer=127.0.0.1:1"))
+        assertThat(logUntil("Dialing", "--peer=127.0.0.1:1"))
                 .allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT\\S+ (INFO |WARN |ERROR) [A-Za-z]+ .*"));
     }
 }

@@ -38,7 +38,7 @@ class TableTest {
     }
 
     @Test
-    void headingsAreTheOnlyThingInColour() {
+    void headingsAreTheOnlyThingInColor() {
         assertThat(new Table("N").row(5).lines(true)).containsExactly("\u001B[1mN\u001B[0m", "5");
     }
 

@@ -309,7 +309,7 @@ public final class AdminClient implements AutoCloseable {
         port.call(Request.write("DELETE", PREFIX + "links/{}", peer));
     }
 
-    /** Releases the connections. Wait for pending calls first, and make none afterwards. */
+    /** Releases the connections. Wait for pending calls first, and make none afterward. */
     @Override
     public void close() {
         port.http().close();

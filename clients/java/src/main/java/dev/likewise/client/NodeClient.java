@@ -132,7 +132,7 @@ public final class NodeClient implements AutoCloseable {
         return port.call(Request.read("GET", "/v1/regions"), json -> Json.list(json.required("regions"), Region.class));
     }
 
-    /** Releases the connections. Wait for pending calls first, and make none afterwards. */
+    /** Releases the connections. Wait for pending calls first, and make none afterward. */
     @Override
     public void close() {
         port.http().close();

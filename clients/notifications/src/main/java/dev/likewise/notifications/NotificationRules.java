@@ -64,7 +64,7 @@ public final class NotificationRules {
     public enum Outcome {
         JOINED,
         SUMMED,
-        CANCELLED,
+        CANCELED,
         REPEATED,
         OWN,
         NO_AUTHOR,
@@ -197,7 +197,7 @@ public final class NotificationRules {
         if (like.author.isEmpty()) {
             rows.delete(like);
         } else if (like.state == Like.State.HELD) {
-            outcomes.accept(Outcome.CANCELLED);
+            outcomes.accept(Outcome.CANCELED);
             retract(like);
         } else if (like.state == Like.State.COUNTED) {
             Message message = messageOf(like);

@@ -27,7 +27,7 @@ public final class Property {
         this.runs = runs;
     }
 
-    /** Returns the property of one test method, honouring {@code -Dseed} and {@code -Druns}. */
+    /** Returns the property of one test method, honoring {@code -Dseed} and {@code -Druns}. */
     public static Property of(TestInfo info) {
         String test = info.getTestClass().orElseThrow().getSimpleName() + "#"
                 + info.getTestMethod().orElseThrow().getName();

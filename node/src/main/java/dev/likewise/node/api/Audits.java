@@ -12,7 +12,7 @@ public interface Audits {
     /** The maximum number of posts in one request. */
     int POSTS_MAX = 1_000;
 
-    /** Starts an audit, unless a requested audit is still running. A background audit is stopped in its favour. */
+    /** Starts an audit, unless a requested audit is still running. A background audit is stopped in its favor. */
     Started start(Request request);
 
     /** Returns the report of an audit, or empty if the id is unknown or the report has been discarded. */

@@ -125,10 +125,10 @@ public interface NodeView extends ServerView {
      *
      * @param replica the peer's id, or its address while the id is unknown
      * @param region the peer's region; empty while unknown
-     * @param address the address that was dialled, or that the peer connected from
+     * @param address the address that was dialed, or that the peer connected from
      * @param state {@code up}, {@code down} or {@code rejected}
      * @param reason why the link is not up; otherwise empty
-     * @param dialled whether this side opened the connection
+     * @param dialed whether this side opened the connection
      * @param lagDeltas this node's deltas that the peer has not acknowledged, over all shards
      * @param lagSeconds the age of the oldest of these deltas, or 0 if there is none
      * @param roundTripMicros the shortest round trip of the recent pings, or −1 if there was none
@@ -142,7 +142,7 @@ public interface NodeView extends ServerView {
             String address,
             String state,
             String reason,
-            boolean dialled,
+            boolean dialed,
             long lagDeltas,
             double lagSeconds,
             long roundTripMicros,

@@ -181,7 +181,7 @@ public final class NodeConfig {
                 links.heartbeatMillis());
     }
 
-    /** Returns the settings for forwarding to siblings and waiting for their acknowledgements. */
+    /** Returns the settings for forwarding to siblings and waiting for their acknowledgments. */
     public Region.Settings siblings() {
         ReplicationSettings links = settings.replication();
         return new Region.Settings(

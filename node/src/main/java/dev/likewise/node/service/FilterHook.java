@@ -212,7 +212,7 @@ public final class FilterHook implements AutoCloseable {
         return body.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS).handle((response, failure) -> {
             lease.release();
             if (failure != null) {
-                // Cancel only on failure, because cancelling closes a connection that could be reused.
+                // Cancel only on failure, because canceling closes a connection that could be reused.
                 call.cancel(true);
                 warn(ConnectionFailure.of(failure).reason());
                 return Optional.empty();

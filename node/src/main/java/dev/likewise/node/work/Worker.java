@@ -171,7 +171,7 @@ public final class Worker implements AutoCloseable {
 
     /**
      * Shuts down without interrupting, and waits for the jobs that are running or due. An interrupt of the caller does
-     * not shorten the wait, because the store must not close under a running job; it is restored afterwards.
+     * not shorten the wait, because the store must not close under a running job; it is restored afterward.
      *
      * @return whether all jobs have ended within the timeout
      */

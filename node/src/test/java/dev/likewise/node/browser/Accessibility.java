@@ -35,7 +35,7 @@ final class Accessibility {
     }
 
     /**
-     * Returns the serious and critical violations, and restores the window afterwards.
+     * Returns the serious and critical violations, and restores the window afterward.
      *
      * @param onVariant called while the page shows a variant, with a name such as {@code 390-dark}
      */

@@ -126,7 +126,7 @@ class NodeConfigTest {
                     gossip-tls-ca-file | /a.pem | gossip-tls-ca-file: /a.pem (expected: with gossip-tls-cert-file)
                     shard | 4 | setting 'shard' in --shard is not known (expected: perhaps shards)
                     relations | follows | setting 'relations' in --relations is not known (expected: perhaps relation)
-                    colour | red | setting 'colour' in --colour is not known (expected: one of docs/reference/configuration.md)
+                    color | red | setting 'color' in --color is not known (expected: one of docs/reference/configuration.md)
                     config | missing.properties | config: 'missing.properties' cannot be read, as there is no such file (expected: a properties file)
                     """)
     void errorNamesTheInvalidValueAndWhatWasExpected(String name, String value, String message) {

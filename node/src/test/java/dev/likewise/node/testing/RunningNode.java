@@ -108,11 +108,11 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /** Mounts all these nodes below its own. */
-    public RunningNode(LocalServers neighbours) {
-        this(TestSettings.usual(), true, Optional.of(neighbours));
+    public RunningNode(LocalServers neighbors) {
+        this(TestSettings.usual(), true, Optional.of(neighbors));
     }
 
-    private RunningNode(ApiSettings settings, boolean withFaults, Optional<LocalServers> neighbours) {
+    private RunningNode(ApiSettings settings, boolean withFaults, Optional<LocalServers> neighbors) {
         try {
             if (ThroughGateway.isOn()) {
                 gateway = Optional.of(startGateway(settings));
@@ -121,7 +121,7 @@ public final class RunningNode implements AutoCloseable {
                 ThroughGateway.running().add(this);
             } else {
                 gateway = Optional.empty();
-                http = serve(settings, node, node, cell, metrics.observed(), withFaults, neighbours);
+                http = serve(settings, node, node, cell, metrics.observed(), withFaults, neighbors);
             }
             counters = Counters.of(http);
             OPEN.incrementAndGet();
@@ -211,14 +211,14 @@ public final class RunningNode implements AutoCloseable {
             OwnCell own,
             Observability observed,
             boolean withFaults,
-            Optional<LocalServers> neighbours)
+            Optional<LocalServers> neighbors)
             throws IOException {
         NodeView view = reads == node ? node : viewOf(own);
         Backend backend = new Backend(view, reads, WriteSubmitter.inCell(taps, own), observed, clock, this::nanoTime);
         return FeatureHost.start(settings, backend, services -> {
             Features.OfNode features = new Features.OfNode(services, view, own);
             HotPosts posts = observed.scraper() instanceof HotPosts hot ? hot : HotPosts.NONE;
-            List<Feature> all = new ArrayList<>(features.forClients(node, node, node.events, posts, neighbours));
+            List<Feature> all = new ArrayList<>(features.forClients(node, node, node.events, posts, neighbors));
             all.addAll(features.forOperators(
                     audits,
                     retirements,

@@ -109,15 +109,15 @@ public final class Gossip {
         return ++lastLinkId;
     }
 
-    /** Sends the Hello on a dialled or accepted connection that has just opened. */
-    public void connected(Now now, long link, String remoteAddress, boolean dialled) {
+    /** Sends the Hello on a dialed or accepted connection that has just opened. */
+    public void connected(Now now, long link, String remoteAddress, boolean dialed) {
         if (isInactive()) {
             driver.close(link);
             return;
         }
         Link added = links.get(link)
                 .orElseGet(() -> new Link(
-                        link, remoteAddress, dialled, settings.placement().shards(), now.ticks()));
+                        link, remoteAddress, dialed, settings.placement().shards(), now.ticks()));
         added.markActivity(now.ticks());
         links.add(added);
         // The other side is not identified yet, so the Hello omits this node's health. Nor does it vouch for the
@@ -266,7 +266,7 @@ public final class Gossip {
 
     /** An empty node must not fall to a cluster that dials it by mistake, before its own peers have responded. */
     private boolean isUninvited(Link link, Party peer, HelloFrame hello) {
-        return !link.dialled
+        return !link.dialed
                 && members.table().cluster().isNone()
                 && !peer.cluster().isNone()
                 && !unmet.isEmpty()
@@ -584,7 +584,7 @@ public final class Gossip {
         for (PeerDialer.Target target : dialer.due(now.ticks(), links.peers())) {
             if (!isConnected(target.address)) {
                 long link = nextLinkId();
-                dialer.dialling(target, link);
+                dialer.dialing(target, link);
                 driver.dial(link, target.address);
             }
         }
@@ -745,7 +745,7 @@ public final class Gossip {
         return !connected && !target.isSelf() && !isOwn(target.address);
     }
 
-    /** Whether this node announces the address itself. It is then not reported as down, even if dialling it fails. */
+    /** Whether this node announces the address itself. It is then not reported as down, even if dialing it fails. */
     private boolean isOwn(String address) {
         return members.table().get(self).gossip().contains(address);
     }

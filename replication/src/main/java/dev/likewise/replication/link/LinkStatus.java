@@ -10,11 +10,11 @@ import java.util.List;
  * The status of one peer or address, for operators. Immutable.
  *
  * @param peer the replica id, or the address while the id is unknown
- * @param address the dialled address, or the remote address of an accepted connection
+ * @param address the dialed address, or the remote address of an accepted connection
  * @param up whether the link is up
  * @param rejected whether the link is down because either side rejected it
  * @param reason why the link is down; empty if it is up
- * @param dialled whether this side dialled
+ * @param dialed whether this side dialed
  * @param link the driver's id of the link; −1 if there is none
  * @param roundTripMicros the shortest recent round trip; −1 if there is none
  * @param clockOffsetMicros the peer's wall clock minus the local one, measured in that round trip
@@ -26,13 +26,13 @@ public record LinkStatus(
         boolean up,
         boolean rejected,
         String reason,
-        boolean dialled,
+        boolean dialed,
         long link,
         long roundTripMicros,
         long clockOffsetMicros,
         List<PeerView> views) {
     /** The reason until the first attempt has ended. */
-    public static final String NOT_DIALLED = "not dialled yet";
+    public static final String NOT_DIALED = "not dialed yet";
 
     public LinkStatus {
         views = List.copyOf(views);
@@ -45,7 +45,7 @@ public record LinkStatus(
                 true,
                 false,
                 "",
-                link.dialled,
+                link.dialed,
                 link.id,
                 link.pings.roundTripMicros(),
                 link.pings.offsetMicros(),

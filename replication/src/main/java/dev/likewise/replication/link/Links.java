@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /**
  * All open connections. At most one connection per peer is <i>up</i>, which means that it carries the shards' messages.
  *
- * <p>If both sides dial simultaneously, both keep the connection that the smaller replica id dialled. If one side dials
+ * <p>If both sides dial simultaneously, both keep the connection that the smaller replica id dialed. If one side dials
  * twice, it has abandoned the older connection, so the newer one is kept.
  */
 final class Links {
@@ -51,10 +51,10 @@ final class Links {
     /** Whether to keep a link whose Hello has just arrived. */
     boolean wins(Link link) {
         Link other = up.get(link.peer());
-        if (other == null || other == link || other.dialled == link.dialled) {
+        if (other == null || other == link || other.dialed == link.dialed) {
             return true;
         }
-        return link.dialled == (self.compareTo(link.peer()) < 0);
+        return link.dialed == (self.compareTo(link.peer()) < 0);
     }
 
     void markUp(Link link) {
@@ -85,7 +85,7 @@ final class Links {
     static final class Link {
         final long id;
         final String address;
-        final boolean dialled;
+        final boolean dialed;
         final Reports.Reader peerReports;
         final Pings pings = new Pings();
 
@@ -100,10 +100,10 @@ final class Links {
         private long lastReceivedTicks;
         private long lastReportTicks;
 
-        Link(long id, String address, boolean dialled, int shards, long ticks) {
+        Link(long id, String address, boolean dialed, int shards, long ticks) {
             this.id = id;
             this.address = address;
-            this.dialled = dialled;
+            this.dialed = dialed;
             this.peerReports = new Reports.Reader(shards);
             this.lastReceivedTicks = ticks;
         }
@@ -141,7 +141,7 @@ final class Links {
                             .setReplica(own.id().toString())
                             .setDamaged(own.isDamaged())
                             .setRun(run)
-                            .setDialedAddress(dialled ? address : "")
+                            .setDialedAddress(dialed ? address : "")
                             .setReplaces(replaces)
                             .putAllDeclarations(settings.declarations())
                             .setReport(report(now, known)))
@@ -195,7 +195,7 @@ final class Links {
 
     /**
      * Estimates the round-trip time and the peer's clock offset. Each report acknowledges the last report from the
-     * other side, and a round trip is the time from sending a report to its acknowledgement, minus the time that the
+     * other side, and a round trip is the time from sending a report to its acknowledgment, minus the time that the
      * peer held it. The shortest recent round trip is the most accurate sample.
      *
      * <p>Source: Mills, NTP, RFC 5905, section 8 (offset and delay) and section 10 (the sample of least delay).

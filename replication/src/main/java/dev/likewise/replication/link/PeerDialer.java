@@ -24,11 +24,11 @@ final class PeerDialer {
         final String address;
         private ReplicaId peer;
         private boolean self;
-        private long dialling = -1;
+        private long dialing = -1;
         private long nextTicks = Long.MIN_VALUE;
         private int failures;
         private boolean rejected;
-        private String reason = LinkStatus.NOT_DIALLED;
+        private String reason = LinkStatus.NOT_DIALED;
 
         private Target(String address) {
             this.address = address;
@@ -79,7 +79,7 @@ final class PeerDialer {
         skipped = addresses;
     }
 
-    /** The address of a link, if this node has dialled it. */
+    /** The address of a link, if this node has dialed it. */
     Optional<String> address(long link) {
         return of(link).map(target -> target.address);
     }
@@ -93,14 +93,14 @@ final class PeerDialer {
         addresses.forEach(address -> targets.computeIfAbsent(address, Target::new));
         targets.values()
                 .removeIf(target ->
-                        target.dialling < 0 && !addresses.contains(target.address) && !wanted.contains(target.address));
+                        target.dialing < 0 && !addresses.contains(target.address) && !wanted.contains(target.address));
     }
 
     /** Returns the targets to dial now. {@code connected} holds the peers whose link is up. */
     List<Target> due(long ticks, Collection<ReplicaId> connected) {
         List<Target> due = new ArrayList<>();
         for (Target target : targets.values()) {
-            boolean needed = !target.self && target.dialling < 0 && !target.isOneOf(connected);
+            boolean needed = !target.self && target.dialing < 0 && !target.isOneOf(connected);
             if (needed && ticks >= target.nextTicks) {
                 due.add(target);
             }
@@ -108,41 +108,41 @@ final class PeerDialer {
         return due;
     }
 
-    void dialling(Target target, long link) {
-        target.dialling = link;
+    void dialing(Target target, long link) {
+        target.dialing = link;
     }
 
     /**
      * Records which peer has responded on a link.
      *
-     * @return the address, if this node dialled the link
+     * @return the address, if this node dialed the link
      */
     Optional<String> identified(long link, ReplicaId peer) {
-        Optional<Target> dialled = of(link);
-        dialled.ifPresent(target -> target.peer = peer);
-        return dialled.map(target -> target.address);
+        Optional<Target> dialed = of(link);
+        dialed.ifPresent(target -> target.peer = peer);
+        return dialed.map(target -> target.address);
     }
 
-    /** Resets the backoff of an address whose dialled link is up. */
+    /** Resets the backoff of an address whose dialed link is up. */
     void succeeded(long link) {
         of(link).ifPresent(target -> target.failures = 0);
     }
 
     /**
-     * Records that this node has dialled itself, so that it does not dial that address again.
+     * Records that this node has dialed itself, so that it does not dial that address again.
      *
-     * @return the address, if this side dialled the link
+     * @return the address, if this side dialed the link
      */
     Optional<String> markSelf(long link) {
-        Optional<Target> dialled = of(link);
-        dialled.ifPresent(target -> target.self = true);
-        return dialled.map(target -> target.address);
+        Optional<Target> dialed = of(link);
+        dialed.ifPresent(target -> target.self = true);
+        return dialed.map(target -> target.address);
     }
 
-    /** Schedules the next attempt after a dialled link has closed or failed. */
+    /** Schedules the next attempt after a dialed link has closed or failed. */
     void ended(long link, String reason, boolean rejected, long ticks) {
         of(link).ifPresent(target -> {
-            target.dialling = -1;
+            target.dialing = -1;
             target.reason = reason;
             target.rejected = rejected;
             target.nextTicks = ticks + backoffMillis(target.failures);
@@ -152,7 +152,7 @@ final class PeerDialer {
 
     private Optional<Target> of(long link) {
         return targets.values().stream()
-                .filter(target -> target.dialling == link)
+                .filter(target -> target.dialing == link)
                 .findFirst();
     }
 

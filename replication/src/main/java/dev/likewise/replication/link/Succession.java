@@ -64,12 +64,12 @@ final class Succession {
     void met(Party peer, Links.Link link, long ticks) {
         Encounter last = encounters.get(peer.id());
         long since = last != null && last.peer().isRetired() ? last.askingSince() : ticks;
-        if (last != null && last.dialed() && !link.dialled) {
+        if (last != null && last.dialed() && !link.dialed) {
             encounters.put(peer.id(), new Encounter(peer, last.address(), true, ticks, since));
         } else if (last != null || encounters.size() < ENCOUNTERS_MAX) {
             // The source port changes with every connection.
-            String address = link.dialled ? link.address : link.address.replaceFirst(":[0-9]+$", "");
-            encounters.put(peer.id(), new Encounter(peer, address, link.dialled, ticks, since));
+            String address = link.dialed ? link.address : link.address.replaceFirst(":[0-9]+$", "");
+            encounters.put(peer.id(), new Encounter(peer, address, link.dialed, ticks, since));
         }
     }
 

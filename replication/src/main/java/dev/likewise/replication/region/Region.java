@@ -119,7 +119,7 @@ public final class Region {
         final ReplicaId id;
         /**
          * A node of another cell rejects this cell's users and drops their registers after the split. It is therefore
-         * never a home node and does not count towards durability; it only exchanges idempotency records.
+         * never a home node and does not count toward durability; it only exchanges idempotency records.
          */
         final boolean ofOwnCell;
 

@@ -63,7 +63,7 @@ final class CountLaneSender {
         return !first.isEmpty() && first.get(first.size() - 1).seq() >= end;
     }
 
-    /** Handles a report or an acknowledgement from a peer. */
+    /** Handles a report or an acknowledgment from a peer. */
     void peerResponded(PeerState peer) {
         if (peer.lane != null) {
             peer.lane.heard();

@@ -79,7 +79,7 @@ final class PeerState {
         ack(reported.applied(), ticks);
     }
 
-    /** What the peer has durably applied, according to its reports and acknowledgements. */
+    /** What the peer has durably applied, according to its reports and acknowledgments. */
     VersionVector acked() {
         return acked;
     }

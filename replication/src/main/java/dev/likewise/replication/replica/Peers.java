@@ -161,7 +161,7 @@ final class Peers {
         lane.peerResponded(peer);
     }
 
-    /** Handles deltas from a peer, which is sent an acknowledgement even if none of them was new. */
+    /** Handles deltas from a peer, which is sent an acknowledgment even if none of them was new. */
     void received(StepState step, ReplicaId from, ReplicaId origin, boolean anyNew) {
         ackDue(from, origin);
         if (anyNew) {
@@ -184,7 +184,7 @@ final class Peers {
         }
     }
 
-    /** Sends an acknowledgement to all peers after a snapshot has advanced the applied vector. */
+    /** Sends an acknowledgment to all peers after a snapshot has advanced the applied vector. */
     void snapshotMerged(StepState step, VersionVector to) {
         to.asMap().keySet().forEach(origin -> {
             applied(step, origin);
@@ -218,7 +218,7 @@ final class Peers {
     }
 
     /**
-     * Ends a step by sending acknowledgements, pulls, deltas and, to lagging peers, counter entries.
+     * Ends a step by sending acknowledgments, pulls, deltas and, to lagging peers, counter entries.
      *
      * @param fresh the local deltas of this step
      * @param end the end of the local log after this step

@@ -169,7 +169,7 @@ public final class Replica implements Stepper {
         return joining || sink.isPending();
     }
 
-    /** Releases the open read snapshots. The replica must not be used afterwards. */
+    /** Releases the open read snapshots. The replica must not be used afterward. */
     @Override
     public void close() {
         source.closeAll();

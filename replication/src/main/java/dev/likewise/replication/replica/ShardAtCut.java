@@ -112,7 +112,7 @@ final class ShardAtCut implements AutoCloseable {
         }
     }
 
-    /** Whether all deltas up to the cut are merged. The contents do not change afterwards. */
+    /** Whether all deltas up to the cut are merged. The contents do not change afterward. */
     boolean isAtCut() {
         return cut != null && rules.isComparable(merged, cut);
     }

@@ -129,7 +129,7 @@ public record ShardView(
      * What one peer has applied of this shard.
      *
      * @param ackedSeq the sequence number of the last local delta that the peer has acknowledged or reported
-     * @param reported the applied vector of its last report; an acknowledgement is newer, but covers only some origins
+     * @param reported the applied vector of its last report; an acknowledgment is newer, but covers only some origins
      * @param servedSibling whether the peer is a connected sibling that is applying the deltas that this shard sends
      * @param forwardsTo the peer's own {@link ShardView#forwardsTo}, according to its last report
      */

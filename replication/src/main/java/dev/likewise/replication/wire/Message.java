@@ -132,7 +132,7 @@ public sealed interface Message {
      * One phase of an anti-entropy session.
      *
      * @param session the id that the initiator has chosen
-     * @param applied the initiator's applied vector in a request, and afterwards the cut at which both sides compare
+     * @param applied the initiator's applied vector in a request, and afterward the cut at which both sides compare
      * @param buckets one hash for each bucket in the phase {@code HASHES}, and otherwise empty
      * @param scope what to compare in a request, and what was hashed in the phase {@code HASHES}
      */

@@ -126,7 +126,7 @@ class GossipTest {
         assertThat(a.gossip.members().retired()).isEmpty();
     }
 
-    /** It has dialled itself. */
+    /** It has dialed itself. */
     @Test
     void sameRunIdIsDetectedAsSelf() {
         connect();

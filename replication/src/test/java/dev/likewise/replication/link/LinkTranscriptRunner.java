@@ -34,7 +34,7 @@ final class LinkTranscriptRunner {
 
     private final NavigableMap<String, TestNode> nodes = new TreeMap<>();
     private final Map<End, End> ends = new HashMap<>();
-    private final Map<End, String> dialled = new HashMap<>();
+    private final Map<End, String> dialed = new HashMap<>();
     private final List<InFlight> inFlight = new ArrayList<>();
     private final Map<String, Consumer<List<String>>> commands = new HashMap<>();
     private List<String> output = new ArrayList<>();
@@ -137,21 +137,21 @@ final class LinkTranscriptRunner {
         }
     }
 
-    /** Opens a dialled connection and notifies both ends. */
+    /** Opens a dialed connection and notifies both ends. */
     private void accept(List<String> words) {
-        End dialling = new End(words.get(1), Long.parseLong(words.get(2)));
-        String address = dialled.get(dialling);
+        End dialing = new End(words.get(1), Long.parseLong(words.get(2)));
+        String address = dialed.get(dialing);
         if (address == null) {
-            output.add(dialling + " is not dialled");
+            output.add(dialing + " is not dialed");
             return;
         }
         String name = address.substring(0, address.indexOf(':'));
         End accepting = new End(name, get(name).gossip.nextLinkId());
-        ends.put(dialling, accepting);
-        ends.put(accepting, dialling);
-        get(dialling.node()).gossip.connected(TestNode.at(millis), dialling.link(), address, true);
-        collectOutput(get(dialling.node()));
-        get(name).gossip.connected(TestNode.at(millis), accepting.link(), dialling.node() + ":9", false);
+        ends.put(dialing, accepting);
+        ends.put(accepting, dialing);
+        get(dialing.node()).gossip.connected(TestNode.at(millis), dialing.link(), address, true);
+        collectOutput(get(dialing.node()));
+        get(name).gossip.connected(TestNode.at(millis), accepting.link(), dialing.node() + ":9", false);
     }
 
     private void breakLink(List<String> words) {
@@ -199,7 +199,7 @@ final class LinkTranscriptRunner {
         String name = node.id.region();
         FakeDriver driver = node.driver;
         driver.dials.forEach((link, address) -> {
-            dialled.put(new End(name, link), address);
+            dialed.put(new End(name, link), address);
             output.add(name + " dials " + address + " as " + name + link);
         });
         driver.members.forEach(table -> output.add(name + " knows " + regions(table)));

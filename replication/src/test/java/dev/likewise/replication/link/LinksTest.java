@@ -23,8 +23,8 @@ class LinksTest {
             this.links = new Links(self);
         }
 
-        private void hello(long connection, boolean dialled) {
-            Link link = new Link(connection, "there:1", dialled, 1, 0);
+        private void hello(long connection, boolean dialed) {
+            Link link = new Link(connection, "there:1", dialed, 1, 0);
             links.add(link);
             link.identified(peer);
             if (links.wins(link)) {
@@ -42,7 +42,7 @@ class LinksTest {
 
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-    void bothSidesKeepTheConnectionThatTheSmallerIdDialled(boolean ownFirstAtA, boolean ownFirstAtB) {
+    void bothSidesKeepTheConnectionThatTheSmallerIdDialed(boolean ownFirstAtA, boolean ownFirstAtB) {
         Side a = new Side(A, B);
         Side b = new Side(B, A);
         long byA = 1;
@@ -59,13 +59,13 @@ class LinksTest {
 
     @Test
     void newerOfTwoConnectionsFromOneSideIsKept() {
-        Side dialling = new Side(A, B);
+        Side dialing = new Side(A, B);
         Side accepting = new Side(B, A);
         for (long connection : new long[] {1, 2}) {
-            dialling.hello(connection, true);
+            dialing.hello(connection, true);
             accepting.hello(connection, false);
         }
-        assertThat(dialling.activeLinkId()).isEqualTo(2);
+        assertThat(dialing.activeLinkId()).isEqualTo(2);
         assertThat(accepting.activeLinkId()).isEqualTo(2);
     }
 

@@ -65,7 +65,7 @@ class MembershipTest {
     }
 
     @Test
-    void onlyOthersThatAreActiveAreDialled() {
+    void onlyOthersThatAreActiveAreDialed() {
         ReplicaId c = TestNode.id("c");
         Membership members = startedAt("a:1", MemberTable.EMPTY);
         members.update(

@@ -231,7 +231,7 @@ class RegionTest {
     }
 
     @Test
-    void otherChainOrRegionDoesNotCountTowardsDurability() {
+    void otherChainOrRegionDoesNotCountTowardDurability() {
         ReplicaId far = ReplicaId.parse("eu-west/b/1");
         link(B, far);
         tap(0, "u");

@@ -156,7 +156,7 @@ class DigestsTest implements TestCluster.Listener {
         assertThat(compared(B)).isEqualTo(compared(A)).isNotEmpty();
     }
 
-    private void assertQuietAfterwards() {
+    private void assertQuietAfterward() {
         faults.clear();
         repairs.clear();
         sent.clear();
@@ -196,7 +196,7 @@ class DigestsTest implements TestCluster.Listener {
         assertThat(found(A)).contains("1 of 64 buckets").contains("nothing was missing or older here");
         assertThat(cluster.get(B).register(key(31))).isEqualTo(before);
         assertSame();
-        assertQuietAfterwards();
+        assertQuietAfterward();
     }
 
     @Test
@@ -215,7 +215,7 @@ class DigestsTest implements TestCluster.Listener {
         lostAtB.forEach(
                 user -> assertThat(cluster.get(B).register(key(user)).present()).isTrue());
         assertSame();
-        assertQuietAfterwards();
+        assertQuietAfterward();
     }
 
     @Test
@@ -275,7 +275,7 @@ class DigestsTest implements TestCluster.Listener {
         assertThat(found(B)).contains("repaired from the peer, of p3");
         assertThat(cluster.get(B).register(key(33))).isEqualTo(credited);
         assertSame();
-        assertQuietAfterwards();
+        assertQuietAfterward();
     }
 
     @Test
@@ -322,17 +322,17 @@ class DigestsTest implements TestCluster.Listener {
         assertThat(faults).isEmpty();
 
         // It is transferred if another register in its bucket differs.
-        RegisterKey neighbour = neighbourOf(RegisterKey.like("p1", "nobody"));
-        plant(A, neighbour, StoredRegister.of(register(A), 0));
+        RegisterKey neighbor = neighborOf(RegisterKey.like("p1", "nobody"));
+        plant(A, neighbor, StoredRegister.of(register(A), 0));
         digest();
         assertThat(found(B)).contains("1 missing or older here, repaired from the peer, of p1");
         assertThat(cluster.get(B).register(RegisterKey.like("p1", "nobody")).isNever())
                 .isTrue();
     }
 
-    private static RegisterKey neighbourOf(RegisterKey key) {
+    private static RegisterKey neighborOf(RegisterKey key) {
         for (int i = 0; ; i++) {
-            RegisterKey other = RegisterKey.like("p1", "neighbour" + i);
+            RegisterKey other = RegisterKey.like("p1", "neighbor" + i);
             if (DigestScan.bucketOf(other) == DigestScan.bucketOf(key)) {
                 return other;
             }
@@ -394,7 +394,7 @@ class DigestsTest implements TestCluster.Listener {
         digest();
 
         assertSame();
-        assertQuietAfterwards();
+        assertQuietAfterward();
     }
 
     @Test
@@ -494,7 +494,7 @@ class DigestsTest implements TestCluster.Listener {
                 .extracting(at -> at.fault().detail().endsWith("aborted before completion"))
                 .containsExactly(true, false);
         assertThat(cluster.get(B).register(key(31)).present()).isTrue();
-        assertQuietAfterwards();
+        assertQuietAfterward();
     }
 
     /** Runs anti-entropy up to its first chunk, and drops that chunk. */
@@ -761,7 +761,7 @@ class DigestsTest implements TestCluster.Listener {
         cluster.step(A, Steps.like("p1", "next"));
         cluster.deliverAll();
         assertCounts(17, A, B, C);
-        assertQuietAfterwards();
+        assertQuietAfterward();
     }
 
     @Test

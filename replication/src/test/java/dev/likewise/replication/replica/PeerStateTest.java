@@ -39,7 +39,7 @@ class PeerStateTest {
     }
 
     @Test
-    void acknowledgementMakesRoomForWhatItCovers() {
+    void acknowledgmentMakesRoomForWhatItCovers() {
         peer.own().sent(delta(1, 40), 0);
         peer.own().sent(delta(2, 40), 0);
         assertThat(peer.own().availableBytes(WINDOW_BYTES)).isEqualTo(20);
@@ -50,7 +50,7 @@ class PeerStateTest {
     }
 
     @Test
-    void staleAcknowledgementIsIgnored() {
+    void staleAcknowledgmentIsIgnored() {
         peer.own().sent(delta(1, 10), 0);
         peer.own().sent(delta(2, 10), 0);
         peer.ack(has(2), 1);
@@ -60,7 +60,7 @@ class PeerStateTest {
     }
 
     @Test
-    void acknowledgementBeyondWhatWasSentEmptiesTheWindow() {
+    void acknowledgmentBeyondWhatWasSentEmptiesTheWindow() {
         peer.own().sent(delta(1, 10), 0);
         peer.ack(has(Long.MAX_VALUE), 1);
         assertThat(peer.own().availableBytes(WINDOW_BYTES)).isEqualTo(WINDOW_BYTES);
@@ -68,7 +68,7 @@ class PeerStateTest {
     }
 
     @Test
-    void acknowledgementOfAnotherOriginIsNoProgress() {
+    void acknowledgmentOfAnotherOriginIsNoProgress() {
         peer.own().sent(delta(1, 10), 0);
         peer.ack(VersionVector.EMPTY.with(B, new LogPosition(9, 9)), 5);
         peer.own().resendIfStuck(RESEND_MILLIS, 10);

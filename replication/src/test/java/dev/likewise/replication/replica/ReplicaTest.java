@@ -46,7 +46,7 @@ class ReplicaTest {
     }
 
     @Test
-    void acknowledgementBeyondTheEndIsALostLogAndNoFailure() {
+    void acknowledgmentBeyondTheEndIsALostLogAndNoFailure() {
         a.step(Steps.at(1), Steps.like("p", "u"), new Input.PeerUp(B, PeerView.NOTHING));
         StepOutcome outcome =
                 a.step(Steps.at(2), new Input.Received(B, new Message.Ack(Steps.has(a.id, Long.MAX_VALUE))));
@@ -118,7 +118,7 @@ class ReplicaTest {
     }
 
     @Test
-    void deltasAndAcknowledgementsOfOneStepAreSentTogether() {
+    void deltasAndAcknowledgmentsOfOneStepAreSentTogether() {
         TestReplica b = TestReplica.of("b");
         b.step(Steps.at(1), Steps.like("p", "u"));
         b.step(Steps.at(2), Steps.like("p", "v"));

@@ -63,7 +63,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void reportsAcknowledgementsAndKnownPositionsAreChecked() {
+    void reportsAcknowledgmentsAndKnownPositionsAreChecked() {
         for (LogPosition wrong : List.of(OTHER, BEYOND)) {
             assertThat(faultsAfter(new Input.PeerUp(B, Steps.view(at(wrong)))))
                     .containsExactly(StepOutcome.ReplicaFault.Kind.LOG_LOST);

@@ -128,8 +128,8 @@ abstract class ElementIndexConformance extends RegisterConformance {
             draft(i % SHARDS).put(key, StoredRegister.NONE, liked(A, 1 + i % 7)).commit();
             expected.add(row(key, 1 + i % 7));
         }
-        for (String neighbour : List.of("use", "user1", "usex")) {
-            draft(0).put(RegisterKey.like("post", neighbour), liked(A, 3)).commit();
+        for (String neighbor : List.of("use", "user1", "usex")) {
+            draft(0).put(RegisterKey.like("post", neighbor), liked(A, 3)).commit();
         }
         draft(1).put(new RegisterKey(new Subject(Relation.AUTHOR, "other"), "user"), liked(A, 2))
                 .commit();

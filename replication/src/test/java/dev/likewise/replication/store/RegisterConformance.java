@@ -323,7 +323,7 @@ abstract class RegisterConformance extends StoreFixture {
     }
 
     @Test
-    void visitOfOneSubjectStopsAtItsNeighbours() {
+    void visitOfOneSubjectStopsAtItsNeighbors() {
         CommitBuilder draft = draft(0);
         SampleIds.keys().forEach(key -> draft.put(key, liked(A, 1)));
         draft.commit();

@@ -44,7 +44,7 @@ class FramesTest {
     }
 
     @Test
-    void acknowledgementsAndPullsArriveAsTheyWereSent(TestInfo info) {
+    void acknowledgmentsAndPullsArriveAsTheyWereSent(TestInfo info) {
         Property.of(info).check(300, random -> {
             VersionVector vector = Values.VERSION_VECTOR.draw(random);
             long seq = Values.NATURAL.draw(random);

@@ -100,7 +100,7 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
 
     /**
      * Encodes a number as twelve unique digits, which is the form of redis-benchmark's {@code __rand_int__}. Consecutive
-     * numbers are scattered, because sorted ids would favour a store.
+     * numbers are scattered, because sorted ids would favor a store.
      */
     static void setDigits(ByteBuf out, int index, int number) {
         int mixed = number * 0x9E3779B1;

@@ -44,7 +44,7 @@ final class CountSampler {
         this.intervalMillis = Math.max(INTERVAL_MILLIS_MIN, seconds * 1_000 / SAMPLES_MAX);
     }
 
-    /** Samples until the signal, and once more afterwards, so that the last sample shows the final state. */
+    /** Samples until the signal, and once more afterward, so that the last sample shows the final state. */
     Void run(StopSignal stop) throws InterruptedException, ExecutionException {
         do {
             sample(TIMEOUT);

@@ -106,7 +106,7 @@ final class ProcessFaults {
         return new Injected(region(one) + " to " + region(one + 1), cluster::heal);
     }
 
-    /** Drops each region's packets to the next one, so that packets between neighbours flow in only one direction. */
+    /** Drops each region's packets to the next one, so that packets between neighbors flow in only one direction. */
     private Injected ring(SplittableRandom random) throws IOException {
         boolean forward = random.nextBoolean();
         for (int i = 0; i < cluster.regions().size(); i++) {

@@ -234,7 +234,7 @@ final class Player {
             return this == FIRST ? 0 : (int) Long.remainderUnsigned(mixed(seed + key * GOLDEN), nodes);
         }
 
-        /** The finaliser of SplitMix64. */
+        /** The finalizer of SplitMix64. */
         private static long mixed(long z) {
             long a = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
             long b = (a ^ (a >>> 27)) * 0x94D049BB133111EBL;

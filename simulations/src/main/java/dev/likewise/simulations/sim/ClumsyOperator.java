@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Splits cells at random times, makes mistakes meanwhile, and afterwards repairs the installation by following the
+ * Splits cells at random times, makes mistakes meanwhile, and afterward repairs the installation by following the
  * runbooks.
  */
 final class ClumsyOperator {

@@ -38,7 +38,7 @@ final class Disasters {
         ROLL_BACK,
         /**
          * Rolls a disk back so that its log forks: one peer receives what the node wrote before the rollback, and the
-         * other peers receive what it writes afterwards.
+         * other peers receive what it writes afterward.
          */
         FORK,
         /** Restores an older copy of the disk as a backup, so that the node re-bootstraps. */

@@ -284,7 +284,7 @@ record Plan(
      * @param count the maximum number of regions
      * @param delayMaxMicros the maximum base delay of a frame within a region
      * @param acks the durability that responses wait for
-     * @param acksTimeoutMillis the timeout for the siblings' acknowledgements
+     * @param acksTimeoutMillis the timeout for the siblings' acknowledgments
      * @param forwardTimeoutMillis the timeout for one home node
      * @param waitMicros a tap that is queued for longer is backdated by its wait. Production uses 100 ms; 1 ms makes
      *     this frequent

@@ -204,7 +204,7 @@ final class RegionInvariants {
 
     /**
      * A request may wait once for each sibling, and once more for a sibling that has re-bootstrapped in the meantime.
-     * An entry node that is not serving also waits for the acknowledgements of the home node.
+     * An entry node that is not serving also waits for the acknowledgments of the home node.
      */
     void forwarded(SimProcess process, Request request, BooleanSupplier returned) {
         Plan.Regions plan = world.plan.regions();

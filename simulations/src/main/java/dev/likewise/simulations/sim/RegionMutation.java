@@ -14,7 +14,7 @@ import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.wire.Message;
 import java.util.List;
 
-/** Mutations of forwarding, acknowledgement and idempotency, which need several nodes in one region. */
+/** Mutations of forwarding, acknowledgment and idempotency, which need several nodes in one region. */
 enum RegionMutation implements Mutation {
     RESPONSE_BEFORE_ACK(Detector.seeds()) {
         @Override

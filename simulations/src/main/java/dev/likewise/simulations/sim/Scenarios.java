@@ -71,7 +71,7 @@ final class Scenarios {
             Plan.faultFree(3).with(Plan.Regions.of(2)),
             Scenarios::bridgeheadPaused));
 
-    /** Scenarios about purged tombstones, and about likes that must not reappear afterwards. */
+    /** Scenarios about purged tombstones, and about likes that must not reappear afterward. */
     private static final List<Scenario> PURGES = List.of(
             new Scenario(
                     "purge-during-a-snapshot",
@@ -408,7 +408,7 @@ final class Scenarios {
             cluster.run(20);
         }
         cluster.converge();
-        cluster.await("the tombstone is purged afterwards", LIMIT_MILLIS, () -> cluster.isPurgedEverywhere("x"));
+        cluster.await("the tombstone is purged afterward", LIMIT_MILLIS, () -> cluster.isPurgedEverywhere("x"));
         cluster.requireCounts(4);
     }
 
@@ -512,7 +512,7 @@ final class Scenarios {
         cluster.healLinks();
         cluster.converge();
         cluster.requireCounts(0);
-        cluster.await("the tombstone is purged afterwards", LIMIT_MILLIS, () -> cluster.isPurgedEverywhere("x"));
+        cluster.await("the tombstone is purged afterward", LIMIT_MILLIS, () -> cluster.isPurgedEverywhere("x"));
     }
 
     private static void credited(Cluster cluster) {

@@ -88,17 +88,17 @@ final class SimNetwork {
 
     private void connect(SimProcess from, long link, SimProcess to) {
         long back = delayMicros(to.node.index, from.node.index);
-        Endpoint dialled = new Endpoint(from, link, world.time.now() + back);
+        Endpoint dialed = new Endpoint(from, link, world.time.now() + back);
         Endpoint accepted = new Endpoint(to, to.nextLinkId(), world.time.now());
-        dialled.connect(accepted);
+        dialed.connect(accepted);
         ends.removeIf(end -> !end.isOpen());
-        ends.add(dialled);
+        ends.add(dialed);
         ends.add(accepted);
         world.counters.increment(Counter.LINKS);
         to.connected(accepted, from.node.address(), false);
         from.after(back, () -> {
-            if (dialled.isOpen()) {
-                from.connected(dialled, to.node.address(), true);
+            if (dialed.isOpen()) {
+                from.connected(dialed, to.node.address(), true);
             }
         });
     }

@@ -208,10 +208,10 @@ final class SimProcess implements LinkDriver {
         return gossip.nextLinkId();
     }
 
-    void connected(SimNetwork.Endpoint end, String remote, boolean dialled) {
+    void connected(SimNetwork.Endpoint end, String remote, boolean dialed) {
         run(() -> {
             ends.put(end.link, end);
-            gossip.connected(node.clock.now(), end.link, remote, dialled);
+            gossip.connected(node.clock.now(), end.link, remote, dialed);
         });
     }
 

@@ -189,7 +189,7 @@ class Simulation {
     }
 
     /**
-     * Waits for the last acknowledgements, for connection attempts from before the heal, and for one more attempt to
+     * Waits for the last acknowledgments, for connection attempts from before the heal, and for one more attempt to
      * each dead address. After the next heartbeat, every node has every peer's current state, so only heartbeats and
      * digests may be sent.
      */

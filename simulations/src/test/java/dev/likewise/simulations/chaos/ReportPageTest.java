@@ -121,7 +121,7 @@ class ReportPageTest {
                 .toUri());
     }
 
-    /** Three users like a post in us during a partition. Afterwards eu has the given count. */
+    /** Three users like a post in us during a partition. Afterward eu has the given count. */
     private static List<HistoryEvent> history(long finalCountInEu) {
         List<String> users = List.of("ana", "bo", "cy");
         List<HistoryEvent> events = new ArrayList<>();

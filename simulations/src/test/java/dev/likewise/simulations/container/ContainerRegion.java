@@ -93,7 +93,7 @@ final class ContainerRegion implements Site {
         try {
             await().pollInterval(Duration.ofMillis(200))
                     .until(() ->
-                            client.ask(adminUrl() + "/readyz?for=writes", "").isAcknowledgement());
+                            client.ask(adminUrl() + "/readyz?for=writes", "").isAcknowledgment());
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(name + " did not become ready. Its log:\n" + container.getLogs(), e);
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the image as three regions with mutual TLS. Whatever happens to one region, the others stay available, and
- * afterwards all regions count exactly the acknowledged likes.
+ * afterward all regions count exactly the acknowledged likes.
  */
 @Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -58,7 +58,7 @@ class ContainersTest {
         String url = region.url();
         for (int user = from; user < to; user++) {
             LikeClient.HttpResult response = client.tap(url, post, "u" + user);
-            assertThat(response.isAcknowledgement())
+            assertThat(response.isAcknowledgment())
                     .as("%s in %s: %s", "u" + user, region.region(), response)
                     .isTrue();
         }

@@ -58,7 +58,7 @@ final class AcknowledgedLikes implements AutoCloseable {
                 while (!stopped.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
                     LikeClient.HttpResult response = client.tap(url, post, user);
                     statuses.add(response.status());
-                    if (response.isAcknowledgement()) {
+                    if (response.isAcknowledgment()) {
                         acknowledged.add(user);
                         user = nextUser();
                     } else {

@@ -130,7 +130,7 @@ final class Attacker implements AutoCloseable {
                 .array();
     }
 
-    /** Resets all connections, which also ends a blocked write. The attacker can attack again afterwards. */
+    /** Resets all connections, which also ends a blocked write. The attacker can attack again afterward. */
     @Override
     public void close() throws IOException {
         for (Socket socket = sockets.poll(); socket != null; socket = sockets.poll()) {

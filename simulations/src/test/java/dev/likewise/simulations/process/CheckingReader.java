@@ -43,7 +43,7 @@ final class CheckingReader implements AutoCloseable {
         client.count(url, post).ifPresentOrElse(count -> check(count >= least, count + " < " + least), this::rejected);
         String user = likes.anybody();
         LikeClient.HttpResult liked = client.ask(url + "/v1/me/liked?posts=" + post, user);
-        if (liked.isAcknowledgement()) {
+        if (liked.isAcknowledgment()) {
             check(liked.body().contains("true"), user + ": " + liked.body());
         } else {
             rejected();

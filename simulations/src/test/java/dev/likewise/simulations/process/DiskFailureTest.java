@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Fills the disk of a node that is accepting likes, fails its syncs, or makes it read-only. Likes must be rejected with
- * the reason, reads must continue, and every acknowledged like must be present afterwards.
+ * the reason, reads must continue, and every acknowledged like must be present afterward.
  */
 @Tag("privileged")
 @Slow
@@ -140,7 +140,7 @@ class DiskFailureTest {
     }
 
     @Test
-    void nothingIsAcknowledgedWhileSyncsFailAndTheStoreReopensAfterwards() throws Exception {
+    void nothingIsAcknowledgedWhileSyncsFailAndTheStoreReopensAfterward() throws Exception {
         try (LoopDisk disk = disk();
                 NodeProcess node = node(disk);
                 AcknowledgedLikes likes = new AcknowledgedLikes("p1")) {

@@ -25,14 +25,14 @@ public final class LikeClient {
     public record HttpResult(int status, String body) {
         private static final HttpResult NONE = new HttpResult(0, "");
 
-        public boolean isAcknowledgement() {
+        public boolean isAcknowledgment() {
             return status / 100 == 2;
         }
     }
 
     /** Returns whether the node acknowledged the like. Without a response the like may still count. */
     public boolean like(String url, String post, String user) throws InterruptedException {
-        return tap(url, post, user).isAcknowledgement();
+        return tap(url, post, user).isAcknowledgment();
     }
 
     /** Sends a like and returns the response. */
@@ -64,7 +64,7 @@ public final class LikeClient {
     /** Returns whether the user likes the post according to the node. */
     public boolean likes(String url, String post, String user) throws IOException, InterruptedException {
         HttpResult response = ask(url + "/v1/me/liked?posts=" + post, user);
-        if (!response.isAcknowledgement()) {
+        if (!response.isAcknowledgment()) {
             throw new IOException("no response: " + response);
         }
         return response.body().contains("\"" + post + "\":true");

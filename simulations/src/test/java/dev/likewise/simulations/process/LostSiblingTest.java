@@ -51,7 +51,7 @@ class LostSiblingTest {
     /** A like, with the {@link System#nanoTime} at which it was sent. */
     private record Like(NodeProcess node, String user, long begin, LikeClient.HttpResult response) {
         boolean isAcknowledged() {
-            return response.isAcknowledgement();
+            return response.isAcknowledgment();
         }
 
         boolean isOnTwoDisks() {

@@ -145,7 +145,7 @@ class OldDiskTest {
 
     private void send(String method, NodeProcess node, String path, String user) throws InterruptedException {
         LikeClient.HttpResult result = client.write(method, node.url() + path, user);
-        assertThat(result.isAcknowledgement()).as(result.toString()).isTrue();
+        assertThat(result.isAcknowledgment()).as(result.toString()).isTrue();
     }
 
     private void awaitCount(String post, long count, NodeProcess... nodes) {

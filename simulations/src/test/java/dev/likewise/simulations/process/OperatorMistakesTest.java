@@ -372,7 +372,7 @@ class OperatorMistakesTest {
     private void tap(String method, NodeProcess node, int from, int to) throws InterruptedException {
         for (int user = from; user < to; user++) {
             assertThat(client.write(method, node.url() + "/v1/posts/p/likes", "u" + user)
-                            .isAcknowledgement())
+                            .isAcknowledgment())
                     .isTrue();
         }
     }

@@ -40,7 +40,7 @@ class CountingCasesTest {
     }
 
     @Test
-    void regionKilledInABurstHasTheSameTotalAfterwards() {
+    void regionKilledInABurstHasTheSameTotalAfterward() {
         Cluster cluster = Cluster.connected(Plan.faultFree(3));
         for (int i = 0; i < 30; i++) {
             cluster.like(i % 3, "u" + i);

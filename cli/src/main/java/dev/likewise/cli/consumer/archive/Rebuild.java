@@ -22,7 +22,7 @@ public record Rebuild(MergedRegisters registers, Consumer<String> originCheck) {
     /**
      * Reads and verifies all files that the rebuild needs.
      *
-     * @param target is closed afterwards
+     * @param target is closed afterward
      * @param until if present, later commits are ignored
      * @param summary receives a summary of the archive's contents
      * @return the time of the last commit

@@ -565,7 +565,7 @@ class ColdStorageTest {
         assertThat(us.run("import", file(""), "--until", "2026-01-01").err()).contains("only for an archive");
     }
 
-    /** An alert on a misspelt metric would never fire. */
+    /** An alert on a misspelled metric would never fire. */
     @Test
     void docsAndAlertsUseTheArchiversMetricNames() throws IOException {
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

@@ -108,7 +108,7 @@ class NotifierTest {
         unlike("alice");
         stage.pass(ofHours(2));
         assertThat(stage.received).isEmpty();
-        assertThat(stage.likes("cancelled")).isEqualTo(1);
+        assertThat(stage.likes("canceled")).isEqualTo(1);
 
         like("alice");
         stage.pass(HOLD);

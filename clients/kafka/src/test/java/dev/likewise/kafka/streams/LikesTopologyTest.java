@@ -245,7 +245,7 @@ class LikesTopologyTest {
     }
 
     @Test
-    void notificationsOmitOldCancelledAndBlockedLikes() {
+    void notificationsOmitOldCanceledAndBlockedLikes() {
         send(
                 FeedRecord.Type.CHANGED,
                 register(Relation.AUTHOR, "p", "writer", 1, 0),

@@ -225,7 +225,7 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
     /**
      * Sends a call. Calls are sent in the order in which they are submitted. The link must have been up.
      *
-     * @param call must not be used by the caller afterwards
+     * @param call must not be used by the caller afterward
      * @return a future that may fail with a {@link ServiceException}: the node's own error, {@code OUTCOME_UNKNOWN} if
      *     the link closed after the call was sent, {@code NOT_WRITABLE} if it closed before, or {@code OVERLOADED} if
      *     too many calls are in flight

@@ -105,7 +105,7 @@ public final class LinkPool implements AutoCloseable {
     /** Tells operators why a node does not serve reads for a cell. Returns an empty string if it does. */
     String issue(CellMap map, String cell, CellLink link) {
         if (!link.isUp()) {
-            return issue(link.url()).orElse("not dialled yet");
+            return issue(link.url()).orElse("not dialed yet");
         }
         if (!link.cell().equals(cell)) {
             return "the node's cell setting is " + link.cell();

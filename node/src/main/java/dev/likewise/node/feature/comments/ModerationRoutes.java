@@ -242,7 +242,7 @@ final class ModerationRoutes {
         String id = CommentRequests.id(request);
         String reason = reason(request);
         services.pool().run(responder, () -> {
-            // People often block first and report afterwards.
+            // People often block first and report afterward.
             CommentRow row = discussion.require(
                     id,
                     found -> discussion.canSeeUndeleted(found)

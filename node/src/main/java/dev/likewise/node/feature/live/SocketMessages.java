@@ -76,7 +76,7 @@ final class SocketMessages {
     }
 
     /**
-     * Returns the acknowledgement of a durable tap.
+     * Returns the acknowledgment of a durable tap.
      *
      * @param session the session token after the tap
      */

@@ -153,7 +153,7 @@ final class Body {
         ServiceException.throwIfPresent(lease.resize((long) length + total));
     }
 
-    /** Returns the memory to the budget. The body must not be used afterwards. */
+    /** Returns the memory to the budget. The body must not be used afterward. */
     void release() {
         if (kind.isKept()) {
             lease.release();

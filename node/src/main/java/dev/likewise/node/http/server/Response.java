@@ -53,13 +53,13 @@ public final class Response {
 
     /**
      * Returns a response with a body. {@code fixed} must name the media type. The array must not be modified
-     * afterwards.
+     * afterward.
      */
     public static Response of(HttpResponseStatus status, HeaderBlock fixed, byte[] body) {
         return new Response(status, fixed, body, body.length);
     }
 
-    /** Returns a response with the content of a writer, which must not be used afterwards. */
+    /** Returns a response with the content of a writer, which must not be used afterward. */
     public static Response of(HttpResponseStatus status, HeaderBlock fixed, JsonBytes body) {
         // The writer's spare capacity would count against the budget for responses.
         boolean trim = body.array().length - body.length() > SPARE_BYTES_MAX;

@@ -16,7 +16,7 @@ public interface Sink {
     /** Returns whether the client is keeping up. If it is not, written data accumulates in memory. */
     boolean isWritable();
 
-    /** Buffers a chunk until {@link #flush}. The array must not be modified afterwards. */
+    /** Buffers a chunk until {@link #flush}. The array must not be modified afterward. */
     void write(byte[] chunk);
 
     /** Sends what was written. */

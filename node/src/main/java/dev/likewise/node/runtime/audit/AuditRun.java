@@ -15,7 +15,7 @@ import dev.likewise.node.api.AuditReport.AuditFinding.FindingKind;
 import dev.likewise.node.api.AuditReport.AuditedShard;
 import dev.likewise.node.runtime.audit.CreditSum.Difference;
 import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
-import dev.likewise.node.runtime.audit.Pacer.CancelledException;
+import dev.likewise.node.runtime.audit.Pacer.CanceledException;
 import dev.likewise.node.runtime.audit.PinnedShard.Measurement;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.ShardView.PeerProgress;
@@ -113,7 +113,7 @@ final class AuditRun {
      * Runs the audit and fills its findings.
      *
      * @return where the audit has reached the limit of its scope; empty if it has read everything
-     * @throws CancelledException if the audit was cancelled
+     * @throws CanceledException if the audit was canceled
      * @throws StoreException if the whole store fails
      * @throws IllegalStateException if the store was closed meanwhile
      */

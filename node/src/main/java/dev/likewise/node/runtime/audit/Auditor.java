@@ -11,7 +11,7 @@ import dev.likewise.node.runtime.audit.AuditRun.Position;
 import dev.likewise.node.runtime.audit.AuditRun.Scope;
 import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
 import dev.likewise.node.runtime.audit.Pacer.Cancellation;
-import dev.likewise.node.runtime.audit.Pacer.CancelledException;
+import dev.likewise.node.runtime.audit.Pacer.CanceledException;
 import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.Formats;
@@ -267,7 +267,7 @@ public final class Auditor implements Audits, Monitored, AutoCloseable {
             }
             updateDrift(job, new AuditRun(node, job.scope, job.findings, pacer, undecided).run());
             end(job, AuditState.DONE, "");
-        } catch (CancelledException e) {
+        } catch (CanceledException e) {
             end(job, AuditState.STOPPED, e.getMessage());
         } catch (StoreException | IOException e) {
             end(job, AuditState.FAILED, e.getMessage());

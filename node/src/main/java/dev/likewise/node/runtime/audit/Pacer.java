@@ -35,7 +35,7 @@ final class Pacer {
     /**
      * Counts rows that were read, and pauses in proportion to the time since the last pause.
      *
-     * @throws CancelledException if the audit was cancelled
+     * @throws CanceledException if the audit was canceled
      */
     void read(int rows) {
         progress.accept(rows);
@@ -44,7 +44,7 @@ final class Pacer {
         }
     }
 
-    /** Waits for at least this long, unless the audit is cancelled. */
+    /** Waits for at least this long, unless the audit is canceled. */
     void pause(long millis) {
         cancellation.pause(
                 Math.max(TimeUnit.MILLISECONDS.toNanos(millis), share.pauseAfter(nanos.getAsLong() - workingSince)));
@@ -58,7 +58,7 @@ final class Pacer {
 
     /** Cancels an audit, also while it waits. Thread-safe. */
     static final class Cancellation {
-        private final CountDownLatch cancelled = new CountDownLatch(1);
+        private final CountDownLatch canceled = new CountDownLatch(1);
         private volatile String reason = "";
 
         /** Ends the audit at its current or next pause. The first reason counts. */
@@ -66,32 +66,32 @@ final class Pacer {
             if (reason.isEmpty()) {
                 reason = why;
             }
-            cancelled.countDown();
+            canceled.countDown();
         }
 
         /**
          * Waits.
          *
-         * @throws CancelledException as soon as the audit is cancelled
+         * @throws CanceledException as soon as the audit is canceled
          */
         void pause(long nanos) {
             try {
-                if (cancelled.await(nanos, TimeUnit.NANOSECONDS)) {
-                    throw new CancelledException(reason);
+                if (canceled.await(nanos, TimeUnit.NANOSECONDS)) {
+                    throw new CanceledException(reason);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 // A shutdown cancels and then interrupts.
-                throw new CancelledException(cancelled.getCount() == 0 ? reason : "interrupted");
+                throw new CanceledException(canceled.getCount() == 0 ? reason : "interrupted");
             }
         }
     }
 
-    /** Thrown when the audit is cancelled. This is not an error, so it has no stack trace. */
-    static final class CancelledException extends RuntimeException {
+    /** Thrown when the audit is canceled. This is not an error, so it has no stack trace. */
+    static final class CanceledException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        CancelledException(String reason) {
+        CanceledException(String reason) {
             super(reason, null, false, false);
         }
     }

@@ -94,8 +94,8 @@ public final class Replicator implements EngineListener, AutoCloseable {
             LOG.info(
                     store.startMode() == StartMode.BOOTSTRAP
                             ? "bootstrapping: waiting for a peer with data, or until all peers are known to be empty;"
-                                    + " dialling {}"
-                            : "joining: waiting for a peer to provide a snapshot; dialling {}",
+                                    + " dialing {}"
+                            : "joining: waiting for a peer to provide a snapshot; dialing {}",
                     config.peers().isEmpty() ? "the known members" : String.join(", ", config.peers()));
         }
         InetSocketAddress address = links.start((bound, driver) -> gossip(bound, http, driver), health);

@@ -34,7 +34,7 @@ public final class SiblingMonitor implements Monitored {
                 .is(view.region().siblings().stream()
                         .filter(SiblingStatus::inSync)
                         .count());
-        out.gauge("likewise_acks_region", "1 if responses wait for the siblings' acknowledgements, else 0.")
+        out.gauge("likewise_acks_region", "1 if responses wait for the siblings' acknowledgments, else 0.")
                 .is(view.region().acks().equals(Durability.REGION.label()) ? 1 : 0);
     }
 

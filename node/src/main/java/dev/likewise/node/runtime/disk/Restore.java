@@ -290,7 +290,7 @@ public final class Restore {
                     || !identity.cluster().equals(source.cluster().orElse(identity.cluster()))) {
                 throw DiskException.rejected(
                         "'" + backup + "' is an inconsistent backup, it holds a store of " + identity.replica()
-                                + " but is labelled as a backup of " + source.replica() + ": use another one");
+                                + " but is labeled as a backup of " + source.replica() + ": use another one");
             }
             return new Adjusted(identity.cluster(), join.isPresent() ? prepareJoin(store, join.get()) : found(store));
         } catch (StoreRejectedException e) {

@@ -27,9 +27,9 @@ import java.util.stream.IntStream;
  * Rebuilds the lost registers of likes and named relations in a {@link Salvage} copy from its element index. Only the
  * reaction is not in the index. Blocks on disk I/O.
  *
- * @param checkCancelled runs between reads, and may throw
+ * @param checkCanceled runs between reads, and may throw
  */
-record SalvagedLikes(RocksNodeStore copy, Runnable checkCancelled) {
+record SalvagedLikes(RocksNodeStore copy, Runnable checkCanceled) {
     private static final int PAGE_ROWS = 1_000;
 
     /** Returns the number of likes and named relations in a shard according to its counters. */
@@ -52,7 +52,7 @@ record SalvagedLikes(RocksNodeStore copy, Runnable checkCancelled) {
                 .forEach(incomplete::set);
         List<ElementRow> rows = incomplete.isEmpty() ? List.of() : copy.elementRows(Optional.empty(), PAGE_ROWS);
         while (!rows.isEmpty()) {
-            checkCancelled.run();
+            checkCanceled.run();
             for (ElementRow row : rows) {
                 int shard = copy.identity().placement().shardOf(row.key());
                 if (incomplete.get(shard)
@@ -86,7 +86,7 @@ record SalvagedLikes(RocksNodeStore copy, Runnable checkCancelled) {
         try (ShardReadSnapshot snapshot = shard.readSnapshot()) {
             List<KeyedRegister> rows = snapshot.registers(Optional.empty(), PAGE_ROWS);
             while (!rows.isEmpty()) {
-                checkCancelled.run();
+                checkCanceled.run();
                 for (KeyedRegister row : rows) {
                     total += isCovered(row.key().subject())
                             ? row.stored().register().weight()

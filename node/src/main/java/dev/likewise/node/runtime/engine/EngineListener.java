@@ -25,7 +25,7 @@ public interface EngineListener {
     /** The counts of a shard's step are published, but its writes are not acknowledged yet. */
     default void stepDurable(StepOutcome outcome) {}
 
-    /** Returns true to delay the acknowledgements of these steps, until it calls {@link Engine#respond}. */
+    /** Returns true to delay the acknowledgments of these steps, until it calls {@link Engine#respond}. */
     default boolean holdResponses(List<StepOutcome> outcomes) {
         return false;
     }

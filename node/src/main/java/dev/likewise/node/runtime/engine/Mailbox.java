@@ -55,7 +55,7 @@ final class Mailbox {
     /**
      * @param capacity the maximum number of queued writes
      * @param nanos a monotonic clock
-     * @param wakeup signalled after each input
+     * @param wakeup signaled after each input
      */
     Mailbox(ReplicaId self, int capacity, LongSupplier nanos, Wakeup wakeup) {
         this.self = self;

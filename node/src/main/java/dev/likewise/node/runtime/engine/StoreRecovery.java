@@ -53,7 +53,7 @@ final class StoreRecovery {
     private final long retryMillis;
 
     private final Worker worker;
-    private final CountDownLatch cancelled = new CountDownLatch(1);
+    private final CountDownLatch canceled = new CountDownLatch(1);
     private volatile Hooks hooks;
     private volatile Generation current;
 
@@ -170,7 +170,7 @@ final class StoreRecovery {
     /** Ends the current generation for good, because its store is damaged. Reads continue. */
     synchronized void halt(String reason) {
         lifecycle.raise(Fault.DAMAGED, reason);
-        cancelled.countDown();
+        canceled.countDown();
         current.failure.compareAndSet(null, new Generation.Failure(Generation.Cause.WRITE, reason));
     }
 
@@ -180,11 +180,11 @@ final class StoreRecovery {
 
     /** Cancels the recovery, and waits up to the timeout for the current attempt. */
     void stop(Duration timeout) {
-        cancelled.countDown();
+        canceled.countDown();
         worker.shutdownAndAwait(timeout);
     }
 
-    /** Retries the recovery from one failure until it succeeds or is cancelled. */
+    /** Retries the recovery from one failure until it succeeds or is canceled. */
     private final class RecoveryJob implements Worker.Job {
         private final Generation failed;
 
@@ -254,10 +254,10 @@ final class StoreRecovery {
             return true;
         }
 
-        /** Sleeps, and returns false if the recovery was cancelled. */
+        /** Sleeps, and returns false if the recovery was canceled. */
         private boolean sleep(long millis) {
             try {
-                return !cancelled.await(millis, TimeUnit.MILLISECONDS);
+                return !canceled.await(millis, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return false;

@@ -44,7 +44,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
     private final CertifiedRegion self;
     private final CertificateValidity term;
     private final Instant connected;
-    private final boolean dialled;
+    private final boolean dialed;
     private final int waitMillis;
     private final Consumer<ConnectionFailure> rejected;
     private State state = State.WAITING;
@@ -61,13 +61,13 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
             CertifiedRegion self,
             CertificateValidity term,
             Instant connected,
-            boolean dialled,
+            boolean dialed,
             int waitMillis,
             Consumer<ConnectionFailure> rejected) {
         this.self = self;
         this.term = term;
         this.connected = connected;
-        this.dialled = dialled;
+        this.dialed = dialed;
         this.waitMillis = waitMillis;
         this.rejected = rejected;
     }
@@ -122,7 +122,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         }
         String wrong = "a certificate for " + CertifiedRegion.uris(certificate) + " (expected: " + self.uriPrefix()
                 + " and the region)";
-        if (dialled) {
+        if (dialed) {
             reject(new ConnectionFailure(ConnectionFailure.Kind.TLS, "the other side has " + wrong));
         } else {
             // The connection must be active to send the rejection.

@@ -33,7 +33,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private final LinkTable table;
     private final PeerSettings settings;
-    private final String dialled;
+    private final String dialed;
     private final FrameDecoder decoder;
     private final FaultHandler faults;
     private long link;
@@ -48,11 +48,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private long registersIn;
     private long registersOut;
 
-    /** @param dialled the address that this side dialled, empty if it accepted */
-    Connection(LinkTable table, PeerSettings settings, String dialled, FaultHandler faults) {
+    /** @param dialed the address that this side dialed, empty if it accepted */
+    Connection(LinkTable table, PeerSettings settings, String dialed, FaultHandler faults) {
         this.table = table;
         this.settings = settings;
-        this.dialled = dialled;
+        this.dialed = dialed;
         this.faults = faults;
         this.decoder = new FrameDecoder(settings.frameBytesMax());
     }
@@ -60,24 +60,24 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Installs the handlers in a new channel. */
     void install(Channel fresh) {
         channel = fresh;
-        if (closing || (!isDialled() && !table.tryAccept(fresh))) {
+        if (closing || (!isDialed() && !table.tryAccept(fresh))) {
             fresh.close();
             return;
         }
         ChannelPipeline pipeline = fresh.pipeline().addLast(new TrafficMeter());
         Optional<GossipTls> tls = table.tls();
-        tls.ifPresent(with -> pipeline.addLast(isDialled() ? with.client(fresh) : with.server()));
+        tls.ifPresent(with -> pipeline.addLast(isDialed() ? with.client(fresh) : with.server()));
         // Frames that are written together share one flush.
         pipeline.addLast(
                 new FlushConsolidationHandler(FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
         pipeline.addLast(decoder, new FrameEncoder());
         tls.ifPresent(with -> pipeline.addLast(new CertificateCheck(
-                with.self(), with.term(), table.now(), isDialled(), settings.connectMillis(), this::handshakeFailed)));
+                with.self(), with.term(), table.now(), isDialed(), settings.connectMillis(), this::handshakeFailed)));
         pipeline.addLast(faults, this);
     }
 
     private void handshakeFailed(ConnectionFailure failure) {
-        if (isDialled() && !failure.kind().isTls()) {
+        if (isDialed() && !failure.kind().isTls()) {
             table.dialFailed(link, failure.reason());
             closeNow(failure.reason());
         } else {
@@ -219,8 +219,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return closing;
     }
 
-    boolean isDialled() {
-        return !dialled.isEmpty();
+    boolean isDialed() {
+        return !dialed.isEmpty();
     }
 
     long link() {
@@ -231,9 +231,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         link = id;
     }
 
-    /** The dialled address, or the remote address of an accepted connection. */
+    /** The dialed address, or the remote address of an accepted connection. */
     String address() {
-        return isDialled() ? dialled : Addresses.text(channel.remoteAddress());
+        return isDialed() ? dialed : Addresses.text(channel.remoteAddress());
     }
 
     String reason() {
@@ -256,7 +256,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public String toString() {
-        return "link " + link + (isDialled() ? " to " + dialled : " from " + channel);
+        return "link " + link + (isDialed() ? " to " + dialed : " from " + channel);
     }
 
     /** The bytes, and the registers in deltas, transferred in each direction. */

@@ -17,14 +17,14 @@ import java.util.random.RandomGenerator;
 /**
  * Applies {@link LinkFaults} to one connection, between the codec and {@link Connection}.
  *
- * <p>The peer is identified by the dialled address or by its {@code Hello}. An accepted connection sends nothing before
+ * <p>The peer is identified by the dialed address or by its {@code Hello}. An accepted connection sends nothing before
  * that {@code Hello}, because a partitioned peer must receive nothing and an unknown client need not learn this node's
  * name.
  */
 final class FaultHandler extends ChannelDuplexHandler {
     private final LinkFaults faults;
     private final RandomGenerator random;
-    private final String dialled;
+    private final String dialed;
     private final long heldBytesMax;
     private ChannelHandlerContext ctx;
     private FaultQueue in;
@@ -33,13 +33,13 @@ final class FaultHandler extends ChannelDuplexHandler {
     private boolean openedDuringPartition;
 
     /**
-     * @param dialled the address that this side dialled, or empty for an accepted connection
+     * @param dialed the address that this side dialed, or empty for an accepted connection
      * @param heldBytesMax the maximum bytes buffered in each direction
      */
-    FaultHandler(LinkFaults faults, RandomGenerator random, String dialled, long heldBytesMax) {
+    FaultHandler(LinkFaults faults, RandomGenerator random, String dialed, long heldBytesMax) {
         this.faults = faults;
         this.random = random;
-        this.dialled = dialled;
+        this.dialed = dialed;
         this.heldBytesMax = heldBytesMax;
     }
 
@@ -56,8 +56,8 @@ final class FaultHandler extends ChannelDuplexHandler {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        if (!dialled.isEmpty()) {
-            belongsTo(faults.directory().at(dialled, ctx.channel().remoteAddress()));
+        if (!dialed.isEmpty()) {
+            belongsTo(faults.directory().at(dialed, ctx.channel().remoteAddress()));
         } else {
             out.gated = true;
         }
@@ -91,8 +91,8 @@ final class FaultHandler extends ChannelDuplexHandler {
             return;
         }
         belongsTo(claimed);
-        if (!dialled.isEmpty()) {
-            faults.directory().addNodeAt(claimed, dialled, ctx.channel().remoteAddress());
+        if (!dialed.isEmpty()) {
+            faults.directory().addNodeAt(claimed, dialed, ctx.channel().remoteAddress());
         }
     }
 

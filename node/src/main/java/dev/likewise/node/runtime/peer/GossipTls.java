@@ -103,7 +103,7 @@ final class GossipTls implements Monitored, AutoCloseable {
         return files.self();
     }
 
-    /** The first handler of a connection that this side has dialled. */
+    /** The first handler of a connection that this side has dialed. */
     SslHandler client(Channel channel) {
         return contexts.current().client().newHandler(channel.alloc());
     }

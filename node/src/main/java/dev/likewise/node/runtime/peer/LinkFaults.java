@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  *
  * <p>A fault acts on frames, not on sockets, and applies to existing and new connections as soon as {@link #put}
  * returns. During a partition in either direction a new connection passes nothing, because TCP cannot connect over a
- * one-way link. When the last partition heals, connections that lost frames are closed and redialled.
+ * one-way link. When the last partition heals, connections that lost frames are closed and redialed.
  *
  * <p>The node behind a configured address is unknown until first contact, so one {@code Hello} may reach it despite a
  * partition.
@@ -231,7 +231,7 @@ public final class LinkFaults {
             }
         }
 
-        /** Records which node responded at a dialled address. */
+        /** Records which node responded at a dialed address. */
         void addNodeAt(String node, String address, SocketAddress socket) {
             addNode(node);
             nodesByAddress.put(address, node);
@@ -242,7 +242,7 @@ public final class LinkFaults {
             return nodes.contains(node);
         }
 
-        /** The node at a dialled address; {@code null} if unknown. */
+        /** The node at a dialed address; {@code null} if unknown. */
         String at(String address, SocketAddress socket) {
             String node = nodesByAddress.get(address);
             return node != null ? node : nodesBySocket.get(socket);

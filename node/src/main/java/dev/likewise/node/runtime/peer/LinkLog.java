@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs link events and suppresses duplicates. A node keeps dialling a peer that refuses connections or is down, so each
+ * Logs link events and suppresses duplicates. A node keeps dialing a peer that refuses connections or is down, so each
  * reason is logged once per peer, and again only after an hour or after the link was up. A flapping link is also logged
  * only once. Gossip event loop only.
  */
@@ -24,7 +24,7 @@ public final class LinkLog {
 
     private record LogKey(String key, String what) {}
 
-    private final Predicate<String> dialled;
+    private final Predicate<String> dialed;
     private final LongSupplier ticks;
     private final Map<LogKey, Long> lastLogged = new BoundedMap<>();
     private final Map<String, Long> lastUp = new BoundedMap<>();
@@ -41,11 +41,11 @@ public final class LinkLog {
     /**
      * Creates the log.
      *
-     * @param dialled whether this node dials an address; other addresses are of accepted connections
+     * @param dialed whether this node dials an address; other addresses are of accepted connections
      * @param ticks monotonic time in milliseconds
      */
-    public LinkLog(Predicate<String> dialled, LongSupplier ticks) {
-        this.dialled = dialled;
+    public LinkLog(Predicate<String> dialed, LongSupplier ticks) {
+        this.dialed = dialed;
         this.ticks = ticks;
     }
 
@@ -72,7 +72,7 @@ public final class LinkLog {
     /** Logs that an address could not be reached. */
     public void dialFailed(String address, String reason) {
         if (shouldLog(address, reason)) {
-            LOG.info("Dialling {} failed: {}", address, reason);
+            LOG.info("Dialing {} failed: {}", address, reason);
         }
     }
 
@@ -108,9 +108,9 @@ public final class LinkLog {
         return isDue;
     }
 
-    /** The key for a peer: its replica id, its dialled address, or else its host, because the source port changes. */
+    /** The key for a peer: its replica id, its dialed address, or else its host, because the source port changes. */
     private String key(String peer) {
-        boolean stable = peer.indexOf('/') >= 0 || dialled.test(peer);
+        boolean stable = peer.indexOf('/') >= 0 || dialed.test(peer);
         return stable ? peer : peer.replaceFirst(":[0-9]+$", "");
     }
 }

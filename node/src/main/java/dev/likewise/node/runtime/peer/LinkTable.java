@@ -86,11 +86,11 @@ final class LinkTable implements LinkDriver {
     /**
      * A connection that is not open yet.
      *
-     * @param dialled the address that this side dials, empty if it accepts
+     * @param dialed the address that this side dials, empty if it accepts
      */
-    Connection newConnection(String dialled) {
-        FaultHandler handler = new FaultHandler(faults, random.split(), dialled, settings.writeBytesMax());
-        return new Connection(this, settings, dialled, handler);
+    Connection newConnection(String dialed) {
+        FaultHandler handler = new FaultHandler(faults, random.split(), dialed, settings.writeBytesMax());
+        return new Connection(this, settings, dialed, handler);
     }
 
     // Calls from the protocol.
@@ -175,12 +175,12 @@ final class LinkTable implements LinkDriver {
             connection.closeNow("closed");
             return;
         }
-        if (!connection.isDialled()) {
+        if (!connection.isDialed()) {
             connection.link(gossip.nextLinkId());
             links.put(connection.link(), connection);
         }
         open.add(connection);
-        gossip.connected(clock.get(), connection.link(), connection.address(), connection.isDialled());
+        gossip.connected(clock.get(), connection.link(), connection.address(), connection.isDialed());
         connectionsChanged.run();
     }
 

@@ -232,7 +232,7 @@ public final class PeerLinks implements Retirements, Monitored {
     private static boolean isCompared(PeerStatus peer) {
         return peer.state().equals("up")
                 ? peer.roundTripMicros() >= 0
-                : !peer.reason().equals(LinkStatus.NOT_DIALLED);
+                : !peer.reason().equals(LinkStatus.NOT_DIALED);
     }
 
     /**

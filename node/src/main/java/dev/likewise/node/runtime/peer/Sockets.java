@@ -108,7 +108,7 @@ final class Sockets {
     }
 
     private Bootstrap options(InetAddress peer) {
-        Bootstrap dialling = new Bootstrap()
+        Bootstrap dialing = new Bootstrap()
                 .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
@@ -117,9 +117,9 @@ final class Sockets {
         // Dial from the listening address, so that packet filters can tell the nodes of one machine apart.
         InetAddress own = settings.bind().getAddress();
         if (reaches(own, peer)) {
-            dialling.localAddress(new InetSocketAddress(own, 0));
+            dialing.localAddress(new InetSocketAddress(own, 0));
         }
-        return dialling;
+        return dialing;
     }
 
     /** Whether {@code own} can be the source address for a peer. If not, the system chooses the source. */

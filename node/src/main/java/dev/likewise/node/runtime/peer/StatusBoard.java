@@ -59,7 +59,7 @@ final class StatusBoard {
                 link.address(),
                 state(link),
                 link.reason(),
-                link.dialled(),
+                link.dialed(),
                 deltas,
                 ageMillis / MILLIS_PER_SECOND,
                 link.roundTripMicros(),
@@ -101,7 +101,7 @@ final class StatusBoard {
             size++;
         }
 
-        /** Drops samples that are closer to their neighbours than an eighth of their age. Always frees a slot. */
+        /** Drops samples that are closer to their neighbors than an eighth of their age. Always frees a slot. */
         private void downsample(long nowTicks) {
             int kept = 1;
             for (int i = 1; i < size - 1; i++) {

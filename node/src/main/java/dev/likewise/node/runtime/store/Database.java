@@ -345,7 +345,7 @@ final class Database implements Wal, AutoCloseable {
         new SyncMark(to, checkpoint).close();
     }
 
-    /** Flushes and compacts everything. Afterwards no file contains a row that was deleted before the call. */
+    /** Flushes and compacts everything. Afterward no file contains a row that was deleted before the call. */
     void rewriteFiles() throws IOException, InterruptedException {
         flush();
         // A compaction keeps the deleted rows that a snapshot can still see. Snapshots from now on see none of them.

@@ -23,12 +23,12 @@ public final class Salvage {
     private static final int BATCH_BYTES = 1 << 20;
 
     private final Tables copy;
-    private final BooleanSupplier cancelled;
+    private final BooleanSupplier canceled;
     private Batch batch = new Batch();
 
-    private Salvage(Tables copy, BooleanSupplier cancelled) {
+    private Salvage(Tables copy, BooleanSupplier canceled) {
         this.copy = copy;
-        this.cancelled = cancelled;
+        this.canceled = canceled;
     }
 
     /**
@@ -39,7 +39,7 @@ public final class Salvage {
      * @return the damage to the write-ahead log, whose lost records leave no trace in the copy
      * @throws StoreException if the disk has no room for the copy
      */
-    public static List<String> copy(Path from, Path to, StoreSettings settings, BooleanSupplier cancelled)
+    public static List<String> copy(Path from, Path to, StoreSettings settings, BooleanSupplier canceled)
             throws IOException {
         long needed = new DataDirectory(from).diskBytes() + settings.writeBufferBytes();
         if (from.toFile().getUsableSpace() < needed) {
@@ -49,7 +49,7 @@ public final class Salvage {
                     true);
         }
         try (Tables copy = Tables.open(Files.createDirectories(to.resolve("db")), settings, Tables.OpenMode.CREATE)) {
-            return new Salvage(copy, cancelled).run(from.resolve("db"), to.resolve("scratch"));
+            return new Salvage(copy, canceled).run(from.resolve("db"), to.resolve("scratch"));
         }
     }
 
@@ -78,7 +78,7 @@ public final class Salvage {
     }
 
     private void writeBatch() throws IOException {
-        if (cancelled.getAsBoolean()) {
+        if (canceled.getAsBoolean()) {
             throw new InterruptedIOException("the node is shutting down");
         }
         copy.write(batch);

@@ -24,7 +24,7 @@ final class SortedRun {
     private final int[] rows;
 
     /**
-     * Sorts the changes in {@code bytes[start, end)}, which must not be modified afterwards.
+     * Sorts the changes in {@code bytes[start, end)}, which must not be modified afterward.
      *
      * @param end less than 256 MiB
      */

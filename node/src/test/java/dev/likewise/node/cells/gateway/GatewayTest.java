@@ -45,7 +45,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests gateway-specific behaviour against real cells. The tests of the public API also run against a gateway. */
+/** Tests gateway-specific behavior against real cells. The tests of the public API also run against a gateway. */
 @Slow
 class GatewayTest {
     private static final HttpClient HTTP =

@@ -65,7 +65,7 @@ public class LiveAuthTest {
     void tokenIsAcceptedAsTheFirstMessage() {
         try (SocketClient client = SocketClient.to(running, "")) {
             client.send(auth(TestTokens.longLived("u1", "")));
-            // These are sent before the token is verified, and processed afterwards.
+            // These are sent before the token is verified, and processed afterward.
             client.subscribe("p").tap("like", "p", "k1");
             assertThat(client.next("hello").get("user").asText()).isEqualTo("u1");
             assertThat(client.until("ack").get("user").asText()).isEqualTo("u1");

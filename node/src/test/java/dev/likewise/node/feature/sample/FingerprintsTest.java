@@ -23,9 +23,9 @@ class FingerprintsTest {
                     long first = random.nextLong();
                     long second = random.nextLong();
                     long guess = random.nextLong();
-                    long cancelling = SubjectHash.mix(guess) ^ SubjectHash.mix(guess ^ WEAK_DIFFERENCE);
+                    long canceling = SubjectHash.mix(guess) ^ SubjectHash.mix(guess ^ WEAK_DIFFERENCE);
                     return Fingerprints.of(id(first, second))
-                            == Fingerprints.of(id(first ^ WEAK_DIFFERENCE, second ^ cancelling));
+                            == Fingerprints.of(id(first ^ WEAK_DIFFERENCE, second ^ canceling));
                 })
                 .count();
 

@@ -113,12 +113,12 @@ class AbandonedRequestTest {
     }
 
     @Test
-    void tapCancelledBeforeItWasReadIsNotExecuted() throws Exception {
+    void tapCanceledBeforeItWasReadIsNotExecuted() throws Exception {
         try (Http2Client client = running.http2()) {
             assertThat(client.response(client.request("GET", "/v1/ping")).status())
                     .isEqualTo(204);
             try (RawClient first = blockEventLoop()) {
-                int stream = client.request("POST", "/v1/posts/cancelled/likes?user=u");
+                int stream = client.request("POST", "/v1/posts/canceled/likes?user=u");
                 client.reset(stream, 8);
                 int other = client.request("POST", "/v1/posts/wanted/likes?user=u");
                 resume.countDown();
@@ -127,6 +127,6 @@ class AbandonedRequestTest {
                 assertThat(client.response(other).status()).isEqualTo(201);
             }
         }
-        assertThat(running.node.register("cancelled", "u").present()).isFalse();
+        assertThat(running.node.register("canceled", "u").present()).isFalse();
     }
 }

@@ -299,7 +299,7 @@ public class Http2Test {
     }
 
     @Test
-    void cancelledTapStillCountsAndItsResponseIsDropped() throws InterruptedException {
+    void canceledTapStillCountsAndItsResponseIsDropped() throws InterruptedException {
         holdTaps();
         try (Http2Client client = running.http2()) {
             int stream = client.request("POST", "/v1/posts/a/likes?user=u");

@@ -148,7 +148,7 @@ class AdminPortTest {
                         Map.entry("address", "127.0.0.1:9081"),
                         Map.entry("state", "up"),
                         Map.entry("reason", ""),
-                        Map.entry("dialled", true),
+                        Map.entry("dialed", true),
                         Map.entry("lag_deltas", 3L),
                         Map.entry("lag_seconds", 0.25),
                         Map.entry("round_trip_us", 410L),

@@ -17,7 +17,7 @@ import dev.likewise.node.runtime.audit.AuditRun.Position;
 import dev.likewise.node.runtime.audit.CreditSum.Difference;
 import dev.likewise.node.runtime.audit.KnownDrift.ShardSubject;
 import dev.likewise.node.runtime.audit.Pacer.Cancellation;
-import dev.likewise.node.runtime.audit.Pacer.CancelledException;
+import dev.likewise.node.runtime.audit.Pacer.CanceledException;
 import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.node.work.TimeShare;
 import java.nio.file.Path;
@@ -123,7 +123,7 @@ class AuditComponentsTest {
         Thread other = new Thread(() -> cancellation.cancel("enough"));
         other.start();
         assertThatThrownBy(() -> pacer.pause(1_000_000))
-                .isInstanceOf(CancelledException.class)
+                .isInstanceOf(CanceledException.class)
                 .hasMessage("enough");
         other.join();
     }

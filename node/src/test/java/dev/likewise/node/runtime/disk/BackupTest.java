@@ -78,7 +78,7 @@ class BackupTest {
         }
     }
 
-    /** This node will stop during a partition, when it should not wait for acknowledgements that cannot arrive. */
+    /** This node will stop during a partition, when it should not wait for acknowledgments that cannot arrive. */
     private static Node bootstrapWithShortShutdown(TestCluster cluster, String region) {
         return cluster.start(cluster.config(region).with("bootstrap", "true").with("drain-timeout", "200ms"));
     }

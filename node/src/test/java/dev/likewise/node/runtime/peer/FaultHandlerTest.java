@@ -48,7 +48,7 @@ class FaultHandlerTest {
         }
     }
 
-    private void dialled() {
+    private void dialed() {
         open(ADDRESS);
     }
 
@@ -56,8 +56,8 @@ class FaultHandlerTest {
         open("");
     }
 
-    private void open(String dialled) {
-        handler = new FaultHandler(faults, new SplittableRandom(3), dialled, HELD_MAX);
+    private void open(String dialed) {
+        handler = new FaultHandler(faults, new SplittableRandom(3), dialed, HELD_MAX);
         channel = EmbeddedChannel.builder().ticker(ticker).handlers(handler).build();
     }
 
@@ -115,7 +115,7 @@ class FaultHandlerTest {
 
     @Test
     void withoutFaultsEverythingPassesAtOnce() {
-        dialled();
+        dialed();
         write(1, 2);
         arrive(3, 4);
 
@@ -125,7 +125,7 @@ class FaultHandlerTest {
 
     @Test
     void partitionImmediatelyDropsOneDirectionOnly() {
-        dialled();
+        dialed();
         faults.put("us", fault(Direction.OUT, true, 0, 0, 0, 0));
         write(1);
         arrive(2);
@@ -136,7 +136,7 @@ class FaultHandlerTest {
 
     @Test
     void connectionThatLostFramesIsReplacedWhenTheLastPartitionHeals() {
-        dialled();
+        dialed();
         faults.put("us", fault(Direction.BOTH, true, 0, 0, 0, 0));
         write(1);
         faults.put("us", fault(Direction.OUT, false, 0, 0, 0, 0));
@@ -149,7 +149,7 @@ class FaultHandlerTest {
 
     @Test
     void connectionThatLostNothingIsKept() {
-        dialled();
+        dialed();
         faults.put("us", fault(Direction.BOTH, true, 0, 0, 0, 0));
         faults.heal("us");
         write(1);
@@ -161,7 +161,7 @@ class FaultHandlerTest {
     @Test
     void connectionOpenedDuringAPartitionPassesNothingAndIsReplaced() {
         faults.put("us", fault(Direction.OUT, true, 0, 0, 0, 0));
-        dialled();
+        dialed();
         write(1);
         arrive(2);
         assertThat(written()).isEmpty();
@@ -212,7 +212,7 @@ class FaultHandlerTest {
 
     @Test
     void delayHoldsFramesForExactlyItsDuration() {
-        dialled();
+        dialed();
         faults.put("us", fault(Direction.BOTH, false, 100, 0, 0, 0));
         write(1);
         arrive(2);
@@ -231,7 +231,7 @@ class FaultHandlerTest {
 
     @Test
     void jitterNeverChangesTheOrder() {
-        dialled();
+        dialed();
         faults.put("us", fault(Direction.OUT, false, 10, 50, 0, 0));
         long[] seqs = LongStream.range(0, 200).toArray();
         List<Long> written = new ArrayList<>();
@@ -249,7 +249,7 @@ class FaultHandlerTest {
 
     @Test
     void lossDropsItsShareOfFrames() {
-        dialled();
+        dialed();
         faults.put("us", fault(Direction.OUT, false, 0, 0, 0.25, 0));
         write(LongStream.range(0, 4_000).toArray());
 
@@ -258,7 +258,7 @@ class FaultHandlerTest {
 
     @Test
     void rateLimitsBytesPerSecond() {
-        dialled();
+        dialed();
         faults.put("us", fault(Direction.OUT, false, 0, 0, 0, 10_000));
         for (int seq = 1; seq <= 20; seq++) {
             channel.writeOutbound(frame(seq, 985));
@@ -272,7 +272,7 @@ class FaultHandlerTest {
 
     @Test
     void heldBytesAreBounded() {
-        dialled();
+        dialed();
         faults.put("us", fault(Direction.BOTH, false, 1_000, 0, 0, 0));
         for (int seq = 1; seq <= 500; seq++) {
             channel.writeOutbound(frame(seq, 1_000));
@@ -285,7 +285,7 @@ class FaultHandlerTest {
 
     @Test
     void removingADelayReleasesHeldFramesInOrder() {
-        dialled();
+        dialed();
         faults.put("us", fault(Direction.OUT, false, 10_000, 0, 0, 0));
         write(1, 2);
 
@@ -298,7 +298,7 @@ class FaultHandlerTest {
 
     @Test
     void partitionDropsDelayedFrames() {
-        dialled();
+        dialed();
         faults.put("us", fault(Direction.BOTH, false, 100, 0, 0, 0));
         write(1);
         arrive(2);
@@ -312,7 +312,7 @@ class FaultHandlerTest {
 
     @Test
     void timedFaultExpires() {
-        dialled();
+        dialed();
         faults.put("us", new LinkFault(Direction.BOTH, true, 0, 0, 0, 0, 500));
         write(1);
         pass(499);
@@ -328,7 +328,7 @@ class FaultHandlerTest {
 
     @Test
     void heldFramesAreDeliveredOnClose() {
-        dialled();
+        dialed();
         faults.put("us", fault(Direction.IN, false, 100, 0, 0, 0));
         arrive(1);
 

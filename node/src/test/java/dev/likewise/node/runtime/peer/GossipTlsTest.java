@@ -163,7 +163,7 @@ class GossipTlsTest {
     }
 
     @Test
-    void diallerWithACertificateOfAnotherClusterGetsTheReason() throws Exception {
+    void dialerWithACertificateOfAnotherClusterGetsTheReason() throws Exception {
         TestNode there = startEu();
         try (SSLSocket socket = dial(there, usElsewhere)) {
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
@@ -245,7 +245,7 @@ class GossipTlsTest {
     }
 
     @Test
-    void dialledPeerNeedsAValidCertificateToo() {
+    void dialedPeerNeedsAValidCertificateToo() {
         TestNode there = start("eu/eu-1/a", Optional.of(files("eu", eu, ours)));
         TestNode here =
                 start("us/us-1/b", Optional.of(files("us", usFromUntrustedCa, untrustedCaCertificate)), there.address);

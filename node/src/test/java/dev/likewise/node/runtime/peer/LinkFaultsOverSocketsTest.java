@@ -58,7 +58,7 @@ class LinkFaultsOverSocketsTest {
 
     /**
      * Keeps sending, as a shard does. A link may drop a message just after a reconnect: the status can still describe the
-     * old connection, and if both sides have dialled, one of the new connections is closed.
+     * old connection, and if both sides have dialed, one of the new connections is closed.
      */
     private static void assertOnlyLaterDeltasArrive(TestNode from, TestNode to) {
         AtomicLong seq = new AtomicLong(1);

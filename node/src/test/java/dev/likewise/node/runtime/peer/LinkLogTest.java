@@ -68,7 +68,7 @@ class LinkLogTest {
     }
 
     @Test
-    void sourcePortIsIgnoredButDialledPortIsNot() {
+    void sourcePortIsIgnoredButDialedPortIsNot() {
         rejected("127.0.0.1:50001", "an HTTP request came");
         rejected("127.0.0.1:50002", "an HTTP request came");
         rejected(ADDRESS, "an HTTP request came");
@@ -87,15 +87,15 @@ class LinkLogTest {
         log.dialFailed(ADDRESS, "connection refused");
         assertThat(logged())
                 .containsExactly(
-                        "INFO Dialling 127.0.0.1:9081 failed: connection refused",
-                        "INFO Dialling 127.0.0.1:9081 failed: no route to host");
+                        "INFO Dialing 127.0.0.1:9081 failed: connection refused",
+                        "INFO Dialing 127.0.0.1:9081 failed: no route to host");
 
         log.logEvent(new LinkEvent(LinkEvent.Kind.UP, EU, ADDRESS));
         log.dialFailed(ADDRESS, "connection refused");
         assertThat(logged())
                 .containsExactly(
                         "INFO Link to eu/eu-1/a UP 127.0.0.1:9081",
-                        "INFO Dialling 127.0.0.1:9081 failed: connection refused");
+                        "INFO Dialing 127.0.0.1:9081 failed: connection refused");
     }
 
     /** Like a peer whose certificate is rejected, which the other side reports only after the link is up. */

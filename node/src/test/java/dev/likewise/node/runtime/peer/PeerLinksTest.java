@@ -37,9 +37,9 @@ class PeerLinksTest {
             PeerStatus seen = us.statusOf(eu);
             assertThat(seen.region()).isEqualTo("eu");
             assertThat(seen.address()).isEqualTo(eu.address);
-            assertThat(seen.dialled()).isTrue();
+            assertThat(seen.dialed()).isTrue();
             assertThat(seen.reason()).isEmpty();
-            assertThat(eu.statusOf(us).dialled()).isFalse();
+            assertThat(eu.statusOf(us).dialed()).isFalse();
         }
     }
 

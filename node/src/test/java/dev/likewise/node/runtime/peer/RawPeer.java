@@ -11,7 +11,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.util.Optional;
 
-/** A peer on a plain socket, for behaviour that a correct peer would never show. */
+/** A peer on a plain socket, for behavior that a correct peer would never show. */
 final class RawPeer implements AutoCloseable {
     final Socket socket;
     private final DataInputStream in;

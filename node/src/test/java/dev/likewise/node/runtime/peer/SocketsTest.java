@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A dialling node can be identified by its source address, which is the one that it listens on. */
+/** A dialing node can be identified by its source address, which is the one that it listens on. */
 class SocketsTest {
     /** Returns the source address of a node that listens at {@code own} and dials a peer at {@code at}. */
     private static String seenBy(String at, String own) throws IOException {
@@ -20,9 +20,9 @@ class SocketsTest {
                         TestNode.HASTY,
                         TestNode.settings(InetAddress.getByName(own)),
                         at + ":" + peer.getLocalPort());
-                Socket dialled = peer.accept()) {
+                Socket dialed = peer.accept()) {
             assertThat(node.self.region()).isEqualTo("us");
-            return dialled.getInetAddress().getHostAddress();
+            return dialed.getInetAddress().getHostAddress();
         }
     }
 

@@ -97,7 +97,7 @@ final class TestNode implements AutoCloseable, ShardInbox {
     }
 
     static TestNode start(String replica, GossipSettings gossip, PeerSettings settings, String... peers) {
-        GossipSettings dialling = new GossipSettings(
+        GossipSettings dialing = new GossipSettings(
                 gossip.cluster(),
                 gossip.placement(),
                 new TreeMap<>(),
@@ -106,7 +106,7 @@ final class TestNode implements AutoCloseable, ShardInbox {
                 gossip.linkTimeoutMillis(),
                 gossip.redialMinMillis(),
                 gossip.redialMaxMillis());
-        return new TestNode(ReplicaId.parse(replica), dialling, settings);
+        return new TestNode(ReplicaId.parse(replica), dialing, settings);
     }
 
     static PeerSettings settings() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** The behaviour after a failed write or sync, with a WAL that fails on demand. */
+/** The behavior after a failed write or sync, with a WAL that fails on demand. */
 class WritePathTest {
     private static final Batch BATCH = new Batch();
 

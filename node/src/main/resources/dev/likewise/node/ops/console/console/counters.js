@@ -146,7 +146,7 @@ function plain(now) {
   const { vector } = now.of[viewpoint()] ?? {};
   if (!vector) return [];
   if (tapLog.taps === 0) {
-    return [[{ text: label, className: "grey" }, { text: "not known", className: "grey" }, { text: "no taps on this page yet", className: "grey words" }]];
+    return [[{ text: label, className: "gray" }, { text: "not known", className: "gray" }, { text: "no taps on this page yet", className: "gray words" }]];
   }
   const error = tapLog.plainError();
   const hasConverged = convergence(now).same || !isDivided(now);
@@ -155,8 +155,8 @@ function plain(now) {
   const taps = `in this page\u2019s ${plural(tapLog.taps, "tap")}`;
   const after = error ? `an error of ${signed(error)} ${taps}` : `no error ${taps}`;
   return [[
-    { text: label, className: "grey", title: "It counts each tap in its region, without corrections" },
-    { text: value, className: "grey plain" },
-    { text: after, className: "grey words", title: "Taps of other clients are not included, because this page cannot know whether they changed anything" },
+    { text: label, className: "gray", title: "It counts each tap in its region, without corrections" },
+    { text: value, className: "gray plain" },
+    { text: after, className: "gray words", title: "Taps of other clients are not included, because this page cannot know whether they changed anything" },
   ]];
 }

@@ -86,7 +86,7 @@ async function play(scenario) {
     await scenario.play(run);
     showResult(run, await run.evaluate());
   } catch (problem) {
-    if (!(problem instanceof Stopped)) showOutcome(h("p", { className: "judgement bad", text: "No result: " + problem.message }));
+    if (!(problem instanceof Stopped)) showOutcome(h("p", { className: "judgment bad", text: "No result: " + problem.message }));
   } finally {
     endCommandList();
     await run.cleanUp();
@@ -109,7 +109,7 @@ function showResult(run, { passed, expected, rows, plain, corrections }) {
   fill(checks.body, rows.map((row) => [row.place, number(row.count), signed(row.count - expected), number(row.wrong)]));
   const converged = run.convergedMs ? ` and converged ${duration(run.convergedMs)} after healing` : "";
   const method = `This page sent ${plural(run.tapLog.taps, "tap")} and kept its own list of them. The regions made ${plural(corrections, "correction")}${converged}.`;
-  const judgement = passed ? `Verified: every region lists exactly the ${plural(expected, "user")} who like the post` : "Failed: a count or a list of users is wrong";
+  const judgment = passed ? `Verified: every region lists exactly the ${plural(expected, "user")} who like the post` : "Failed: a count or a list of users is wrong";
   showOutcome(
     h(
       "div",
@@ -117,6 +117,6 @@ function showResult(run, { passed, expected, rows, plain, corrections }) {
       tile(passed ? "good" : "bad", "Likewise counts", count, error(count)),
       tile("", "A plain PN-counter would say", plain, error(plain) + (plain === expected ? "" : ", forever")),
     ),
-    h("details", { open: !passed }, h("summary", { className: "judgement " + (passed ? "" : "bad"), text: judgement }), h("p", { className: "muted", text: method }), checks.element),
+    h("details", { open: !passed }, h("summary", { className: "judgment " + (passed ? "" : "bad"), text: judgment }), h("p", { className: "muted", text: method }), checks.element),
   );
 }

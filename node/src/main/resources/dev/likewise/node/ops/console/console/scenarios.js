@@ -61,7 +61,7 @@ export const SCENARIOS = [
   {
     name: "double-tap",
     title: "Double tap",
-    about: "One user taps on two phones, on both sides of a network partition. The user is counted twice during the partition, and once afterwards.",
+    about: "One user taps on two phones, on both sides of a network partition. The user is counted twice during the partition, and once afterward.",
     async play(s) {
       await s.step(`Three users like the post, in ${s.first}`, () => s.likes(s.first, ["p1", "p2", "p3"]));
       await s.converge();

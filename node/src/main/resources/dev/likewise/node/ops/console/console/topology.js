@@ -132,7 +132,7 @@ function issueOf({ down, status, clock: offset, disk }) {
   return [status ? ACCEPTING : "", false];
 }
 
-/** Positions as fractions of the stage, from its centre: the corners of a polygon, the first at the upper left. */
+/** Positions as fractions of the stage, from its center: the corners of a polygon, the first at the upper left. */
 const PLACES = {
   1: [[0, 0]],
   2: [[-1, 0], [1, 0]],

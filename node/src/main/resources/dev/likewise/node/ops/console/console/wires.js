@@ -92,7 +92,7 @@ export function drawDots(now) {
   requestAnimationFrame(drawDots);
 }
 
-/** Draws all lines, given the centre of each region's card and the size of a card. */
+/** Draws all lines, given the center of each region's card and the size of a card. */
 export function placeWires(middle, half, box) {
   for (const wire of wires.values()) wireEnds(wire, middle[wire.a], middle[wire.b], half, box);
 }

@@ -140,8 +140,7 @@ public record ConnectionFailure(Kind kind, String reason) {
             return known(Kind.EXPIRED, "the other side's certificate is not valid yet");
         }
         if (UNDERSCORE.matcher(message).matches()) {
-            return known(
-                    Kind.HOST_NAME, "Java's TLS rejects the underscore in the host name, which needs an alias");
+            return known(Kind.HOST_NAME, "Java's TLS rejects the underscore in the host name, which needs an alias");
         }
         if (e instanceof CertificateException) {
             return WRONG_NAME.matcher(message).matches()

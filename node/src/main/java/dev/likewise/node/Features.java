@@ -24,7 +24,6 @@ import dev.likewise.node.feature.comments.GatewayComments;
 import dev.likewise.node.feature.erasure.ErasureFeature;
 import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.feature.likes.GatewayWarming;
-import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.feature.likes.LikesFeature;
 import dev.likewise.node.feature.likes.WarmRoute;
 import dev.likewise.node.feature.live.LiveFeature;
@@ -48,6 +47,7 @@ import dev.likewise.node.ops.console.Console;
 import dev.likewise.node.ops.console.LocalServers;
 import dev.likewise.node.ops.console.StaticFiles;
 import dev.likewise.node.redis.RedisServer;
+import dev.likewise.node.service.SharedServices;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -140,8 +140,8 @@ public final class Features {
             Services services, CellClient client, GatewayConfig config, Optional<LocalServers> localServers)
             throws IOException {
         Cells cells = client.cells();
-        SharedServices shared =
-                SharedServices.onGateway(services, client.reads(), new ResumableReads(client, services), client.writes());
+        SharedServices shared = SharedServices.onGateway(
+                services, client.reads(), new ResumableReads(client, services), client.writes());
         GatewayComments comments = new GatewayComments(cells, shared);
         GatewayViewers viewers = new GatewayViewers(cells, services);
         GatewayWarming warming = new GatewayWarming(cells, services);
@@ -169,7 +169,9 @@ public final class Features {
     private static List<Feature> common(SharedServices shared) {
         Optional<InetSocketAddress> redis = shared.services().settings().ports().redis();
         LiveFeature live = new LiveFeature(shared);
-        return new ArrayList<>(List.of(shared, live,
+        return new ArrayList<>(List.of(
+                shared,
+                live,
                 new VisitorsFeature(shared),
                 new RedisServer(shared, live.counters(), redis),
                 StaticFiles.forClients()));

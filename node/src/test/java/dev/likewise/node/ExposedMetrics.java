@@ -20,7 +20,8 @@ public final class ExposedMetrics {
         return withGossipTls(config, authority, authority.issue("spiffe://test/" + config.region()), dir);
     }
 
-    public static NodeConfig withGossipTls(NodeConfig config, TestAuthority authority, TestAuthority.Issued own, Path dir) {
+    public static NodeConfig withGossipTls(
+            NodeConfig config, TestAuthority authority, TestAuthority.Issued own, Path dir) {
         String settings = "gossip-tls-cert-file=%s\ngossip-tls-key-file=%s\ngossip-tls-ca-file=%s\n"
                 .formatted(
                         TestAuthority.write(dir.resolve(config.region() + ".pem"), own.certificate()),

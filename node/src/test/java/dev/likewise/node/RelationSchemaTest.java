@@ -23,9 +23,9 @@ import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.feature.changes.ChangeLines;
 import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.comments.HiddenWords;
+import dev.likewise.node.feature.comments.PostPolicy;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.erasure.ErasureRecoveryFilter;
-import dev.likewise.node.feature.comments.PostPolicy;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
@@ -185,7 +185,8 @@ class RelationSchemaTest {
 
     @ParameterizedTest
     @EnumSource
-    void erasureRemovesEveryRegisterThatNamesItsTargetAndRecoveryRestoresOnlyOthers(Erasure.Kind kind) throws Exception {
+    void erasureRemovesEveryRegisterThatNamesItsTargetAndRecoveryRestoresOnlyOthers(Erasure.Kind kind)
+            throws Exception {
         IdType erased = kind == Erasure.Kind.POST ? IdType.POST : IdType.USER;
         List<BackdatedWrite> all = samples();
         List<BackdatedWrite> doomed = all.stream()

@@ -25,11 +25,13 @@ public final class SessionClient {
         session = "";
     }
 
-    public HttpResponse<String> like(Node node, String post, String... headers) throws IOException, InterruptedException {
+    public HttpResponse<String> like(Node node, String post, String... headers)
+            throws IOException, InterruptedException {
         return call(node, "POST", "/v1/posts/" + post + "/likes", headers);
     }
 
-    public HttpResponse<String> unlike(Node node, String post, String... headers) throws IOException, InterruptedException {
+    public HttpResponse<String> unlike(Node node, String post, String... headers)
+            throws IOException, InterruptedException {
         return call(node, "DELETE", "/v1/posts/" + post + "/likes", headers);
     }
 

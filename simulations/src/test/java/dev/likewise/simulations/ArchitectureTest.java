@@ -262,7 +262,9 @@ class ArchitectureTest {
         return JavaClass.Predicates.resideInAnyPackage(
                         "dev.likewise.node.http..",
                         "dev.likewise.node.host..",
-                        "dev.likewise.node.service..", "dev.likewise.node.feature..", "dev.likewise.node.redis..",
+                        "dev.likewise.node.service..",
+                        "dev.likewise.node.feature..",
+                        "dev.likewise.node.redis..",
                         "dev.likewise.node.cells.gateway..",
                         "dev.likewise.node.cells.link..",
                         "dev.likewise.node.ops.admin..")

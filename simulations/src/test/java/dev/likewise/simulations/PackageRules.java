@@ -43,7 +43,8 @@ abstract class PackageRules {
                     "dev.likewise.node.runtime..",
                     "dev.likewise.node.http..",
                     "dev.likewise.node.host..",
-                    "dev.likewise.node.cells..", "dev.likewise.node.service..",
+                    "dev.likewise.node.cells..",
+                    "dev.likewise.node.service..",
                     "dev.likewise.node.config..",
                     "dev.likewise.node.ops..")
             .should()
@@ -51,9 +52,15 @@ abstract class PackageRules {
             .resideInAnyPackage(FEATURE + ".", "dev.likewise.node.redis..");
 
     @ArchTest
-static final ArchRule ONLY_THE_COMPOSITION_ROOT_IMPORTS_THE_LIKES_FEATURE = noClasses().that().resideOutsideOfPackages(FEATURE + "likes", "dev.likewise.node").should().dependOnClassesThat().resideInAPackage(FEATURE + "likes").because("what features share belongs in node.service");
+    static final ArchRule ONLY_THE_COMPOSITION_ROOT_IMPORTS_THE_LIKES_FEATURE = noClasses()
+            .that()
+            .resideOutsideOfPackages(FEATURE + "likes", "dev.likewise.node")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(FEATURE + "likes")
+            .because("what features share belongs in node.service");
 
-@ArchTest
+    @ArchTest
     static final ArchRule THE_RUNTIME_AND_THE_API_KNOW_NO_HTTP = noClasses()
             .that()
             .resideInAnyPackage("dev.likewise.node.api..", "dev.likewise.node.runtime..")
@@ -67,7 +74,11 @@ static final ArchRule ONLY_THE_COMPOSITION_ROOT_IMPORTS_THE_LIKES_FEATURE = noCl
     static final ArchRule FEATURES_REACH_THE_RUNTIME_ONLY_THROUGH_THE_API = noClasses()
             .that()
             .resideInAnyPackage(
-                    FEATURE + ".", "dev.likewise.node.service..", "dev.likewise.node.http..", "dev.likewise.node.host..", "dev.likewise.node.redis..")
+                    FEATURE + ".",
+                    "dev.likewise.node.service..",
+                    "dev.likewise.node.http..",
+                    "dev.likewise.node.host..",
+                    "dev.likewise.node.redis..")
             .and()
             .resideOutsideOfPackage(FEATURE + "erasure")
             .should()
@@ -79,7 +90,11 @@ static final ArchRule ONLY_THE_COMPOSITION_ROOT_IMPORTS_THE_LIKES_FEATURE = noCl
     static final ArchRule SHARED_SERVICES_DO_NOT_KNOW_THE_GATEWAY = noClasses()
             .that()
             .resideInAnyPackage(
-                    FEATURE + ".", "dev.likewise.node.service..", "dev.likewise.node.http..", "dev.likewise.node.host..", "dev.likewise.node.redis..")
+                    FEATURE + ".",
+                    "dev.likewise.node.service..",
+                    "dev.likewise.node.http..",
+                    "dev.likewise.node.host..",
+                    "dev.likewise.node.redis..")
             .and()
             .haveNameNotMatching(".*\\.(Gateway[^.]*|Remote[^.]*|SharedServices)")
             .should()

@@ -83,7 +83,8 @@ public final class BackupCommand extends ClientCommand {
     private static String backupDir(AdminClient node) {
         return node.setting("backup-dir")
                 .value()
-                .orElseThrow(() -> Failure.rejected("the node has no backup directory: start it with --backup-dir DIR"));
+                .orElseThrow(
+                        () -> Failure.rejected("the node has no backup directory: start it with --backup-dir DIR"));
     }
 
     private void printDryRun(Output output, String replica, String backupRoot, String description) {

@@ -162,8 +162,7 @@ public final class PendingWrite extends Input.LocalWrite {
 
     /** Reports a durable result. Call it on the {@link #executor}. */
     public void complete(WriteResult result, Durability durability) {
-        if (result.kind() == WriteResult.Kind.MISDIRECTED
-                && recovered().isEmpty()) {
+        if (result.kind() == WriteResult.Kind.MISDIRECTED && recovered().isEmpty()) {
             fail("this user now belongs to another cell");
         } else {
             onDurable.accept(result, durability);

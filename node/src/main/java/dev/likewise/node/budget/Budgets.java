@@ -84,10 +84,8 @@ public final class Budgets implements Monitored {
                 used.is(usage.used(), "resource", resource);
                 limit.is(usage.limit(), "resource", resource);
             }
-            rejections.is(
-                    usage.rejectedByLimit(), "resource", resource, "cause", Rejection.Cause.LIMIT.label());
-            rejections.is(
-                    usage.rejectedByShare(), "resource", resource, "cause", Rejection.Cause.SHARE.label());
+            rejections.is(usage.rejectedByLimit(), "resource", resource, "cause", Rejection.Cause.LIMIT.label());
+            rejections.is(usage.rejectedByShare(), "resource", resource, "cause", Rejection.Cause.SHARE.label());
         }
     }
 

@@ -1,11 +1,11 @@
 package dev.likewise.node.redis;
 
 import dev.likewise.node.api.ServerView;
-import dev.likewise.node.service.Admission;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.BearerCredentials;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.redis.Command.Verb;
+import dev.likewise.node.service.Admission;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

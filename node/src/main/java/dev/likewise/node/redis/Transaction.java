@@ -1,8 +1,8 @@
 package dev.likewise.node.redis;
 
 import dev.likewise.node.api.TapRequest;
-import dev.likewise.node.service.Relations;
 import dev.likewise.node.redis.Command.Verb;
+import dev.likewise.node.service.Relations;
 import java.util.ArrayDeque;
 import java.util.Queue;
 

@@ -1,7 +1,7 @@
 package dev.likewise.node.service;
 
-import dev.likewise.node.service.Pages.UserEntry;
 import dev.likewise.node.http.server.Request;
+import dev.likewise.node.service.Pages.UserEntry;
 import java.util.List;
 
 /** Provides {@code with=sample}, and the few likers that are listed for a post whose count is hidden. */

@@ -1,6 +1,5 @@
 package dev.likewise.node.service;
 
-import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.api.ReadRunner;
 import dev.likewise.node.api.Siblings;
@@ -10,6 +9,7 @@ import dev.likewise.node.cells.link.GatewayWrites;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Route;
+import dev.likewise.node.telemetry.MetricWriter;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -140,12 +140,12 @@ public final class SharedServices implements Feature {
 
     @Override
     public void writeMetrics(MetricWriter out) {
-counters.writeMetrics(out);
-admission.writeMetrics(out);
+        counters.writeMetrics(out);
+        admission.writeMetrics(out);
     }
 
-@Override
-public void close() {
-admission.filter().close();
-}
+    @Override
+    public void close() {
+        admission.filter().close();
+    }
 }

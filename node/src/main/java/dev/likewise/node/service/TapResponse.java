@@ -44,8 +44,7 @@ public record TapResponse(
         boolean written = !replayed && outcome.kind() != TapOutcome.Effect.SUPERSEDED;
         boolean isLatest = written || time.compareTo(known == null ? HybridTimestamp.ZERO : known.time()) > 0;
         return isLatest
-                ? session.after(
-                        new Session.Tap(postHash, time, outcome.liked(), outcome.liked() ? reaction() : 0))
+                ? session.after(new Session.Tap(postHash, time, outcome.liked(), outcome.liked() ? reaction() : 0))
                 : session;
     }
 

@@ -37,8 +37,7 @@ class TapOutcomeTest {
 
     private static TapOutcome taken(boolean like, boolean strict, Session.Tap lastTap, LwwRegister before) {
         TapRequest tap = new TapRequest(KEY, like, strict, lastTap, TapRequest.Age.now(), Optional.empty());
-        WriteResult.Kind kind =
-                before.present() == like ? WriteResult.Kind.UNCHANGED : WriteResult.Kind.CHANGED;
+        WriteResult.Kind kind = before.present() == like ? WriteResult.Kind.UNCHANGED : WriteResult.Kind.CHANGED;
         return tap.outcome(new WriteResult(kind, register(20, like), before, ONE_LIKE), ONE_LIKE);
     }
 

@@ -1,11 +1,5 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.TestAudits;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.NodeFixtures;
-import dev.likewise.node.testing.FakeNode;
-import dev.likewise.node.testing.FakeAudits;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.Audits;
@@ -13,6 +7,12 @@ import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.Backups.BackupException;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.feature.transfer.DumpLine;
+import dev.likewise.node.testing.FakeAudits;
+import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.NodeFixtures;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestAudits;
+import dev.likewise.node.testing.TestNodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

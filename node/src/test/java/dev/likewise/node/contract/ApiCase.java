@@ -17,7 +17,8 @@ import java.util.function.Supplier;
  * @param call the request
  * @param outcome the expected response
  */
-public record ApiCase(String name, Supplier<RunningNode> node, Consumer<RunningNode> given, Call call, Outcome outcome) {
+public record ApiCase(
+        String name, Supplier<RunningNode> node, Consumer<RunningNode> given, Call call, Outcome outcome) {
     /**
      * A request.
      *

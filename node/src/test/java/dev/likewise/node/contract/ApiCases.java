@@ -1,8 +1,8 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.TestJson;
 import dev.likewise.node.contract.openapi.ApiDocument;
 import dev.likewise.node.contract.openapi.Exchange;
+import dev.likewise.node.testing.TestJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

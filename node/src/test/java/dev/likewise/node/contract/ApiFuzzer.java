@@ -1,19 +1,19 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.SocketSchema;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawSocket;
-import dev.likewise.node.testing.RawClient;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.likewise.node.service.SessionFuzzer;
 import dev.likewise.node.http.server.Cursor;
+import dev.likewise.node.service.SessionFuzzer;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RawSocket;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.SocketSchema;
+import dev.likewise.node.testing.TestNodes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

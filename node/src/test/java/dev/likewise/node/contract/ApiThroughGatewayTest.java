@@ -1,41 +1,5 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.http.server.WebSocketTest;
-import dev.likewise.node.feature.visitors.VisitorRoutesTest;
-import dev.likewise.node.http.server.TlsTest;
-import dev.likewise.node.service.TapTimeTest;
-import dev.likewise.node.ops.console.StaticResourceTest;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.http.server.SlowClientTest;
-import dev.likewise.node.service.SessionOverlayTest;
-import dev.likewise.node.feature.sample.SampleRoutesTest;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.http.auth.RevocationTest;
-import dev.likewise.node.redis.RedisPortTest;
-import dev.likewise.node.http.limit.RateLimitTest;
-import dev.likewise.node.http.server.PipeliningTest;
-import dev.likewise.node.http.server.LoggedRequestsTest;
-import dev.likewise.node.feature.live.LiveTapsTest;
-import dev.likewise.node.feature.live.LiveSocketTest;
-import dev.likewise.node.feature.live.LiveSchemaTest;
-import dev.likewise.node.feature.live.LiveAuthTest;
-import dev.likewise.node.feature.likes.ListsTest;
-import dev.likewise.node.service.IdempotencyTest;
-import dev.likewise.node.http.server.HttpCountersTest;
-import dev.likewise.node.http.server.Http2Test;
-import dev.likewise.node.feature.likes.HiddenCountsTest;
-import dev.likewise.node.feature.likes.FeedCostTest;
-import dev.likewise.node.feature.live.EventStreamTest;
-import dev.likewise.node.http.server.DrainTest;
-import dev.likewise.node.http.server.CorsTest;
-import dev.likewise.node.feature.likes.ConcurrentSettingsTest;
-import dev.likewise.node.feature.likes.CachingTest;
-import dev.likewise.node.feature.likes.CachingProxyTest;
-import dev.likewise.node.http.server.BodyBudgetTest;
-import dev.likewise.node.http.auth.BearerTokenTest;
-import dev.likewise.node.feature.likes.BatchTest;
-import dev.likewise.node.http.server.AmbiguousRequestTest;
-import dev.likewise.node.service.AdmissionTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -44,6 +8,42 @@ import dev.likewise.node.ThroughGateway.Except;
 import dev.likewise.node.contract.openapi.ApiDocument;
 import dev.likewise.node.contract.openapi.Exchange;
 import dev.likewise.node.contract.openapi.ResponseRules;
+import dev.likewise.node.feature.likes.BatchTest;
+import dev.likewise.node.feature.likes.CachingProxyTest;
+import dev.likewise.node.feature.likes.CachingTest;
+import dev.likewise.node.feature.likes.ConcurrentSettingsTest;
+import dev.likewise.node.feature.likes.FeedCostTest;
+import dev.likewise.node.feature.likes.HiddenCountsTest;
+import dev.likewise.node.feature.likes.ListsTest;
+import dev.likewise.node.feature.live.EventStreamTest;
+import dev.likewise.node.feature.live.LiveAuthTest;
+import dev.likewise.node.feature.live.LiveSchemaTest;
+import dev.likewise.node.feature.live.LiveSocketTest;
+import dev.likewise.node.feature.live.LiveTapsTest;
+import dev.likewise.node.feature.sample.SampleRoutesTest;
+import dev.likewise.node.feature.visitors.VisitorRoutesTest;
+import dev.likewise.node.http.auth.BearerTokenTest;
+import dev.likewise.node.http.auth.RevocationTest;
+import dev.likewise.node.http.limit.RateLimitTest;
+import dev.likewise.node.http.server.AmbiguousRequestTest;
+import dev.likewise.node.http.server.BodyBudgetTest;
+import dev.likewise.node.http.server.CorsTest;
+import dev.likewise.node.http.server.DrainTest;
+import dev.likewise.node.http.server.Http2Test;
+import dev.likewise.node.http.server.HttpCountersTest;
+import dev.likewise.node.http.server.LoggedRequestsTest;
+import dev.likewise.node.http.server.PipeliningTest;
+import dev.likewise.node.http.server.SlowClientTest;
+import dev.likewise.node.http.server.TlsTest;
+import dev.likewise.node.http.server.WebSocketTest;
+import dev.likewise.node.ops.console.StaticResourceTest;
+import dev.likewise.node.redis.RedisPortTest;
+import dev.likewise.node.service.AdmissionTest;
+import dev.likewise.node.service.IdempotencyTest;
+import dev.likewise.node.service.SessionOverlayTest;
+import dev.likewise.node.service.TapTimeTest;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.lang.annotation.Retention;
@@ -121,8 +121,9 @@ class ApiThroughGatewayTest {
                 .filter(inner -> inner.isAnnotationPresent(Nested.class))
                 .forEach(again -> known.add(again.getSuperclass().getSimpleName()));
         try (var files = Files.walk(Path.of("src/test/java"))) {
-for (Path file : files.filter(path -> path.toString().endsWith("Test.java")).toList()) {
-if (Files.readString(file).contains("RunningNode")) {
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith("Test.java")).toList()) {
+                if (Files.readString(file).contains("RunningNode")) {
                     assertThat(file.getFileName().toString().replace(".java", ""))
                             .isIn(known);
                 }

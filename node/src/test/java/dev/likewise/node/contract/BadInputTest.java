@@ -1,10 +1,10 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,14 +1,14 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.NodeFixtures;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.service.SessionToken;
+import dev.likewise.node.testing.NodeFixtures;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestNodes;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -193,8 +193,7 @@ public final class CommentCases {
 
     private List<ApiCase> reads() {
         ApiCase read = call("a comment", "GET", "");
-        Session.Tap wrote =
-                new Session.Tap(SubjectHash.of("~wrote:" + top), HybridTimestamp.ofMicros(1), true);
+        Session.Tap wrote = new Session.Tap(SubjectHash.of("~wrote:" + top), HybridTimestamp.ofMicros(1), true);
         return List.of(
                 read.after(written("u2", top)),
                 read.named("a comment for a user who hides counts")

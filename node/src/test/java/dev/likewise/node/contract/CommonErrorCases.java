@@ -1,11 +1,11 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.NodeFixtures;
-import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.contract.openapi.ApiDocument;
 import dev.likewise.node.contract.openapi.Operation;
+import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.node.testing.NodeFixtures;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestNodes;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;

@@ -1,11 +1,11 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
-import dev.likewise.node.testing.BatchingThread;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.Comment;
+import dev.likewise.node.testing.BatchingThread;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
 import dev.likewise.testkit.Slow;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,12 +1,12 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.Gateway;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.FeatureHost;
+import dev.likewise.node.testing.RunningNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,9 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,9 +1,7 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.host.Feature;
 import dev.likewise.node.contract.openapi.ApiDocument;
 import dev.likewise.node.contract.openapi.Coverage;
 import dev.likewise.node.contract.openapi.DocumentMutation;
@@ -11,10 +9,12 @@ import dev.likewise.node.contract.openapi.Exchange;
 import dev.likewise.node.contract.openapi.Operation;
 import dev.likewise.node.contract.openapi.RequestRules;
 import dev.likewise.node.contract.openapi.ResponseRules;
+import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.ops.console.ApiReference;
 import dev.likewise.node.ops.console.Console;
+import dev.likewise.node.testing.RunningNode;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;

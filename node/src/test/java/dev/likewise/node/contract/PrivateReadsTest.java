@@ -1,21 +1,21 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.EventWatcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.config.AuthSettings.LikersVisibility;
-import dev.likewise.node.host.Feature;
-import dev.likewise.node.testing.RawClient.ReceivedResponse;
-import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.contract.openapi.ApiDocument;
 import dev.likewise.node.contract.openapi.Operation;
+import dev.likewise.node.host.Feature;
+import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.redis.RedisServer;
 import dev.likewise.node.redis.RedisSocket;
+import dev.likewise.node.testing.EventWatcher;
+import dev.likewise.node.testing.RawClient.ReceivedResponse;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.TestSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

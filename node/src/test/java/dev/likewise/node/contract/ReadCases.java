@@ -1,13 +1,13 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.NodeFixtures;
-import dev.likewise.node.testing.FakeNode;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.http.server.Cursor;
+import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.NodeFixtures;
+import dev.likewise.node.testing.TestNodes;
 import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterPosition.OriginPosition;
 import java.nio.ByteBuffer;

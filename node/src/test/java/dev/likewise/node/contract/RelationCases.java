@@ -1,7 +1,7 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.NodeFixtures;
+import dev.likewise.node.testing.RunningNode;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,10 +1,5 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
-import dev.likewise.node.testing.FakeNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -17,12 +12,17 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.contract.ApiCase.Call;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.host.Feature;
-import dev.likewise.node.contract.ApiCase.Call;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.redis.RedisServer;
 import dev.likewise.node.redis.RedisSocket;
+import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.TestNodes;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URLEncoder;

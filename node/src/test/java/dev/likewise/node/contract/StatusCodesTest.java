@@ -1,14 +1,14 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
-import dev.likewise.node.testing.Http2Client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Writes;
+import dev.likewise.node.testing.Http2Client;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
 import dev.likewise.replication.store.StoreException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.NodeFixtures;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.node.testing.NodeFixtures;
+import dev.likewise.node.testing.TestNodes;
 import java.util.List;
 import java.util.stream.Stream;
 

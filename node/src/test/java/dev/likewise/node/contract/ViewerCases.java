@@ -1,7 +1,7 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.TestNodes;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.node.testing.TestNodes;
 import java.util.stream.Stream;
 
 /** Success cases and route-specific failures of views and trending posts. */

@@ -1,8 +1,5 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.NodeFixtures;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
@@ -10,6 +7,9 @@ import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.util.Base64URL;
 import dev.likewise.node.config.RateSettings;
+import dev.likewise.node.testing.NodeFixtures;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.text.ParseException;

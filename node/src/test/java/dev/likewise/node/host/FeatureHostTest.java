@@ -1,7 +1,5 @@
 package dev.likewise.node.host;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.FakeNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.CounterEntry;
@@ -11,6 +9,8 @@ import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.WriteSubmitter;
 import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.TestSettings;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;

@@ -1,9 +1,5 @@
 package dev.likewise.node.redis;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.TestCertificate;
-import dev.likewise.node.testing.RunningNode;
 import static dev.likewise.node.budget.Resource.BODY_BYTES;
 import static dev.likewise.node.budget.Resource.CONNECTIONS;
 import static dev.likewise.node.budget.Resource.RESPONSE_BYTES;
@@ -20,10 +16,14 @@ import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.Limits.Timeouts;
 import dev.likewise.node.config.MemoryShares;
-import dev.likewise.node.service.TapCounters.TapStatus;
-import dev.likewise.node.service.TapCounters.Via;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.security.TlsFiles;
+import dev.likewise.node.service.TapCounters.TapStatus;
+import dev.likewise.node.service.TapCounters.Via;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestCertificate;
+import dev.likewise.node.testing.TestNodes;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.testkit.Slow;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import java.io.IOException;

@@ -1,14 +1,5 @@
 package dev.likewise.node.service;
 
-import dev.likewise.node.contract.VisitorCases;
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.contract.ApiDriver;
-import dev.likewise.node.contract.ApiCases;
-import dev.likewise.node.contract.ApiCase;
 import static dev.likewise.node.testing.TestSettings.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,9 +13,18 @@ import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.config.NewPostSettings;
 import dev.likewise.node.config.RateSettings;
+import dev.likewise.node.contract.ApiCase;
+import dev.likewise.node.contract.ApiCases;
+import dev.likewise.node.contract.ApiDriver;
+import dev.likewise.node.contract.VisitorCases;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.json.Json;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.TestJson;
+import dev.likewise.node.testing.TestNodes;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.testkit.Slow;
 import io.netty.handler.codec.http.HttpMethod;

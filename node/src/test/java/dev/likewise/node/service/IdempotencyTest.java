@@ -1,11 +1,11 @@
 package dev.likewise.node.service;
 
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package dev.likewise.node.service;
 
-import dev.likewise.node.TestCluster;
-import dev.likewise.node.SessionClient;
-import dev.likewise.node.Node;
 import static dev.likewise.node.TestCluster.count;
 import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.node.Node;
+import dev.likewise.node.SessionClient;
+import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;

@@ -1,10 +1,10 @@
 package dev.likewise.node.service;
 
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
 import dev.likewise.testkit.Waits;
 import java.net.http.HttpResponse;
 import java.util.List;

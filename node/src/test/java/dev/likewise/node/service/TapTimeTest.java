@@ -1,10 +1,10 @@
 package dev.likewise.node.service;
 
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.TestJson;
 import java.net.http.HttpResponse;
 import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;

@@ -152,8 +152,7 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
         }
         WriteResult result = tap.writes()
                 ? apply(tap, range)
-                : new WriteResult(
-                        WriteResult.Kind.SUPERSEDED, LwwRegister.NEVER, LwwRegister.NEVER, PnVector.EMPTY);
+                : new WriteResult(WriteResult.Kind.SUPERSEDED, LwwRegister.NEVER, LwwRegister.NEVER, PnVector.EMPTY);
         if (result.kind() != WriteResult.Kind.CLOCK_REJECTED) {
             tap.idempotencyRecord(result).ifPresent(this::save);
         }

@@ -414,7 +414,8 @@ public final class Gossip {
             dialer.markSelf(link.id).ifPresent(unmet::remove);
         } else if (rejection.getCode() == RejectionFrame.Code.STOPPING) {
             driver.reportEvent(new LinkEvent(LinkEvent.Kind.PEER_STOPPING, name(link), reason));
-        } else if (rejection.getCode() != RejectionFrame.Code.DUPLICATE && rejection.getCode() != RejectionFrame.Code.SPLIT) {
+        } else if (rejection.getCode() != RejectionFrame.Code.DUPLICATE
+                && rejection.getCode() != RejectionFrame.Code.SPLIT) {
             driver.reportEvent(new LinkEvent(LinkEvent.Kind.REJECTED_BY_PEER, name(link), reason));
         }
         drop(now, link, "rejected by the peer: " + reason, true);

@@ -46,8 +46,7 @@ public final class Region {
      * @param forwardTimeoutMillis the maximum wait for one home node
      * @param heartbeatMillis the interval between {@link HeartbeatFrame}s
      */
-    public record Settings(
-            Durability acks, long acksTimeoutMillis, long forwardTimeoutMillis, long heartbeatMillis) {
+    public record Settings(Durability acks, long acksTimeoutMillis, long forwardTimeoutMillis, long heartbeatMillis) {
         /** The production defaults. */
         public static final Settings STANDARD = new Settings(Durability.REGION, 250, 150, 1_000);
     }

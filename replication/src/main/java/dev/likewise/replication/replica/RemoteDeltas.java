@@ -64,11 +64,7 @@ final class RemoteDeltas {
         try {
             delta = new StoredDelta(origin, seq, bytes);
             if (!rules.extendsChain(Chain.next(before.chain(), bytes, Long.BYTES), delta.chain())) {
-                step.fault(
-                        ReplicaFault.Kind.CHAIN_BROKEN,
-                        from,
-                        origin,
-                        "delta " + seq + " does not extend " + before);
+                step.fault(ReplicaFault.Kind.CHAIN_BROKEN, from, origin, "delta " + seq + " does not extend " + before);
                 if (step.members.isRetired(origin)) {
                     forks.suspect(step, origin);
                 }
@@ -102,9 +98,7 @@ final class RemoteDeltas {
             step.idempotencyRecords.addAll(decoded.idempotencyRecords());
         }
         observeClock(step, from, origin, decoded);
-        step.load(decoded.registers().stream()
-                .map(DecodedDelta.Register::key)
-                .toList());
+        step.load(decoded.registers().stream().map(DecodedDelta.Register::key).toList());
         decoded.registers().forEach(remote -> counting.merge(step, remote.key(), remote.register(), delta.seq()));
     }
 

@@ -51,8 +51,7 @@ public record StepOutcome(
      * @param abortedFetching snapshots that this shard stopped fetching
      * @param hashed registers that anti-entropy has hashed
      */
-    public record Counts(
-            int corrections, int served, int abortedServing, int merged, int abortedFetching, int hashed) {
+    public record Counts(int corrections, int served, int abortedServing, int merged, int abortedFetching, int hashed) {
         /** All zeros. */
         public static final Counts NONE = new Counts(0, 0, 0, 0, 0, 0);
     }

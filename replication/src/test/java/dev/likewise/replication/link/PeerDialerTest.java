@@ -64,8 +64,7 @@ class PeerDialerTest {
 
     @Test
     void backoffDoublesUpToTheMaximum() {
-        assertThat(pauses(dialer(0, "b:1"), 8))
-                .containsExactly(100L, 200L, 400L, 800L, 1_600L, 3_200L, 5_000L, 5_000L);
+        assertThat(pauses(dialer(0, "b:1"), 8)).containsExactly(100L, 200L, 400L, 800L, 1_600L, 3_200L, 5_000L, 5_000L);
     }
 
     @Test

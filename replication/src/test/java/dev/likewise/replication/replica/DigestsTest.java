@@ -58,8 +58,7 @@ class DigestsTest implements TestCluster.Listener {
 
     @Override
     public void fault(ReplicaId at, StepOutcome.ReplicaFault fault) {
-        (fault.kind() == StepOutcome.ReplicaFault.Kind.COUNT_REPAIRED ? repairs : faults)
-                .add(new At(at, fault));
+        (fault.kind() == StepOutcome.ReplicaFault.Kind.COUNT_REPAIRED ? repairs : faults).add(new At(at, fault));
     }
 
     private void start(ReplicaId... ids) {
@@ -631,8 +630,8 @@ class DigestsTest implements TestCluster.Listener {
         assertThat(cluster.get(C).register(key(31)).present()).isTrue();
         assertThat(faults)
                 .isNotEmpty()
-                .allSatisfy(at -> assertThat(at.fault().kind())
-                        .isEqualTo(StepOutcome.ReplicaFault.Kind.DIGEST_DIFFERS));
+                .allSatisfy(
+                        at -> assertThat(at.fault().kind()).isEqualTo(StepOutcome.ReplicaFault.Kind.DIGEST_DIFFERS));
         faults.clear();
         passAndDeliver(3 * DIGEST_MILLIS);
         assertThat(faults).isEmpty();
@@ -848,8 +847,7 @@ class DigestsTest implements TestCluster.Listener {
         passAndDeliver(DIGEST_MILLIS / 2);
 
         assertThat(faults)
-                .anySatisfy(
-                        at -> assertThat(at.fault().kind()).isEqualTo(StepOutcome.ReplicaFault.Kind.FORKED))
+                .anySatisfy(at -> assertThat(at.fault().kind()).isEqualTo(StepOutcome.ReplicaFault.Kind.FORKED))
                 .filteredOn(at -> at.fault().kind() == StepOutcome.ReplicaFault.Kind.FORKED)
                 .allSatisfy(at -> assertThat(at.fault().origin()).isEqualTo(C));
         assertThat(unproven()).as("until c is retired").isNotEqualTo(ForkTips.NONE);
@@ -868,8 +866,7 @@ class DigestsTest implements TestCluster.Listener {
 
         assertThat(faults)
                 .isNotEmpty()
-                .allSatisfy(
-                        at -> assertThat(at.fault().kind()).isEqualTo(StepOutcome.ReplicaFault.Kind.FORKED))
+                .allSatisfy(at -> assertThat(at.fault().kind()).isEqualTo(StepOutcome.ReplicaFault.Kind.FORKED))
                 .allSatisfy(at -> assertThat(at.fault().origin()).isEqualTo(C));
     }
 
@@ -883,8 +880,7 @@ class DigestsTest implements TestCluster.Listener {
         passAndDeliver(DIGEST_MILLIS / 2);
 
         assertThat(faults)
-                .anySatisfy(at ->
-                        assertThat(at.fault().kind()).isEqualTo(StepOutcome.ReplicaFault.Kind.FORKED));
+                .anySatisfy(at -> assertThat(at.fault().kind()).isEqualTo(StepOutcome.ReplicaFault.Kind.FORKED));
     }
 
     @Test

@@ -67,9 +67,7 @@ class KindsAndBodiesTest {
 
         DecodedDelta delta = DeltaReader.read(Steps.log(a, A).get(1));
         RegisterKey key = RegisterKey.like("p", "u");
-        assertThat(delta.registers())
-                .extracting(DecodedDelta.Register::key)
-                .containsExactly(key);
+        assertThat(delta.registers()).extracting(DecodedDelta.Register::key).containsExactly(key);
         assertThat(delta.counterEntries().get(POST))
                 .isEqualTo(
                         PnVector.of(A.forKind(1), new CounterEntry(1, 1)).with(A.forKind(2), new CounterEntry(1, 0)));

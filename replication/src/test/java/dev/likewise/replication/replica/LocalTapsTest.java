@@ -62,9 +62,7 @@ class LocalTapsTest {
     @Test
     void tapsOfOneStepSeeEachOther() {
         StepOutcome outcome = a.step(Steps.at(1), Steps.like("p", "u"), Steps.unlike("p", "u"), Steps.like("p", "u"));
-        assertThat(outcome.replies())
-                .extracting(reply -> reply.result().kind())
-                .containsOnly(WriteResult.Kind.CHANGED);
+        assertThat(outcome.replies()).extracting(reply -> reply.result().kind()).containsOnly(WriteResult.Kind.CHANGED);
         assertThat(a.counterEntry("p", a.id)).isEqualTo(new CounterEntry(2, 1));
     }
 
@@ -130,8 +128,7 @@ class LocalTapsTest {
     void fastClockDoesNotMakeALateTapNewer() {
         a.step(new Now(TestCluster.START_MICROS + DAY_MICROS / 2, 0), Steps.like("q", "u"));
         receive(register(HybridTimestamp.ofMicros(TestCluster.START_MICROS + 5_000_000), false, Credits.NONE));
-        assertThat(take(10_000, Steps.tap(KEY, true, 8_000_000)).kind())
-                .isEqualTo(WriteResult.Kind.SUPERSEDED);
+        assertThat(take(10_000, Steps.tap(KEY, true, 8_000_000)).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
         assertThat(take(10_000, Steps.tap(KEY, true, 1_000_000)).kind()).isEqualTo(WriteResult.Kind.CHANGED);
     }
 
@@ -203,20 +200,16 @@ class LocalTapsTest {
         HybridTimestamp elsewhere = HybridTimestamp.ofMicros(Steps.at(5_000).wallMicros());
         receive(register(elsewhere, false, Credits.NONE));
 
-        assertThat(takeWaited(9_000, Steps.like("p", "u"), 6_000_000).kind())
-                .isEqualTo(WriteResult.Kind.SUPERSEDED);
-        assertThat(takeWaited(9_000, Steps.like("p", "u"), 2_000_000).kind())
-                .isEqualTo(WriteResult.Kind.CHANGED);
+        assertThat(takeWaited(9_000, Steps.like("p", "u"), 6_000_000).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
+        assertThat(takeWaited(9_000, Steps.like("p", "u"), 2_000_000).kind()).isEqualTo(WriteResult.Kind.CHANGED);
     }
 
     @Test
     void lastQueuedTapWins() {
         take(5_000, Steps.like("p", "u"));
 
-        assertThat(takeWaited(9_000, Steps.unlike("p", "u"), 6_000_000).kind())
-                .isEqualTo(WriteResult.Kind.CHANGED);
-        assertThat(takeWaited(9_000, Steps.like("p", "u"), 5_000_000).kind())
-                .isEqualTo(WriteResult.Kind.CHANGED);
+        assertThat(takeWaited(9_000, Steps.unlike("p", "u"), 6_000_000).kind()).isEqualTo(WriteResult.Kind.CHANGED);
+        assertThat(takeWaited(9_000, Steps.like("p", "u"), 5_000_000).kind()).isEqualTo(WriteResult.Kind.CHANGED);
         assertThat(a.register(KEY).present()).isTrue();
     }
 }

@@ -322,8 +322,7 @@ class LostWritesTest {
         RegisterMutator edit = Comment.edit("ann", "second", CommentStatus.VISIBLE);
         takenAgain(changed(added, edit, 900));
 
-        assertThat(takenAgain(changed(added, Comment.delete(), 100)).kind())
-                .isEqualTo(WriteResult.Kind.CHANGED);
+        assertThat(takenAgain(changed(added, Comment.delete(), 100)).kind()).isEqualTo(WriteResult.Kind.CHANGED);
         assertThat(takenAgain(changed(added, edit, 5_000)).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
         assertThat(Comment.in(fresh.register(COMMENT))).contains(Comment.DELETED);
     }
@@ -358,8 +357,7 @@ class LostWritesTest {
         LwwRegister added = changed(LwwRegister.NEVER, ADD, 500);
 
         assertThat(takenAgain(added).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
-        assertThat(takenAgain(changed(added, Comment.delete(), 600)).kind())
-                .isEqualTo(WriteResult.Kind.CHANGED);
+        assertThat(takenAgain(changed(added, Comment.delete(), 600)).kind()).isEqualTo(WriteResult.Kind.CHANGED);
     }
 
     @Test

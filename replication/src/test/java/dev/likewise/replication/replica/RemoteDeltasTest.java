@@ -138,8 +138,7 @@ class RemoteDeltasTest {
         StepOutcome outcome = receive(List.of(chained(body)));
         assertThat(outcome.commit()).isEmpty();
         assertThat(outcome.faults()).hasSize(1);
-        assertThat(outcome.faults().get(0).kind())
-                .isEqualTo(StepOutcome.ReplicaFault.Kind.DELTA_UNREADABLE);
+        assertThat(outcome.faults().get(0).kind()).isEqualTo(StepOutcome.ReplicaFault.Kind.DELTA_UNREADABLE);
         assertThat(outcome.faults().get(0).detail()).contains("a user who counts more than once");
         assertThat(b.counterEntries("p").isEmpty()).isTrue();
     }

@@ -71,8 +71,7 @@ class RollbackDetectorTest {
                     .containsExactly(StepOutcome.ReplicaFault.Kind.LOG_LOST);
             assertThat(faultsAfter(new Input.Received(B, new Message.Ack(at(wrong)))))
                     .containsExactly(StepOutcome.ReplicaFault.Kind.LOG_LOST);
-            assertThat(faultsAfter(reportOfKnown(wrong)))
-                    .containsExactly(StepOutcome.ReplicaFault.Kind.LOG_LOST);
+            assertThat(faultsAfter(reportOfKnown(wrong))).containsExactly(StepOutcome.ReplicaFault.Kind.LOG_LOST);
         }
         assertThat(faultsAfter(
                         new Input.PeerUp(B, Steps.view(at(right(2)))),
@@ -110,8 +109,7 @@ class RollbackDetectorTest {
         VersionVector purged = VersionVector.EMPTY.with(B, new LogPosition(1, 0));
         PeerView view = new PeerView(VersionVector.EMPTY, purged, HybridTimestamp.ZERO);
 
-        assertThat(faultsAfter(new Input.PeerUp(B, view)))
-                .containsExactly(StepOutcome.ReplicaFault.Kind.PURGED_BEYOND);
+        assertThat(faultsAfter(new Input.PeerUp(B, view))).containsExactly(StepOutcome.ReplicaFault.Kind.PURGED_BEYOND);
     }
 
     @Test

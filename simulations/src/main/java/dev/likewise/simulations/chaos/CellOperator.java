@@ -97,7 +97,8 @@ final class CellOperator {
         waitsFor = "the nodes of cell " + into + " are joining cell " + from;
         progress.accept(waitsFor);
         cluster.startCell(into, old);
-        // A request whose response was lost may have succeeded, and its repetition is rejected once the split has ended.
+        // A request whose response was lost may have succeeded, and its repetition is rejected once the split has
+        // ended.
         retry(() -> request(Site.any(old, random), into) || hasCutOver(both, into));
         progress.accept("cell " + from + " is splitting into " + into);
         waitsFor = "cell " + into + " has not cut over";

@@ -118,8 +118,7 @@ final class Attempt extends Input.LocalWrite {
 
     /** Returns whether the replica rejected the tap because it could not assign a stamp. */
     boolean isRejected() {
-        return result.kind() == WriteResult.Kind.CLOCK_REJECTED
-                || result.kind() == WriteResult.Kind.FENCED;
+        return result.kind() == WriteResult.Kind.CLOCK_REJECTED || result.kind() == WriteResult.Kind.FENCED;
     }
 
     Durability durability() {
@@ -154,8 +153,7 @@ final class Attempt extends Input.LocalWrite {
     /** Whether the replica has written a register for the tap. */
     boolean isWritten() {
         return result != null
-                && (result.kind() == WriteResult.Kind.CHANGED
-                        || result.kind() == WriteResult.Kind.UNCHANGED);
+                && (result.kind() == WriteResult.Kind.CHANGED || result.kind() == WriteResult.Kind.UNCHANGED);
     }
 
     Operation operation() {

@@ -56,8 +56,7 @@ enum RegionMutation implements Mutation {
     NO_FAILOVER(Detector.seeds()) {
         @Override
         public Region.Settings regionSettings(Region.Settings correct) {
-            return new Region.Settings(
-                    correct.acks(), correct.acksTimeoutMillis(), NEVER, correct.heartbeatMillis());
+            return new Region.Settings(correct.acks(), correct.acksTimeoutMillis(), NEVER, correct.heartbeatMillis());
         }
     },
     /**

@@ -3,11 +3,11 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.node.http.auth.DevelopmentToken;
+import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.testing.RawClient;
 import dev.likewise.node.testing.RawClient.ReceivedResponse;
 import dev.likewise.node.testing.TestCertificate;
-import dev.likewise.node.http.auth.DevelopmentToken;
-import dev.likewise.node.security.TlsFiles;
 import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;

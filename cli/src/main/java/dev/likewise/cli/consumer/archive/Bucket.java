@@ -194,8 +194,7 @@ final class Bucket implements ArchiveStorage {
         }
         boolean hostHasBucket = server.endpoint().isPresent() && !server.pathStyle();
         ConnectionFailure.Kind kind = ConnectionFailure.of(e).kind();
-        boolean nameFailed =
-                kind == ConnectionFailure.Kind.DNS || kind == ConnectionFailure.Kind.HOST_NAME;
+        boolean nameFailed = kind == ConnectionFailure.Kind.DNS || kind == ConnectionFailure.Kind.HOST_NAME;
         return HttpProxy.explain(e, server.endpoint().map(URI::toString).orElse("Amazon S3"), server.proxy())
                 + (hostHasBucket && nameFailed
                         ? ", or specify --s3-path-style, as the bucket is part of the host name"

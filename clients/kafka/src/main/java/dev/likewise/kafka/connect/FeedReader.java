@@ -114,8 +114,8 @@ final class FeedReader {
 
     private void failed(Throwable failure) {
         requestAtNanos = System.nanoTime() + RETRY_INTERVAL.toNanos();
-        boolean isInvalid =
-                failure instanceof RejectedException rejected && rejected.problem().status() == 400;
+        boolean isInvalid = failure instanceof RejectedException rejected
+                && rejected.problem().status() == 400;
         // An export cannot continue at a gateway if it began at a node.
         if (ChangeFeed.hasExpired(failure)
                 || (isInvalid && !offset.exportCursor().isEmpty())) {

@@ -1,6 +1,5 @@
 package dev.likewise.node.feature.comments;
 
-import dev.likewise.node.http.server.Caller;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
@@ -8,11 +7,8 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.service.RegisterReader;
-import dev.likewise.node.service.Responses;
-import dev.likewise.node.service.SharedServices;
-import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.host.Services;
+import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.KeyedLock;
@@ -20,6 +16,10 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
@@ -95,11 +95,7 @@ final class AuthorRoutes {
                                 ? new CommentWrites(discussion).pin(id)
                                 : List.of(RegisterUpdate.set(RegisterKey.pin(discussion.post(), id), false));
                         shared.writer()
-                                .write(
-                                        request,
-                                        releasing,
-                                        writes,
-                                        result -> releasing.respond(Responses.noContent()));
+                                .write(request, releasing, writes, result -> releasing.respond(Responses.noContent()));
                     }));
         });
     }

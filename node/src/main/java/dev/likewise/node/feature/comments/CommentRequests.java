@@ -6,12 +6,12 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
-import dev.likewise.node.service.Responses;
-import dev.likewise.node.service.SharedServices;
-import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.json.Json;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SessionToken;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
@@ -55,8 +55,7 @@ final class CommentRequests {
         long hash = SubjectHash.of(Discussion.sessionKey(row.id()));
         return discussion
                 .session()
-                .after(new Session.Tap(
-                        hash, result.register().stamp().time(), row.status() != CommentStatus.DELETED));
+                .after(new Session.Tap(hash, result.register().stamp().time(), row.status() != CommentStatus.DELETED));
     }
 
     /** Returns a response with one comment. Blocks on disk I/O. */

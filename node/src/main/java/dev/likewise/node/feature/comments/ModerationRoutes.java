@@ -7,16 +7,16 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
-import dev.likewise.node.service.Blocks;
-import dev.likewise.node.service.RegisterReader;
-import dev.likewise.node.service.Responses;
-import dev.likewise.node.service.SharedServices;
-import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
-import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.service.Blocks;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SessionToken;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -115,8 +115,7 @@ final class ModerationRoutes {
             applyVerdict(request, responder, discussion, row, Verdict.DELETION, result -> {
                 Session session =
                         CommentRequests.sessionAfter(discussion, new CommentRow(row.key(), Comment.DELETED), result);
-                responder.respond(
-                        Responses.noContent().with(Responses.SESSION, SessionToken.encode(user, session)));
+                responder.respond(Responses.noContent().with(Responses.SESSION, SessionToken.encode(user, session)));
             });
         });
     }

@@ -1,6 +1,5 @@
 package dev.likewise.node.feature.comments;
 
-import dev.likewise.node.service.RegisterReader;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.LwwRegister;
@@ -8,6 +7,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.json.Json;
+import dev.likewise.node.service.RegisterReader;
 
 /**
  * A post's settings for comments. They are stored as JSON in the body of one register, so the last write

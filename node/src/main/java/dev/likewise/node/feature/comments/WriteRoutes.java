@@ -1,6 +1,5 @@
 package dev.likewise.node.feature.comments;
 
-import dev.likewise.node.http.server.Caller;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import dev.likewise.crdt.Comment.CommentStatus;
@@ -17,15 +16,16 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.feature.comments.CommentAdmission.Draft;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
-import dev.likewise.node.service.IdempotencyKeys;
-import dev.likewise.node.service.SharedServices;
-import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
-import dev.likewise.node.service.TapRoute;
 import dev.likewise.node.host.Services;
+import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.KeyedLock;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.service.IdempotencyKeys;
+import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.TapRoute;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.IdempotencyRecord;

@@ -1,10 +1,5 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.node.service.TapAges;
-import dev.likewise.node.service.SharedServices;
-import dev.likewise.node.service.Responses;
-import dev.likewise.node.service.IdempotencyKeys;
-import dev.likewise.node.service.Admission;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.ErrorCode;
@@ -14,8 +9,6 @@ import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.WriteWindow;
-import dev.likewise.node.service.TapCounters.TapStatus;
-import dev.likewise.node.service.TapCounters.Via;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Problems;
@@ -25,6 +18,13 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.json.Json;
+import dev.likewise.node.service.Admission;
+import dev.likewise.node.service.IdempotencyKeys;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.TapAges;
+import dev.likewise.node.service.TapCounters.TapStatus;
+import dev.likewise.node.service.TapCounters.Via;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.IdempotencyRecord;
@@ -159,7 +159,8 @@ final class BatchRoute implements Route {
                     responder.executor(),
                     WINDOW,
                     false,
-                    (line, reason) -> rejectWithSuccessors(line, services.writes().errorFor(reason)),
+                    (line, reason) ->
+                            rejectWithSuccessors(line, services.writes().errorFor(reason)),
                     this::submitMore);
         }
 

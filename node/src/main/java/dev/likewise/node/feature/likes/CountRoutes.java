@@ -1,10 +1,5 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.node.service.SessionToken;
-import dev.likewise.node.service.PostExtra;
-import dev.likewise.node.service.SharedServices;
-import dev.likewise.node.service.Responses;
-import dev.likewise.node.service.RegisterReader;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
@@ -25,6 +20,11 @@ import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.service.PostExtra;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SessionToken;
+import dev.likewise.node.service.SharedServices;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
 import java.util.List;
@@ -105,7 +105,12 @@ final class CountRoutes {
 
     /** Reads the requested extras. Must be called before reading whether the counts are hidden. */
     private static List<PostExtra.Appender> readExtras(
-            RegisterReader reader, List<PostExtra> with, List<String> posts, String user, Session session, Client client) {
+            RegisterReader reader,
+            List<PostExtra> with,
+            List<String> posts,
+            String user,
+            Session session,
+            Client client) {
         return with.isEmpty()
                 ? List.of()
                 : with.stream()
@@ -276,8 +281,7 @@ final class CountRoutes {
         if (encoded.freshness() != freshness) {
             encoded = new FreshnessJson(
                     freshness,
-                    Responses.freshness(new JsonBytes(TYPICAL_BYTES), freshness)
-                            .toString());
+                    Responses.freshness(new JsonBytes(TYPICAL_BYTES), freshness).toString());
             lastFreshness = encoded;
         }
         return json.plain(encoded.members());

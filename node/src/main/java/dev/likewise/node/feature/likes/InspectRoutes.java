@@ -1,8 +1,5 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.node.service.SharedServices;
-import dev.likewise.node.service.Responses;
-import dev.likewise.node.service.RegisterReader;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
@@ -22,6 +19,9 @@ import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -96,8 +96,7 @@ final class InspectRoutes {
         shared.reader()
                 .respondCold(
                         responder,
-                        reader ->
-                                Responses.ok(Responses.NO_STORE, readVector(reader, post, viewer, lagMillis)));
+                        reader -> Responses.ok(Responses.NO_STORE, readVector(reader, post, viewer, lagMillis)));
     }
 
     private VectorView readVector(RegisterReader reader, Subject post, String viewer, Map<String, Long> lagMillis) {
@@ -155,8 +154,7 @@ final class InspectRoutes {
                 request.pathId("post"), Query.checkedAccountOrVisitor("user", request.pathText("user")));
         services.writes().requireInThisCell(key);
         services.credentials().requireScope(request, SCOPE);
-        shared.reader()
-                .respondCold(responder, reader -> Responses.ok(Responses.NO_STORE, readRegister(reader, key)));
+        shared.reader().respondCold(responder, reader -> Responses.ok(Responses.NO_STORE, readRegister(reader, key)));
     }
 
     private static RegisterView readRegister(RegisterReader reader, RegisterKey key) {

@@ -1,17 +1,16 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.node.service.TapRoute;
-import dev.likewise.node.service.PostExtra;
-import dev.likewise.node.service.LikerSample;
-import dev.likewise.node.service.SharedServices;
-import dev.likewise.node.service.Responses;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.service.LikerSample;
+import dev.likewise.node.service.PostExtra;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.TapRoute;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.function.Function;
@@ -85,10 +84,4 @@ public final class LikesFeature implements Feature {
     private static void ping(Request request, Responder responder) {
         responder.respond(Responses.noContent());
     }
-
-
-
-
-
-
 }

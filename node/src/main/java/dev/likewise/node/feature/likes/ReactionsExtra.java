@@ -1,14 +1,14 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.node.service.Reactions;
-import dev.likewise.node.service.PostExtra;
-import dev.likewise.node.service.SharedServices;
-import dev.likewise.node.service.Responses;
-import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.service.PostExtra;
+import dev.likewise.node.service.Reactions;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SharedServices;
 import java.util.List;
 
 /** Provides {@code with=reactions}, and the names of the reactions. */

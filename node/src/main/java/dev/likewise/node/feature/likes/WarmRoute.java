@@ -1,14 +1,14 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.node.service.Responses;
-import dev.likewise.node.http.server.Caller;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.host.Services;
+import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Route;
+import dev.likewise.node.service.Responses;
 import java.util.List;
 import java.util.function.Function;
 

@@ -4,11 +4,11 @@ import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
+import dev.likewise.node.http.server.JsonBytes;
+import dev.likewise.node.service.Reactions;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SharedServices;
-import dev.likewise.node.service.Reactions;
-import dev.likewise.node.http.server.JsonBytes;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -87,7 +87,8 @@ final class LiveCount {
     }
 
     /** Like {@link #read}, for several subjects, whose values a gateway fetches together. */
-    static List<LiveCount> readAll(SharedServices shared, RegisterReader reader, List<Subject> subjects, Set<String> with) {
+    static List<LiveCount> readAll(
+            SharedServices shared, RegisterReader reader, List<Subject> subjects, Set<String> with) {
         reader.prefetch(subjects);
         if (with.contains(COMMENTS)) {
             reader.prefetch(subjects.stream().map(Subject::id).toList(), Relation.COMMENT);
@@ -132,8 +133,7 @@ final class LiveCount {
     byte[] event() {
         if (event == null) {
             JsonBytes text = new JsonBytes(TYPICAL_BYTES + subject.id().length());
-            Responses.subject(text.raw(ID).number(count).raw(EVENT), subject)
-                    .raw(',');
+            Responses.subject(text.raw(ID).number(count).raw(EVENT), subject).raw(',');
             event = appendNumbers(text).raw(EVENT_END).toBytes();
         }
         return event;

@@ -1,12 +1,9 @@
 package dev.likewise.node.feature.live;
 
-import dev.likewise.node.service.RegisterReader;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.service.SharedServices;
-import dev.likewise.node.service.Relations;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.HeaderBlock;
@@ -17,6 +14,9 @@ import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.WebSocket;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Relations;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.telemetry.MetricWriter;
 import java.util.List;
 import java.util.Optional;

@@ -7,12 +7,12 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ServerView;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.ApiSettings.LiveSettings;
-import dev.likewise.node.service.Responses;
-import dev.likewise.node.service.Reactions;
-import dev.likewise.node.service.TapResponse;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.json.Json;
+import dev.likewise.node.service.Reactions;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.TapResponse;
 import java.util.Optional;
 
 /**

@@ -10,16 +10,16 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.config.RelationDeclaration;
-import dev.likewise.node.service.RegisterReader;
-import dev.likewise.node.service.Responses;
-import dev.likewise.node.service.SharedServices;
-import dev.likewise.node.service.PostExtra;
-import dev.likewise.node.service.Relations;
-import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.service.PostExtra;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Relations;
+import dev.likewise.node.service.Responses;
+import dev.likewise.node.service.SessionToken;
+import dev.likewise.node.service.SharedServices;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Optional;
@@ -67,9 +67,7 @@ final class RelationCounts implements PostExtra {
                 request,
                 responder,
                 (json, states) -> states.accept(
-                        Responses.subject(json, new Subject(relation, target))
-                                .raw(','),
-                        0));
+                        Responses.subject(json, new Subject(relation, target)).raw(','), 0));
     }
 
     /** {@code GET /v1/relations/{relation}?targets=…}. */

@@ -1,9 +1,9 @@
 package dev.likewise.node.feature.trending;
 
 import dev.likewise.node.cells.link.InternalRoutes;
-import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.telemetry.MetricWriter;
 import java.util.List;
 

@@ -94,8 +94,7 @@ final class ViewBuffer implements AutoCloseable {
             Optional<Rejection> rejection = budget.check(client, 1);
             if (rejection.isPresent()) {
                 // Count views as dropped only if the node is out of memory, not if the client exceeds its own share.
-                counters.dropped()
-                        .add(rejection.get().cause() == Rejection.Cause.LIMIT ? views.size() - accepted : 0);
+                counters.dropped().add(rejection.get().cause() == Rejection.Cause.LIMIT ? views.size() - accepted : 0);
                 throw ServiceException.of(
                         rejection.get(), (int) Math.max(1, TimeUnit.MILLISECONDS.toSeconds(intervalMillis)));
             }

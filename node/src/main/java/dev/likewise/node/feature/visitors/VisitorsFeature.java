@@ -1,9 +1,9 @@
 package dev.likewise.node.feature.visitors;
 
-import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.telemetry.MetricWriter;
 import io.netty.handler.codec.http.HttpMethod;

@@ -94,8 +94,7 @@ public final class Problems {
     }
 
     private static Type type(Enum<?> error, int status, String title) {
-        return new Type(
-                "/problems/" + error.name().toLowerCase(Locale.ROOT).replace('_', '-'), status, title);
+        return new Type("/problems/" + error.name().toLowerCase(Locale.ROOT).replace('_', '-'), status, title);
     }
 
     /** Returns all types, ordered by status. */

@@ -47,8 +47,7 @@ public final class ReadPool implements AutoCloseable {
         long deadline = nanos.getAsLong() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
         ServiceException.throwIfPresent(threads.offer(client, () -> {
             if (waitsForItself && nanos.getAsLong() - deadline > 0) {
-                requester.reject(
-                        ServiceException.of(new Rejection(Resource.QUEUED_READS, Rejection.Cause.SHARE)));
+                requester.reject(ServiceException.of(new Rejection(Resource.QUEUED_READS, Rejection.Cause.SHARE)));
             } else {
                 requester.guard(task);
             }

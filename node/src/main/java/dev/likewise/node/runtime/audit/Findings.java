@@ -53,12 +53,7 @@ final class Findings {
     private Optional<Instant> finishedAt = Optional.empty();
 
     Findings(
-            String id,
-            Audits.Request request,
-            boolean background,
-            Instant startedAt,
-            int shardsAll,
-            KnownDrift known) {
+            String id, Audits.Request request, boolean background, Instant startedAt, int shardsAll, KnownDrift known) {
         this.id = id;
         this.request = request;
         this.background = background;

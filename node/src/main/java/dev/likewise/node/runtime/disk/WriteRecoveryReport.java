@@ -141,8 +141,7 @@ final class WriteRecoveryReport implements AutoCloseable {
             importLine.ifPresent(this::unreplicated);
         } else if (tap.isWithheld(result)) {
             withheld(tap);
-        } else if (result.kind() == WriteResult.Kind.SUPERSEDED
-                || result.kind() == WriteResult.Kind.CLOCK_REJECTED) {
+        } else if (result.kind() == WriteResult.Kind.SUPERSEDED || result.kind() == WriteResult.Kind.CLOCK_REJECTED) {
             superseded++;
             line(describe(tap, SUPERSEDED));
         } else {

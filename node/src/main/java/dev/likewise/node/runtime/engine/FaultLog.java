@@ -22,12 +22,9 @@ final class FaultLog implements Monitored {
     private static final long LOG_INTERVAL_MILLIS = 10_000;
 
     private final SystemClock clock;
-    private final EnumCounters<ReplicaFault.Kind> counts =
-            new EnumCounters<>(ReplicaFault.Kind.class);
-    private final Map<ReplicaFault.Kind, Long> nextLogTicks =
-            new EnumMap<>(ReplicaFault.Kind.class);
-    private final Map<ReplicaFault.Kind, Long> suppressed =
-            new EnumMap<>(ReplicaFault.Kind.class);
+    private final EnumCounters<ReplicaFault.Kind> counts = new EnumCounters<>(ReplicaFault.Kind.class);
+    private final Map<ReplicaFault.Kind, Long> nextLogTicks = new EnumMap<>(ReplicaFault.Kind.class);
+    private final Map<ReplicaFault.Kind, Long> suppressed = new EnumMap<>(ReplicaFault.Kind.class);
 
     FaultLog(SystemClock clock) {
         this.clock = clock;

@@ -1,6 +1,5 @@
 package dev.likewise.node.cells.gateway;
 
-import dev.likewise.node.service.SharedServices;
 import static dev.likewise.node.cells.gateway.Client.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +15,7 @@ import dev.likewise.node.cells.link.GatewayCounters;
 import dev.likewise.node.cells.link.GatewayLinks;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.testing.TestJson;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.testkit.Slow;

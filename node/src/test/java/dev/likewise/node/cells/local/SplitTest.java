@@ -189,9 +189,8 @@ class SplitTest {
                 assertThat(node.view().peers()).hasSize(half.size() - 1).allMatch(PeerStatus::isUp);
             });
             assertThat(registers(node)).allMatch(one -> node.cell().range().contains(one.key()));
-            String audit = node.audits()
-                    .start(new Audits.Request(List.of(), false))
-                    .id();
+            String audit =
+                    node.audits().start(new Audits.Request(List.of(), false)).id();
             await().until(() -> node.audits().find(audit).orElseThrow().state() != AuditReport.AuditState.RUNNING);
             AuditReport report = node.audits().find(audit).orElseThrow();
             assertThat(report.isClean()).as("%s: %s", name, report.drift()).isTrue();

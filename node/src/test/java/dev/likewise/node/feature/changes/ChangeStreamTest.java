@@ -1,18 +1,18 @@
 package dev.likewise.node.feature.changes;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
-import dev.likewise.node.testing.NodeFixtures;
-import dev.likewise.node.testing.Http2Client;
-import dev.likewise.node.testing.EventWatcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.node.testing.EventWatcher;
+import dev.likewise.node.testing.Http2Client;
+import dev.likewise.node.testing.NodeFixtures;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
+import dev.likewise.node.testing.TestNodes;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.testkit.Slow;
 import java.net.http.HttpResponse;
 import java.time.Duration;

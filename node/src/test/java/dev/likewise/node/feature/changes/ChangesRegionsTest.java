@@ -1,7 +1,5 @@
 package dev.likewise.node.feature.changes;
 
-import dev.likewise.node.TestCluster;
-import dev.likewise.node.Node;
 import static dev.likewise.node.TestCluster.likes;
 import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +9,8 @@ import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.testing.TestJson;
 import dev.likewise.testkit.Slow;

@@ -1,12 +1,12 @@
 package dev.likewise.node.feature.comments;
 
-import dev.likewise.node.TestCluster;
-import dev.likewise.node.Node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
 import dev.likewise.node.feature.erasure.Erasure;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,5 @@
 package dev.likewise.node.feature.erasure;
 
-import dev.likewise.node.TestCluster;
-import dev.likewise.node.Node;
 import static dev.likewise.node.TestCluster.count;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +16,8 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.Faults.LinkFault;

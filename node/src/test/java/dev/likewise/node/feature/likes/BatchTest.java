@@ -1,14 +1,14 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Writes;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.proxy.Proxy;
+import dev.likewise.node.testing.RunningNode;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
 import java.io.IOException;

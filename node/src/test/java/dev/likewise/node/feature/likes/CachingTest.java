@@ -1,13 +1,13 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.feature.sample.SampleRoutesTest;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.node.api.NodeView.Freshness;
+import dev.likewise.node.feature.sample.SampleRoutesTest;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
 import java.net.http.HttpResponse;
 import java.time.Instant;
 import java.util.List;

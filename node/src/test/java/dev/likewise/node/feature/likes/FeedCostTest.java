@@ -1,8 +1,8 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.testing.RunningNode;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -1,10 +1,10 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

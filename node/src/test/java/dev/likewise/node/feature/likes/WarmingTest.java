@@ -1,11 +1,11 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.node.TestCluster;
-import dev.likewise.node.Node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
 import dev.likewise.node.prometheus.Scrape;
 import java.net.URI;
 import java.net.http.HttpClient;

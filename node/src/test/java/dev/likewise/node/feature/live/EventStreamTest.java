@@ -1,15 +1,15 @@
 package dev.likewise.node.feature.live;
 
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
-import dev.likewise.node.testing.NodeFixtures;
-import dev.likewise.node.testing.Http2Client;
-import dev.likewise.node.testing.EventWatcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.node.budget.Resource;
+import dev.likewise.node.testing.EventWatcher;
+import dev.likewise.node.testing.Http2Client;
+import dev.likewise.node.testing.NodeFixtures;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
 import dev.likewise.testkit.Slow;
 import java.net.http.HttpResponse;
 import java.util.concurrent.TimeUnit;

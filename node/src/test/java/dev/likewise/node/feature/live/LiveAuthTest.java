@@ -1,20 +1,20 @@
 package dev.likewise.node.feature.live;
 
-import dev.likewise.node.contract.VisitorCases;
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawSocket;
-import dev.likewise.node.testing.RawClient;
-import dev.likewise.node.testing.EventWatcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.config.ApiSettings.LiveSettings;
 import dev.likewise.node.config.AuthSettings.LikersVisibility;
+import dev.likewise.node.contract.VisitorCases;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.node.testing.EventWatcher;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RawSocket;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.TestNodes;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.testkit.Slow;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

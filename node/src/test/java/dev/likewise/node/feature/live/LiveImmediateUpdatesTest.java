@@ -1,14 +1,14 @@
 package dev.likewise.node.feature.live;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.EventWatcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.node.config.ApiSettings.LiveSettings;
+import dev.likewise.node.testing.EventWatcher;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.TestSettings;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

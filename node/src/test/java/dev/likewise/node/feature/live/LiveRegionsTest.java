@@ -1,11 +1,11 @@
 package dev.likewise.node.feature.live;
 
-import dev.likewise.node.TestCluster;
-import dev.likewise.node.Node;
 import static dev.likewise.node.TestCluster.count;
 import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.testkit.Slow;
 import java.net.URI;

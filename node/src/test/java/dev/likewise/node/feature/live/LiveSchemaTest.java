@@ -1,13 +1,13 @@
 package dev.likewise.node.feature.live;
 
-import dev.likewise.node.testing.SocketSchema;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.likewise.node.config.CommentSettings;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.SocketSchema;
 import dev.likewise.testkit.Slow;
 import java.util.ArrayList;
 import java.util.List;

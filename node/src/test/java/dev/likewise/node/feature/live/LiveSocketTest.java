@@ -1,11 +1,5 @@
 package dev.likewise.node.feature.live;
 
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawSocket;
-import dev.likewise.node.testing.NodeFixtures;
-import dev.likewise.node.testing.EventWatcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,6 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.budget.Resource;
+import dev.likewise.node.testing.EventWatcher;
+import dev.likewise.node.testing.NodeFixtures;
+import dev.likewise.node.testing.RawSocket;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.TestNodes;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.testkit.Slow;
 import java.util.List;

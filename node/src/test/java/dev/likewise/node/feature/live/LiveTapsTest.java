@@ -1,8 +1,5 @@
 package dev.likewise.node.feature.live;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.RateSettings;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.TestSettings;
 import java.net.http.HttpResponse;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.likewise.node.feature.sample;
 
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.json.Json;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package dev.likewise.node.feature.visitors;
 
-import dev.likewise.node.testing.TestCertificate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +9,7 @@ import dev.likewise.node.browser.Browser;
 import dev.likewise.node.browser.PageServer;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.node.testing.TestCertificate;
 import dev.likewise.testkit.Slow;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import java.io.IOException;

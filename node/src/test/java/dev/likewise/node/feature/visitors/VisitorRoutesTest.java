@@ -1,11 +1,5 @@
 package dev.likewise.node.feature.visitors;
 
-import dev.likewise.node.contract.VisitorCases;
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
 import static dev.likewise.node.contract.VisitorCases.TOKEN;
 import static dev.likewise.node.contract.VisitorCases.VISITOR;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +14,12 @@ import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.NewPostSettings;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.RateSettings;
+import dev.likewise.node.contract.VisitorCases;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.TestJson;
+import dev.likewise.node.testing.TestNodes;
 import dev.likewise.testkit.Slow;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,5 @@
 package dev.likewise.node.feature.visitors;
 
-import dev.likewise.node.ThroughGateway;
-import dev.likewise.node.TestCluster;
-import dev.likewise.node.Node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,15 +13,18 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
+import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.runtime.disk.FileDamage;
 import dev.likewise.node.runtime.disk.Restore;
+import dev.likewise.node.service.SessionToken;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
@@ -409,8 +409,8 @@ class VisitorsTest {
         String token = visitor(us);
         long micros = TimeUnit.MILLISECONDS.toMicros(
                 Instant.now().minus(Duration.ofHours(25)).toEpochMilli());
-        Session old = Session.EMPTY.after(
-                new Session.Tap(SubjectHash.of("old"), HybridTimestamp.ofMicros(micros), true));
+        Session old =
+                Session.EMPTY.after(new Session.Tap(SubjectHash.of("old"), HybridTimestamp.ofMicros(micros), true));
 
         assertThat(adopt(us, "dora", token, SessionToken.encode(idOf(token), old), "old")
                         .adopted())

@@ -1,10 +1,5 @@
 package dev.likewise.node.http.auth;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.feature.sample.SampleRoutesTest;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -17,6 +12,11 @@ import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.config.AuthSettings.LikersVisibility;
+import dev.likewise.node.feature.sample.SampleRoutesTest;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.http.HttpResponse;

@@ -1,11 +1,11 @@
 package dev.likewise.node.http.auth;
 
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestNodes;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

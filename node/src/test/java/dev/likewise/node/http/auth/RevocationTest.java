@@ -1,9 +1,5 @@
 package dev.likewise.node.http.auth;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.EventWatcher;
 import static dev.likewise.node.testing.TestSettings.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +10,10 @@ import dev.likewise.node.config.AuthSettings.LikersVisibility;
 import dev.likewise.node.config.Limits.Timeouts;
 import dev.likewise.node.redis.RedisServer;
 import dev.likewise.node.redis.RedisSocket;
+import dev.likewise.node.testing.EventWatcher;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;

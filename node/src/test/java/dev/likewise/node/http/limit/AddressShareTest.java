@@ -1,10 +1,5 @@
 package dev.likewise.node.http.limit;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
-import dev.likewise.node.testing.Http2Client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,6 +9,11 @@ import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.node.testing.Http2Client;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestNodes;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.testkit.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,9 +1,5 @@
 package dev.likewise.node.http.limit;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.AddressBlock;
@@ -12,6 +8,10 @@ import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.config.AuthSettings.LikersVisibility;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
+import dev.likewise.node.testing.TestNodes;
+import dev.likewise.node.testing.TestSettings;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

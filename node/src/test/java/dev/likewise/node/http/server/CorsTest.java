@@ -1,14 +1,14 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawSocket;
-import dev.likewise.node.testing.RawClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RawSocket;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestNodes;
+import dev.likewise.node.testing.TestSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,5 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
-import dev.likewise.node.testing.Http2Client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,6 +10,11 @@ import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.host.Backend;
 import dev.likewise.node.host.FeatureHost;
+import dev.likewise.node.testing.Http2Client;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.TestSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -1,9 +1,9 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.Http2Client;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.testing.Http2Client;
+import dev.likewise.node.testing.RunningNode;
 import java.io.UncheckedIOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,15 +1,15 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.Http2Client;
-import dev.likewise.node.testing.BatchingThread;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.Limits.Timeouts;
+import dev.likewise.node.testing.BatchingThread;
+import dev.likewise.node.testing.Http2Client;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.testkit.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;

@@ -1,13 +1,13 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
-import dev.likewise.node.testing.Http2Client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.Limits;
+import dev.likewise.node.testing.Http2Client;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
+import dev.likewise.node.testing.TestSettings;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.nio.charset.StandardCharsets;

@@ -1,19 +1,19 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.EventWatcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.api.Writes.SubmitResult;
-import dev.likewise.node.service.TapCounters.TapStatus;
-import dev.likewise.node.service.TapCounters.Via;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
+import dev.likewise.node.service.TapCounters.TapStatus;
+import dev.likewise.node.service.TapCounters.Via;
 import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.testing.EventWatcher;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.TestNodes;
 import dev.likewise.testkit.Slow;
 import java.util.List;
 import java.util.Optional;

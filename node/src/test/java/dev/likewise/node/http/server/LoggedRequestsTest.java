@@ -1,11 +1,5 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.SocketClient;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
-import dev.likewise.node.contract.CommentCases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -13,8 +7,14 @@ import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.RateSettings;
+import dev.likewise.node.contract.CommentCases;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.security.CapturedLog;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.SocketClient;
+import dev.likewise.node.testing.TestNodes;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.net.InetAddress;

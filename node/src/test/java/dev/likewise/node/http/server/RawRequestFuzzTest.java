@@ -1,14 +1,14 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
-import dev.likewise.node.testing.Http2Client;
-import dev.likewise.node.testing.BatchingThread;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.Limits.Timeouts;
+import dev.likewise.node.testing.BatchingThread;
+import dev.likewise.node.testing.Http2Client;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.testkit.Slow;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,5 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.RawSocket;
-import dev.likewise.node.testing.RawClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +11,9 @@ import dev.likewise.node.budget.CpuBudget;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.http.server.HttpServer.EventLoops;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RawSocket;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.node.work.Supervisor;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;

@@ -1,14 +1,14 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
 import static dev.likewise.node.testing.TestSettings.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.Limits.Timeouts;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
 import java.io.UncheckedIOException;

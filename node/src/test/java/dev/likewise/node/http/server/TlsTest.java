@@ -1,11 +1,5 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.TestCertificate;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RecordingSocket;
-import dev.likewise.node.testing.RawClient;
-import dev.likewise.node.testing.Http2Client;
 import static dev.likewise.node.testing.TestSettings.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +7,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.config.Limits.Timeouts;
 import dev.likewise.node.security.TlsFiles;
+import dev.likewise.node.testing.Http2Client;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RecordingSocket;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestCertificate;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;

@@ -1,10 +1,5 @@
 package dev.likewise.node.ops.admin;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
-import dev.likewise.node.testing.FakeAudits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +7,11 @@ import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.NodeView.RegionStatus;
 import dev.likewise.node.api.Writes;
+import dev.likewise.node.testing.FakeAudits;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.replication.region.Region.SiblingStatus;
 import java.net.http.HttpResponse;
 import java.util.List;

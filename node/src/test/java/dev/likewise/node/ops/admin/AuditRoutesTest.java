@@ -1,9 +1,5 @@
 package dev.likewise.node.ops.admin;
 
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.TestAudits;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.FakeNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.LogPosition;
@@ -17,6 +13,10 @@ import dev.likewise.node.api.AuditReport.AuditState;
 import dev.likewise.node.api.AuditReport.AuditedShard;
 import dev.likewise.node.api.AuditReport.Totals;
 import dev.likewise.node.api.Audits;
+import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestAudits;
+import dev.likewise.node.testing.TestJson;
 import java.net.http.HttpResponse;
 import java.time.Instant;
 import java.util.Collections;

@@ -1,12 +1,12 @@
 package dev.likewise.node.ops.admin;
 
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.api.Backups.BackupException;
 import dev.likewise.node.api.Backups.BackupException.Reason;
 import dev.likewise.node.api.Backups.BackupName;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;

@@ -1,12 +1,12 @@
 package dev.likewise.node.ops.admin;
 
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.FakeNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestJson;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.likewise.node.ops.console;
 
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.browser.Browser;
 import dev.likewise.node.contract.openapi.ApiDocument;
+import dev.likewise.node.testing.RunningNode;
 import dev.likewise.testkit.Slow;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -1,12 +1,12 @@
 package dev.likewise.node.ops.console;
 
-import dev.likewise.node.testing.TestSettings;
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.browser.Browser;
 import dev.likewise.node.browser.PageServer;
 import dev.likewise.node.config.Limits;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestSettings;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.io.InputStream;

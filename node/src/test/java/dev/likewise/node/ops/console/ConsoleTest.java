@@ -1,10 +1,10 @@
 package dev.likewise.node.ops.console;
 
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.host.FeatureHost;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestNodes;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

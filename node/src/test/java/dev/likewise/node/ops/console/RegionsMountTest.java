@@ -1,16 +1,16 @@
 package dev.likewise.node.ops.console;
 
-import dev.likewise.node.testing.TestNodes;
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
-import dev.likewise.node.testing.Http2Client;
-import dev.likewise.node.testing.EventWatcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.host.FeatureHost;
+import dev.likewise.node.testing.EventWatcher;
+import dev.likewise.node.testing.Http2Client;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestNodes;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.net.http.HttpResponse;

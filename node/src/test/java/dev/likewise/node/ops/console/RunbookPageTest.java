@@ -1,10 +1,10 @@
 package dev.likewise.node.ops.console;
 
-import dev.likewise.node.testing.RunningNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.Runbooks;
 import dev.likewise.node.browser.Browser;
+import dev.likewise.node.testing.RunningNode;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.util.ArrayDeque;

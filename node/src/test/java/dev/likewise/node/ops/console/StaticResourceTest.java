@@ -1,9 +1,9 @@
 package dev.likewise.node.ops.console;
 
-import dev.likewise.node.testing.RunningNode;
-import dev.likewise.node.testing.RawClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RunningNode;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

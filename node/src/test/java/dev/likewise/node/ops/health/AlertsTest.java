@@ -1,11 +1,11 @@
 package dev.likewise.node.ops.health;
 
-import dev.likewise.node.Runbooks;
-import dev.likewise.node.ExposedMetrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.likewise.node.ExposedMetrics;
+import dev.likewise.node.Runbooks;
 import dev.likewise.node.prometheus.Expressions;
 import dev.likewise.node.prometheus.Promtool;
 import dev.likewise.testkit.Slow;

@@ -1,12 +1,12 @@
 package dev.likewise.node.ops.health;
 
-import dev.likewise.node.TestCluster;
-import dev.likewise.node.Node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.Faults.LinkFault;

@@ -1,11 +1,11 @@
 package dev.likewise.node.ops.health;
 
-import dev.likewise.node.TestCluster;
-import dev.likewise.node.ExposedMetrics;
-import dev.likewise.node.Node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.node.ExposedMetrics;
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.prometheus.Scrape;
 import dev.likewise.node.security.CapturedLog;

@@ -1,6 +1,5 @@
 package dev.likewise.node.ops.metrics;
 
-import dev.likewise.node.ExposedMetrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.likewise.node.ExposedMetrics;
 import dev.likewise.node.prometheus.Expressions;
 import dev.likewise.node.prometheus.Promtool;
 import dev.likewise.testkit.Slow;

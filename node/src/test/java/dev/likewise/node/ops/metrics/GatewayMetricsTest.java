@@ -1,10 +1,10 @@
 package dev.likewise.node.ops.metrics;
 
-import dev.likewise.node.TestCells;
-import dev.likewise.node.Gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.likewise.node.Gateway;
+import dev.likewise.node.TestCells;
 import dev.likewise.node.prometheus.Expressions;
 import dev.likewise.node.prometheus.Promtool;
 import dev.likewise.node.prometheus.Scrape;

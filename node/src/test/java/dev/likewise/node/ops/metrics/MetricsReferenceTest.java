@@ -1,7 +1,7 @@
 package dev.likewise.node.ops.metrics;
 
-import dev.likewise.node.TestCells;
 import dev.likewise.node.ExposedMetrics;
+import dev.likewise.node.TestCells;
 import dev.likewise.node.prometheus.Scrape;
 import dev.likewise.testkit.GeneratedDocs;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package dev.likewise.node.ops.metrics;
 
-import dev.likewise.node.MeasuredCluster;
 import static dev.likewise.node.MeasuredCluster.awaitIn;
 import static dev.likewise.node.MeasuredCluster.scrape;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.node.MeasuredCluster;
 import dev.likewise.node.prometheus.Promtool;
 import dev.likewise.node.prometheus.Scrape;
 import dev.likewise.node.prometheus.Scrape.Sample;

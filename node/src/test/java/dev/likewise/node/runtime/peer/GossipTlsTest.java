@@ -119,8 +119,8 @@ class GossipTlsTest {
 
     private static void awaitRejection(TestNode node, String... parts) {
         await().untilAsserted(() -> assertThat(node.notes)
-                .filteredOn(note -> note.kind() == LinkEvent.Kind.REJECTED
-                        || note.kind() == LinkEvent.Kind.REJECTED_BY_PEER)
+                .filteredOn(note ->
+                        note.kind() == LinkEvent.Kind.REJECTED || note.kind() == LinkEvent.Kind.REJECTED_BY_PEER)
                 .anySatisfy(note -> assertThat(note.detail()).contains(parts)));
     }
 

@@ -83,8 +83,7 @@ final class TestNode implements AutoCloseable, ShardInbox {
                 () -> views,
                 new SplittableRandom(1),
                 driver,
-                new Region(
-                        Region.Settings.STANDARD, self, gossip.placement().shards(), new FakeHost(() -> views)));
+                new Region(Region.Settings.STANDARD, self, gossip.placement().shards(), new FakeHost(() -> views)));
         try {
             this.address = Addresses.text(links.start(protocol, () -> ""));
         } catch (IOException e) {

@@ -127,7 +127,7 @@ public record ConnectionFailure(Kind kind, String reason) {
         }
         Matcher tunnel = TUNNEL.matcher(message);
         return tunnel.matches()
-                ? known(Kind.PROXY, "the proxy refused the tunnel with status " + tunnel.group(1))
+                ? known(Kind.PROXY, "the proxy rejected the tunnel with status " + tunnel.group(1))
                 : Optional.empty();
     }
 

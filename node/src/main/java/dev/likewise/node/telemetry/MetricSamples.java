@@ -24,7 +24,7 @@ public final class MetricSamples {
     }
 
     private record Snapshot(long ticks, Map<String, List<MetricSample>> byName) {
-        public List<MetricSample> all(String name) {
+        List<MetricSample> all(String name) {
             return byName.getOrDefault(name, List.of());
         }
     }

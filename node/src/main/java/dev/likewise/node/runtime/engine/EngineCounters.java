@@ -144,9 +144,9 @@ final class EngineCounters implements Monitored {
                     && check.metrics().rate(busiest)
                             > Threshold.SHARD_IMBALANCE_FACTOR.value()
                                     * check.metrics().rate(shards.get(shards.size() / 2))) {
-                Step hottest = check.machine().likewise("list the hottest posts:", "trending --taps");
-                check.raise(Alert.SHARD_IMBALANCE, "", List.of(hottest), busiest.label("shard"), check.node());
-            }
+                String detail = check.machine().admin() + "/v1/trending lists the hottest posts.";
+check.raise(Alert.SHARD_IMBALANCE, detail, List.of(check.latencyStep()), busiest.label("shard"), check.node());
+}
         }
     }
 }

@@ -87,11 +87,11 @@ public final class BackdatedWrites {
     }
 
     /** Thrown when not all writes are known to have been applied. The message gives the reason. */
-    public static final class NotWrittenException extends RuntimeException {
+    public static final class NotWrittenException extends ServiceException {
         private static final long serialVersionUID = 1L;
 
         public NotWrittenException(String reason) {
-            super(reason, null, false, false);
+            super(ErrorCode.NOT_WRITABLE, reason);
         }
     }
 }

@@ -30,7 +30,7 @@ public interface Requester {
 
             // Omit the stack trace, because a faulty disk fails every request.
             LoggerFactory.getLogger(Requester.class).warn("A read failed: {}", e.getMessage());
-            reject(new ServiceException(ErrorCode.NOT_READABLE, "the store could not be read").retryAfter(1));
+            reject(new ServiceException(ErrorCode.NOT_READABLE, "the store could not be read"));
         } catch (RuntimeException | StackOverflowError e) {
             // Input can overflow the stack. The node is still healthy, and only a response releases the request's
             // budget.

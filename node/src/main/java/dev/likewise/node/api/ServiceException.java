@@ -29,6 +29,7 @@ public class ServiceException extends RuntimeException {
         super(detail, null, false, false);
         this.code = code;
         this.field = field;
+this.retrySeconds = code.isUnavailable() ? 1 : 0;
     }
 
     /**
@@ -66,7 +67,7 @@ public class ServiceException extends RuntimeException {
         }
     }
 
-    /** Sets the delay after which the client should retry. */
+    /** Sets the delay before a retry. It defaults to one second if the code {@link ErrorCode#isUnavailable}. */
     public ServiceException retryAfter(int seconds) {
         retrySeconds = seconds;
         return this;

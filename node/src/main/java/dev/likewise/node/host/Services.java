@@ -112,8 +112,7 @@ public record Services(
                 throw new ServiceException(
                                 ErrorCode.NOT_READABLE,
                                 view.notReadable().orElse("joining: the initial sync is in progress")
-                                        + "; try another node")
-                        .retryAfter(1);
+                                        + "; try another node");
             }
             route.admit(request);
         }

@@ -179,8 +179,7 @@ public final class FilterHook implements AutoCloseable {
                                                 ErrorCode.REJECTED_BY_FILTER, "the site's filter rejected this")
                                         : new ServiceException(
                                                         ErrorCode.OVERLOADED,
-                                                        "the site's filter did not respond in time")
-                                                .retryAfter(1);
+                                                        "the site's filter did not respond in time");
                             }
                             onVerdict.accept(verdict);
                         })));

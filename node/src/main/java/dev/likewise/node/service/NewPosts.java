@@ -144,8 +144,7 @@ final class NewPosts {
         }
         List<String> unknown = posts.stream().filter(post -> !isCached(post)).toList();
         if (!unknown.stream().allMatch(this::matchesPattern)) {
-            throw new ServiceException(ErrorCode.NOT_READABLE, "could not check whether the post exists; try again")
-                    .retryAfter(1);
+            throw new ServiceException(ErrorCode.NOT_READABLE, "could not check whether the post exists; try again");
         }
         return unknown;
     }

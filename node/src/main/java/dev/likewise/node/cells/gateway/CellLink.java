@@ -234,7 +234,7 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
         if (inFlight.incrementAndGet() > CALLS_MAX) {
             inFlight.decrementAndGet();
             return CompletableFuture.failedFuture(
-                    new ServiceException(ErrorCode.OVERLOADED, "too many calls are waiting for a cell").retryAfter(1));
+                    new ServiceException(ErrorCode.OVERLOADED, "too many calls are waiting for a cell"));
         }
         PendingCall pending = new PendingCall(call, new CompletableFuture<>(), System.nanoTime());
         boolean isRead = call.hasRead();
@@ -297,7 +297,7 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
     private void fail(PendingCall pending, ErrorCode type) {
         inFlight.decrementAndGet();
         pending.reply()
-                .completeExceptionally(new ServiceException(type, "the link to a node was closed").retryAfter(1));
+                .completeExceptionally(new ServiceException(type, "the link to a node was closed"));
     }
 
     @Override

@@ -72,7 +72,7 @@ public final class CellResponses {
 
     /** Returns a 503 error that guarantees that the request had no effect. */
     static ServiceException unavailable(boolean writes, String reason) {
-        return new ServiceException(writes ? ErrorCode.NOT_WRITABLE : ErrorCode.NOT_READABLE, reason).retryAfter(1);
+        return new ServiceException(writes ? ErrorCode.NOT_WRITABLE : ErrorCode.NOT_READABLE, reason);
     }
 
     /** Returns a future that completes after a delay, on a thread that must not be blocked. */

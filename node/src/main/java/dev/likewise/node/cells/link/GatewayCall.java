@@ -107,7 +107,7 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
     /** Rejects a late write, which could overwrite what the user has since done on another node. */
     private GatewayWrites writesUnlessLate(boolean late) {
         if (late) {
-            throw new ServiceException(ErrorCode.NOT_WRITABLE, "the call arrived after its deadline").retryAfter(1);
+            throw new ServiceException(ErrorCode.NOT_WRITABLE, "the call arrived after its deadline");
         }
         return backend.writes();
     }
@@ -140,7 +140,7 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
 
     private void requireReadable() {
         backend.view().notReadable().ifPresent(reason -> {
-            throw new ServiceException(ErrorCode.NOT_READABLE, reason).retryAfter(1);
+            throw new ServiceException(ErrorCode.NOT_READABLE, reason);
         });
     }
 
@@ -221,8 +221,6 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
             return CallReply.newBuilder();
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw new ServiceException(ErrorCode.CONFLICT, e.getMessage());
-        } catch (NotWrittenException e) {
-            throw new ServiceException(ErrorCode.NOT_WRITABLE, e.getMessage()).retryAfter(1);
         }
     }
 

@@ -129,7 +129,7 @@ public final class GatewayLinks implements Feature, CountWatch {
         return RouteSpec.get(CellFrames.PATH, Media.NONE, (request, responder) -> {
             WebSocket.requireHandshake(request);
             if (publicPort == null) {
-                throw new ServiceException(ErrorCode.NOT_READABLE, "the node is starting").retryAfter(1);
+                throw new ServiceException(ErrorCode.NOT_READABLE, "the node is starting");
             }
             responder.respond(WebSocket.accept(
                     request, Optional.empty(), new Link(request.caller()), CellFrames.MESSAGE_BYTES_MAX));

@@ -21,7 +21,6 @@ import java.util.List;
 /** The admin routes that show and update this node's cell map. */
 public record CellRoutes(OwnCell cell, ReadPool pool) implements Feature {
     private static final String URLS = "urls";
-    private static final int RETRY_SECONDS = 1;
 
     private record CellUrls(List<String> urls) {}
 
@@ -49,8 +48,6 @@ public record CellRoutes(OwnCell cell, ReadPool pool) implements Feature {
                 cell.mergeMap(map.withUrls(name, urls));
             } catch (IllegalArgumentException e) {
                 throw ServiceException.field(URLS, URLS + ": " + e.getMessage());
-            } catch (NotWrittenException e) {
-                throw new ServiceException(ErrorCode.NOT_WRITABLE, e.getMessage()).retryAfter(RETRY_SECONDS);
             }
             show(request, responder);
         });

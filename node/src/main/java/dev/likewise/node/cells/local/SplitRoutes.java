@@ -22,7 +22,6 @@ import java.util.concurrent.CompletionStage;
  * continues in the background.
  */
 public record SplitRoutes(Splits splits) implements Feature {
-    private static final int RETRY_SECONDS = 1;
 
     private record SplitBody(String into, List<String> urls) {}
 
@@ -72,7 +71,7 @@ public record SplitRoutes(Splits splits) implements Feature {
             return problem(failure.getCause());
         }
         if (failure instanceof NotWrittenException) {
-            return new ServiceException(ErrorCode.NOT_WRITABLE, failure.getMessage()).retryAfter(RETRY_SECONDS);
+            return new ServiceException(ErrorCode.NOT_WRITABLE, failure.getMessage());
         }
         return new ServiceException(
                 failure instanceof IllegalArgumentException ? ErrorCode.BAD_REQUEST : ErrorCode.SPLIT_REJECTED,

@@ -57,7 +57,6 @@ public final class ChangesFeature implements Feature {
     private static final String COUNTS = InternalRoutes.path("counts");
     private static final String AFTER = FeedQuery.AFTER;
     private static final String CHANGES = "changes";
-    private static final int RETRY_SECONDS = 1;
 
     /** The same in all clusters, so that a node can tell a cursor of another cluster from a damaged one. */
     private static final Cursor CURSORS = new Cursor("feed");
@@ -307,8 +306,7 @@ public final class ChangesFeature implements Feature {
             throw new ServiceException(
                             ErrorCode.NOT_READABLE,
                             "this node may lack changes that you have read, and is waiting for " + awaited
-                                    + "; use another node, or wait. If a member's disk is lost, retire it")
-                    .retryAfter(RETRY_SECONDS);
+                                    + "; use another node, or wait. If a member's disk is lost, retire it");
         });
     }
 
@@ -319,8 +317,7 @@ public final class ChangesFeature implements Feature {
     private Response export(ClusterReader reader, FeedQuery query, Optional<ExportCursor> after) {
         FeedContent of = query.of();
         if (reader.isPending()) {
-            throw new ServiceException(ErrorCode.NOT_READABLE, "this node is merging a snapshot; use another node")
-                    .retryAfter(RETRY_SECONDS);
+            throw new ServiceException(ErrorCode.NOT_READABLE, "this node is merging a snapshot; use another node");
         }
         ExportCursor from = after.orElseGet(() -> new ExportCursor(reader.end(), 0, Optional.empty()));
         reader.requireAllUpTo(from.changes());

@@ -301,8 +301,7 @@ public final class Discussion {
         Optional<CommentRow> row = find(id);
         Session.Tap own = session.tapOn(sessionKey(id));
         if (row.isEmpty() && own != null && own.liked()) {
-            throw new ServiceException(ErrorCode.NOT_READABLE, "the comment has not replicated to this region yet")
-                    .retryAfter(1);
+            throw new ServiceException(ErrorCode.NOT_READABLE, "the comment has not replicated to this region yet");
         }
         return row;
     }

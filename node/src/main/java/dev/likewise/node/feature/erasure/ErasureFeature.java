@@ -24,7 +24,6 @@ import java.util.concurrent.CompletionStage;
 public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature {
     private static final String USERS = "users";
     private static final String PROOFS = "proofs";
-    private static final int RETRY_SECONDS = 1;
 
     private record EraseBody(
             List<String> users, List<String> posts, boolean dryRun, Optional<Long> rangeFrom, Optional<Long> rangeTo) {
@@ -113,6 +112,6 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
                 failure == null
                         ? Response.uncached(HttpResponseStatus.OK, response)
                         : Problems.response(
-                                new ServiceException(failureCode, failure.getMessage()).retryAfter(RETRY_SECONDS))));
+                                new ServiceException(failureCode, failure.getMessage()))));
     }
 }

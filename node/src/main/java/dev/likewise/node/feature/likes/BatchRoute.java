@@ -54,7 +54,6 @@ final class BatchRoute implements Route {
     /** How many batches may run at once. Further ones get 503 before their body is read. */
     private static final int BATCHES_MAX = 16;
 
-    private static final int RETRY_SECONDS = 1;
 
     private final SharedServices shared;
     private final Services services;
@@ -99,7 +98,6 @@ final class BatchRoute implements Route {
 
     private static ServiceException tooManyBatches() {
         return new ServiceException(ErrorCode.OVERLOADED, "too many batches are in progress")
-                .retryAfter(RETRY_SECONDS)
                 .shed(ShedReason.BATCHES);
     }
 

@@ -38,7 +38,6 @@ public record ImportRoute(
         implements Feature, Route {
     private static final String DRY_RUN = "dry_run";
     private static final String DUMPED = "dumped_us";
-    private static final int RETRY_SECONDS = 1;
 
     @Override
     public List<RouteSpec> adminRoutes() {
@@ -54,8 +53,7 @@ public record ImportRoute(
         long dumpedMicros = dumpedMicros(query.text(DUMPED));
         requireReadable();
         if (!dryRun && writes.isBusy()) {
-            throw new ServiceException(ErrorCode.OVERLOADED, "user writes are queued and take priority over imports")
-                    .retryAfter(RETRY_SECONDS);
+            throw new ServiceException(ErrorCode.OVERLOADED, "user writes are queued and take priority over imports");
         }
         byte[] body = request.body();
         pool.runBulk(responder, () -> {
@@ -124,7 +122,7 @@ public record ImportRoute(
         Optional<String> reason =
                 view.isJoining() ? Optional.of("this node has not completed its initial sync") : view.notReadable();
         if (reason.isPresent()) {
-            throw new ServiceException(ErrorCode.NOT_READABLE, reason.get()).retryAfter(RETRY_SECONDS);
+            throw new ServiceException(ErrorCode.NOT_READABLE, reason.get());
         }
     }
 
@@ -148,7 +146,6 @@ public record ImportRoute(
     }
 
     private static ServiceException notWritten(String reason) {
-        return new ServiceException(ErrorCode.OUTCOME_UNKNOWN, "not all lines were written: " + reason)
-                .retryAfter(RETRY_SECONDS);
+        return new ServiceException(ErrorCode.OUTCOME_UNKNOWN, "not all lines were written: " + reason);
     }
 }

@@ -130,7 +130,7 @@ public final class GatewayViewers implements Feature, Route, PostExtra {
         return cells.requestFromAll(ViewersFeature.SKETCHES, posts, ByPost.class)
                 .thenApplyAsync(cellSketches -> estimates(posts, cellSketches), unions -> {
                     if (!services.pool().offer(client, unions)) {
-                        throw new ServiceException(ErrorCode.OVERLOADED, "too many reads are waiting").retryAfter(1);
+                        throw new ServiceException(ErrorCode.OVERLOADED, "too many reads are waiting");
                     }
                 });
     }

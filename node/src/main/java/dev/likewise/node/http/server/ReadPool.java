@@ -13,7 +13,6 @@ import java.util.function.LongSupplier;
 
 /** The threads that block on disk reads, so that event loops do not have to. Reads that overflow the queue are shed. */
 public final class ReadPool implements AutoCloseable {
-    private static final int RETRY_SECONDS = 1;
 
     /** An address could otherwise queue minutes of work, and a gateway would take the silence for a broken node. */
     private static final int WAIT_SECONDS_MAX = 5;
@@ -61,8 +60,7 @@ public final class ReadPool implements AutoCloseable {
      */
     public void runBulk(Requester requester, Runnable task) {
         if (bulk.offer(requester.chargedTo(), () -> requester.guard(task)).isPresent()) {
-            throw new ServiceException(ErrorCode.OVERLOADED, "too many imports and exports are waiting")
-                    .retryAfter(RETRY_SECONDS);
+            throw new ServiceException(ErrorCode.OVERLOADED, "too many imports and exports are waiting");
         }
     }
 

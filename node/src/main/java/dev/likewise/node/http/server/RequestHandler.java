@@ -583,7 +583,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             ServiceException why = ServiceException.of(rejection);
             return Problems.response(
                     hasEffects()
-                            ? new ServiceException(ErrorCode.OUTCOME_UNKNOWN, why.getMessage()).retryAfter(1)
+                            ? new ServiceException(ErrorCode.OUTCOME_UNKNOWN, why.getMessage())
                             : why);
         }
 

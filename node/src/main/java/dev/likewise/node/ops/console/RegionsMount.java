@@ -26,7 +26,6 @@ public final class RegionsMount implements Mount {
     private static final String PREFIX = ROOT + "/";
     private static final String ADMIN = "/v1/admin/";
     private static final List<String> OTHER_ADMIN_PATHS = List.of("/healthz", "/readyz", "/metrics");
-    private static final int RETRY_SECONDS = 1;
 
     private final LocalServers localServers;
 
@@ -58,8 +57,7 @@ public final class RegionsMount implements Mount {
         }
         return localServers
                 .servers(node)
-                .orElseThrow(() -> new ServiceException(ErrorCode.NOT_READABLE, "the node " + node + " is not running")
-                        .retryAfter(RETRY_SECONDS));
+                .orElseThrow(() -> new ServiceException(ErrorCode.NOT_READABLE, "the node " + node + " is not running"));
     }
 
     private static boolean isAdmin(String path) {

@@ -1,5 +1,8 @@
 package dev.likewise.node;
 
+import dev.likewise.node.ops.admin.FaultRoutes;
+import dev.likewise.node.ops.admin.MaintenanceRoutes;
+import dev.likewise.node.ops.admin.StatusRoutes;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Backups;
 import dev.likewise.node.api.EventLog;
@@ -40,7 +43,6 @@ import dev.likewise.node.feature.viewers.ViewersFeature;
 import dev.likewise.node.feature.visitors.VisitorsFeature;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
-import dev.likewise.node.ops.admin.AdminFeature;
 import dev.likewise.node.ops.admin.GatewayAdminFeature;
 import dev.likewise.node.ops.admin.ProcessRoutes;
 import dev.likewise.node.ops.console.Console;
@@ -131,7 +133,7 @@ public final class Features {
                     new CellRoutes(cell, services.pool()),
                     new SplitRoutes(splits),
                     new ProcessRoutes(services, config),
-                    new AdminFeature(services, view, cell, audits, retirements, backups, faults),
+                    new StatusRoutes(services, view, cell, audits), new MaintenanceRoutes(view, retirements, backups, audits), new FaultRoutes(view, faults),
                     StaticFiles.forOperators());
         }
     }

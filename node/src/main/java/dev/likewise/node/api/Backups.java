@@ -13,7 +13,7 @@ public interface Backups {
      * Only one backup runs at a time.
      *
      * @param name also the name of the directory, which must be empty or absent
-     * @return completes when the backup is durable and verified, or fails with a {@link BackupException}, in which case partial
+     * @return completes when the backup is durable and verified, or fails with a {@link ServiceException}, in which case partial
      *     files are removed if possible
      */
     CompletionStage<Backup> backUp(BackupName name);
@@ -42,12 +42,10 @@ public interface Backups {
 
         private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,127}");
 
-        /**
-         * @throws IllegalArgumentException if the name is invalid, with {@link #EXPECTED} as the message
-         */
+        /** @throws ServiceException if the name is invalid */
         public BackupName {
             if (!NAME.matcher(text).matches()) {
-                throw new IllegalArgumentException(EXPECTED);
+                throw ServiceException.field("name", "name: not " + EXPECTED);
             }
         }
 
@@ -57,36 +55,5 @@ public interface Backups {
         }
     }
 
-    /** Thrown when a backup could not be made. The message gives the reason. */
-    final class BackupException extends Exception {
-        private static final long serialVersionUID = 1L;
 
-        public enum Reason {
-            /** Another backup is running. */
-            RUNNING,
-            /** This node cannot make a backup with that name or in that location. Nothing was written. */
-            REJECTED,
-            /**
-             * The backup started but failed, because a disk is full or faulty or the node is shutting down. A retry may
-             * succeed.
-             */
-            FAILED
-        }
-
-        private final Reason reason;
-
-        public BackupException(Reason reason, String message) {
-            super(message);
-            this.reason = reason;
-        }
-
-        public BackupException(Reason reason, String message, Throwable cause) {
-            super(message, cause);
-            this.reason = reason;
-        }
-
-        public Reason reason() {
-            return reason;
-        }
-    }
 }

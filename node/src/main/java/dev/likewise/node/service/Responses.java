@@ -42,10 +42,7 @@ public final class Responses {
      */
     static final HeaderBlock PUBLIC = NOT_MODIFIED.and("Content-Type", "application/json");
 
-    /** The headers of a read of counter entries or registers. */
-    public static final HeaderBlock NO_STORE = JSON.and("Cache-Control", "no-store");
-
-    private static final HeaderBlock FRESHNESS_UNKNOWN = NO_STORE.and(VARY);
+    private static final HeaderBlock FRESHNESS_UNKNOWN = JSON.and("Cache-Control", "no-store").and(VARY);
 
     /** The headers of data that rarely changes. */
     public static final HeaderBlock RARELY_CHANGING = JSON.and("Cache-Control", "public, max-age=30");

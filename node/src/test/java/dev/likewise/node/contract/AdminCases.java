@@ -1,10 +1,11 @@
 package dev.likewise.node.contract;
 
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.BackdatedWrites;
-import dev.likewise.node.api.Backups.BackupException;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.testing.FakeAudits;
@@ -199,9 +200,9 @@ final class AdminCases {
                 backup.named("a backup name with path traversal")
                         .sendingJson("{\"name\":\"../us\"}")
                         .rejectedFor("name"),
-                failing(backup, BackupException.Reason.RUNNING).rejected(409, "backup-running"),
-                failing(backup, BackupException.Reason.REJECTED).rejected(409, "backup-rejected"),
-                failing(backup, BackupException.Reason.FAILED).rejected(503, "backup-failed"));
+                failing(backup, ErrorCode.BACKUP_RUNNING).rejected(409, "backup-running"),
+                failing(backup, ErrorCode.BACKUP_REJECTED).rejected(409, "backup-rejected"),
+                failing(backup, ErrorCode.BACKUP_FAILED).rejected(503, "backup-failed"));
     }
 
     private static List<ApiCase> transfers() {
@@ -290,9 +291,9 @@ final class AdminCases {
                         .rejected(503, "not-readable"));
     }
 
-    private static ApiCase failing(ApiCase backup, BackupException.Reason reason) {
+    private static ApiCase failing(ApiCase backup, ErrorCode reason) {
         return backup.named("a backup that fails with " + reason)
-                .after(running -> running.backups.failure = new BackupException(reason, "for a reason"));
+                .after(running -> running.backups.failure = new ServiceException(reason, "for a reason"));
     }
 
     private static List<ApiCase> audits() {

@@ -1,7 +1,8 @@
 package dev.likewise.node.testing;
 
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Backups;
-import dev.likewise.node.api.Backups.BackupException;
 import dev.likewise.node.api.Backups.BackupName;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -12,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 /** Backups whose results the test controls. */
 public final class FakeBackups implements Backups {
     public final List<BackupName> asked = new ArrayList<>();
-    public volatile BackupException failure;
+    public volatile ServiceException failure;
 
     @Override
     public CompletableFuture<Backup> backUp(BackupName name) {

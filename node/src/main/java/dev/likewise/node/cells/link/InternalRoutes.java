@@ -56,7 +56,7 @@ public final class InternalRoutes {
         return RouteSpec.get(
                 path,
                 (request, responder) -> services.respondFromDisk(
-                        responder, () -> Response.uncached(HttpResponseStatus.OK, response.apply(request))));
+                        responder, () -> Response.json(response.apply(request))));
     }
 
     /** Computes a string for each post of a call, and omits the posts for which there is none. */

@@ -27,14 +27,11 @@ public record CellRoutes(OwnCell cell, ReadPool pool) implements Feature {
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
-                RouteSpec.get("/v1/admin/cells", this::show),
+                RouteSpec.show("/v1/admin/cells", () -> CellStatus.of(cell)),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/cells/{cell}/urls", this::changeUrls));
     }
 
-    /** {@code GET /v1/admin/cells}. */
-    void show(Request request, Responder responder) {
-        responder.respond(Response.uncached(HttpResponseStatus.OK, CellStatus.of(cell)));
-    }
+
 
     /** {@code PUT /v1/admin/cells/{cell}/urls}: responds once the new map is durable. */
     void changeUrls(Request request, Responder responder) {
@@ -49,7 +46,7 @@ public record CellRoutes(OwnCell cell, ReadPool pool) implements Feature {
             } catch (IllegalArgumentException e) {
                 throw ServiceException.field(URLS, URLS + ": " + e.getMessage());
             }
-            show(request, responder);
+            responder.respond(Response.json(CellStatus.of(cell)));
         });
     }
 

@@ -30,16 +30,13 @@ public record SplitRoutes(Splits splits) implements Feature {
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
-                RouteSpec.get("/v1/admin/split", this::show),
+                RouteSpec.show("/v1/admin/split", splits::progress),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:split", this::split),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:abort", this::abort),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:recover", this::recover));
     }
 
-    /** {@code GET /v1/admin/split}. */
-    void show(Request request, Responder responder) {
-        responder.respond(Response.uncached(HttpResponseStatus.OK, splits.progress()));
-    }
+
 
     /** {@code POST /v1/admin/cells:split}. */
     void split(Request request, Responder responder) {
@@ -60,19 +57,10 @@ public record SplitRoutes(Splits splits) implements Feature {
     }
 
     private static void respond(Responder responder, CompletionStage<? extends Record> result) {
-        result.whenComplete((body, failure) -> responder.respond(
-                failure == null
-                        ? Response.uncached(HttpResponseStatus.OK, body)
-                        : Problems.response(problem(failure))));
+        responder.respondLater(result.thenApply(Response::json), SplitRoutes::problem);
     }
 
     private static ServiceException problem(Throwable failure) {
-        if (failure instanceof CompletionException) {
-            return problem(failure.getCause());
-        }
-        if (failure instanceof NotWrittenException) {
-            return new ServiceException(ErrorCode.NOT_WRITABLE, failure.getMessage());
-        }
         return new ServiceException(
                 failure instanceof IllegalArgumentException ? ErrorCode.BAD_REQUEST : ErrorCode.SPLIT_REJECTED,
                 failure.getMessage());

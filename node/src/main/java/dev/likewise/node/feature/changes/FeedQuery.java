@@ -208,9 +208,7 @@ public record FeedQuery(
             services.credentials().requireScope(request, of(request).of().scope());
             services.respondFromDisk(
                     responder,
-                    () -> Response.uncached(
-                            HttpResponseStatus.OK,
-                            Map.of(
+                    () -> Response.json(Map.of(
                                     "ranges",
                                     ranges.apply(request).stream()
                                             .map(UserRange::toString)

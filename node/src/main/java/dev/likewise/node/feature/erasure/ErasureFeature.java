@@ -108,10 +108,6 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
     }
 
     private static void respond(Responder responder, CompletionStage<?> result, ErrorCode failureCode) {
-        result.whenComplete((response, failure) -> responder.respond(
-                failure == null
-                        ? Response.uncached(HttpResponseStatus.OK, response)
-                        : Problems.response(
-                                new ServiceException(failureCode, failure.getMessage()))));
+        responder.respondLater(result.thenApply(Response::json), failure -> new ServiceException(failureCode, failure.getMessage()));
     }
 }

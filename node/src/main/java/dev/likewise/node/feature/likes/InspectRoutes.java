@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.likes;
 
+import dev.likewise.node.http.server.Response;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
@@ -96,33 +97,15 @@ final class InspectRoutes {
         shared.reader()
                 .respondCold(
                         responder,
-                        reader -> Responses.ok(Responses.NO_STORE, readVector(reader, post, viewer, lagMillis)));
+                        reader -> Response.json( readVector(reader, post, viewer, lagMillis)));
     }
 
     private VectorView readVector(RegisterReader reader, Subject post, String viewer, Map<String, Long> lagMillis) {
         boolean joining = view.isJoining();
         Map<String, String> applied = view.applied(post, reader.reads());
-        if (reader.isHidden(post.id(), viewer)) {
-            return new VectorView(
-                    post.id(),
-                    true,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    0,
-                    applied,
-                    lagMillis,
-                    view.clusterId(),
-                    joining);
-        }
-        PnVector entries = reader.counterEntries(post);
-        return new VectorView(
-                post.id(),
-                false,
-                Optional.of(entries.count()),
-                Optional.of(entries.raw()),
-                Optional.of(byRegion(entries)),
-                reader.register(RegisterKey.base(post.id())).weight(),
+        boolean hidden = reader.isHidden(post.id(), viewer);
+Optional<PnVector> entries = hidden ? Optional.empty() : Optional.of(reader.counterEntries(post));
+return new VectorView(post.id(), hidden, entries.map(PnVector::count), entries.map(PnVector::raw), entries.map(this::byRegion), hidden ? 0 : reader.register(RegisterKey.base(post.id())).weight(),
                 applied,
                 lagMillis,
                 view.clusterId(),
@@ -154,7 +137,7 @@ final class InspectRoutes {
                 request.pathId("post"), Query.checkedAccountOrVisitor("user", request.pathText("user")));
         services.writes().requireInThisCell(key);
         services.credentials().requireScope(request, SCOPE);
-        shared.reader().respondCold(responder, reader -> Responses.ok(Responses.NO_STORE, readRegister(reader, key)));
+        shared.reader().respondCold(responder, reader -> Response.json( readRegister(reader, key)));
     }
 
     private static RegisterView readRegister(RegisterReader reader, RegisterKey key) {
@@ -204,6 +187,6 @@ final class InspectRoutes {
         return region.equals(self)
                 || peers.stream()
                         .anyMatch(peer ->
-                                peer.region().equals(region) && peer.state().equals("up"));
+                                peer.region().equals(region) && peer.isUp());
     }
 }

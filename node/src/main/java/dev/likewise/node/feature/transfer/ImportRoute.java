@@ -66,7 +66,7 @@ public record ImportRoute(
             }
             List<String> labels =
                     importer.outcomes().stream().map(ImportOutcome::label).toList();
-            responder.respond(Response.uncached(HttpResponseStatus.OK, Map.of("outcomes", labels)));
+            responder.respond(Response.json(Map.of("outcomes", labels)));
         });
     }
 

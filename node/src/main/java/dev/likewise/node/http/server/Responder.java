@@ -1,5 +1,8 @@
 package dev.likewise.node.http.server;
 
+import java.util.function.Function;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
 
@@ -17,4 +20,17 @@ public interface Responder extends Requester {
     default void reject(ServiceException problem) {
         respond(Problems.response(problem));
     }
+
+/**
+ * Sends the response when a task completes.
+ *
+ * @param problem converts a failure that is not a {@link ServiceException}
+ */
+default void respondLater(CompletionStage<Response> task, Function<Throwable, ServiceException> problem) {
+task.whenComplete((response, failure) -> {
+Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+if (cause == null) { respond(response); } else {
+reject(cause instanceof ServiceException known ? known : problem.apply(cause)); }
+});
+}
 }

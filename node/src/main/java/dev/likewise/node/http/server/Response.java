@@ -176,4 +176,7 @@ public final class Response {
     public static Response uncached(HttpResponseStatus status, Object body) {
         return of(status, UNCACHED_JSON, Json.bytes(body));
     }
+
+/** Like {@link #uncached}, with status 200. */
+public static Response json(Object body) { return uncached(HttpResponseStatus.OK, body); }
 }

@@ -1,5 +1,6 @@
 package dev.likewise.node.http.server;
 
+import java.util.function.Supplier;
 import io.netty.handler.codec.http.HttpMethod;
 
 /**
@@ -64,7 +65,12 @@ public record RouteSpec(HttpMethod method, String template, Media media, BodyMod
         return new RouteSpec(HttpMethod.GET, template, Media.JSON, BodyMode.IGNORED, route);
     }
 
-    /** A GET that responds with another media type. */
+    /** A GET without parameters that responds with a record or a map. The supplier must not block. */
+public static RouteSpec show(String template, Supplier<?> body) {
+return get(template, (request, responder) -> responder.respond(Response.json(body.get())));
+}
+
+/** A GET that responds with another media type. */
     public static RouteSpec get(String template, Media media, Route route) {
         return new RouteSpec(HttpMethod.GET, template, media, BodyMode.IGNORED, route);
     }

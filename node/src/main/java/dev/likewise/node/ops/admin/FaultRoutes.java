@@ -1,5 +1,6 @@
 package dev.likewise.node.ops.admin;
 
+import dev.likewise.node.host.Feature;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Faults;
@@ -22,36 +23,36 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The routes that inject faults into links, the clock and the disk. A field that a request omits means no fault. */
-record FaultRoutes(NodeView view, Faults faults) {
+/**
+ * The routes that inject faults into links, the clock and the disk. A field that a request omits means no fault.
+ *
+ * @param injector present only in development and chaos modes; without it, all routes respond with 404
+ */
+public record FaultRoutes(NodeView view, Optional<Faults> injector) implements Feature {
     /** A century. A larger offset could overflow. */
     private static final long OFFSET_MILLIS_MAX = 3_155_760_000_000L;
 
-    /** Returns the routes. If chaos mode is disabled, they respond with 404 and explain how to enable it. */
-    static List<RouteSpec> routes(NodeView view, Optional<Faults> faults) {
-        Route disabled = (request, responder) -> {
-            throw notFound("this node runs without chaos; start it with --chaos true");
-        };
-        Optional<FaultRoutes> enabled = faults.map(present -> new FaultRoutes(view, present));
-        Function<Function<FaultRoutes, Route>, Route> route =
-                method -> enabled.map(method).orElse(disabled);
-        return List.of(
-                RouteSpec.get("/v1/admin/links", route.apply(routes -> routes::links)),
-                RouteSpec.get("/v1/admin/links/{peer}", route.apply(routes -> routes::link)),
+    @Override
+public List<RouteSpec> adminRoutes() {
+return List.of(
+                RouteSpec.get("/v1/admin/links", this::links),
+                RouteSpec.get("/v1/admin/links/{peer}", this::link),
                 RouteSpec.changeWithBody(
-                        HttpMethod.PUT, "/v1/admin/links/{peer}", route.apply(routes -> routes::putLink)),
-                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/links/{peer}", route.apply(routes -> routes::healLink)),
-                RouteSpec.get("/v1/admin/clock", route.apply(routes -> routes::clock)),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/clock", route.apply(routes -> routes::putClock)),
-                RouteSpec.get("/v1/admin/disk", route.apply(routes -> routes::disk)),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/disk", route.apply(routes -> routes::putDisk)),
-                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/disk", route.apply(routes -> routes::healDisk)));
+                        HttpMethod.PUT, "/v1/admin/links/{peer}", this::putLink),
+                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/links/{peer}", this::healLink),
+                RouteSpec.get("/v1/admin/clock", this::clock),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/clock", this::putClock),
+                RouteSpec.get("/v1/admin/disk", this::disk),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/disk", this::putDisk),
+                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/disk", this::healDisk));
     }
 
-    private void links(Request request, Responder responder) {
+    private Faults faults() { return injector.orElseThrow(() -> notFound("this node runs without chaos; start it with --chaos true")); }
+
+private void links(Request request, Responder responder) {
         Map<String, Object> links = new TreeMap<>();
-        faults.linkFaults().forEach((peer, list) -> links.put(peer, json(list)));
-        respond(responder, Map.of("links", links));
+        faults().linkFaults().forEach((peer, list) -> links.put(peer, json(list)));
+        responder.respond(Response.json(Map.of("links", links)));
     }
 
     private void link(Request request, Responder responder) {
@@ -63,6 +64,7 @@ record FaultRoutes(NodeView view, Faults faults) {
     }
 
     private void putLink(Request request, Responder responder) {
+Faults faults = faults();
         String peer = request.pathText("peer");
         LinkFault fault = linkFault(JsonBody.read(request.body(), LinkFaultJson.class));
         orNotFound(() -> faults.putLinkFault(peer, fault));
@@ -71,7 +73,7 @@ record FaultRoutes(NodeView view, Faults faults) {
 
     private void healLink(Request request, Responder responder) {
         String peer = request.pathText("peer");
-        orNotFound(() -> faults.healLink(peer));
+        orNotFound(() -> faults().healLink(peer));
         respondLink(responder, peer);
     }
 
@@ -105,7 +107,7 @@ record FaultRoutes(NodeView view, Faults faults) {
 
     private List<LinkFault> faultsOn(String peer) {
         List<LinkFault> found = new ArrayList<>();
-        faults.linkFaults().forEach((replica, list) -> {
+        faults().linkFaults().forEach((replica, list) -> {
             if (refersTo(peer, replica)) {
                 found.addAll(list);
             }
@@ -130,7 +132,7 @@ record FaultRoutes(NodeView view, Faults faults) {
     }
 
     private void respondLink(Responder responder, String peer) {
-        respond(responder, new PeerFaults(peer, json(faultsOn(peer))));
+        responder.respond(Response.json(new PeerFaults(peer, json(faultsOn(peer)))));
     }
 
     private record PeerFaults(String peer, List<LinkFaultJson> faults) {}
@@ -165,10 +167,11 @@ record FaultRoutes(NodeView view, Faults faults) {
     }
 
     private void clock(Request request, Responder responder) {
-        respond(responder, new ClockFault(faults.clockOffsetMillis()));
+        responder.respond(Response.json(new ClockFault(faults().clockOffsetMillis())));
     }
 
     private void putClock(Request request, Responder responder) {
+Faults faults = faults();
         long offset = JsonBody.read(request.body(), ClockFault.class).offsetMillis();
         if (Math.abs(offset) > OFFSET_MILLIS_MAX || offset == Long.MIN_VALUE) {
             throw ServiceException.field(
@@ -179,20 +182,18 @@ record FaultRoutes(NodeView view, Faults faults) {
     }
 
     private void disk(Request request, Responder responder) {
-        respond(responder, faults.diskFault());
+        responder.respond(Response.json(faults().diskFault()));
     }
 
     private void putDisk(Request request, Responder responder) {
-        faults.putDiskFault(JsonBody.read(request.body(), DiskFault.class));
+        faults().putDiskFault(JsonBody.read(request.body(), DiskFault.class));
         disk(request, responder);
     }
 
     private void healDisk(Request request, Responder responder) {
-        faults.putDiskFault(DiskFault.NONE);
+        faults().putDiskFault(DiskFault.NONE);
         disk(request, responder);
     }
 
-    private static void respond(Responder responder, Object body) {
-        responder.respond(Response.uncached(HttpResponseStatus.OK, body));
-    }
+
 }

@@ -18,11 +18,7 @@ public record GatewayAdminFeature(Supplier<GatewayStatus> status) implements Fea
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
-                RouteSpec.get(
-                        "/v1/admin/status",
-                        (request, responder) ->
-                                responder.respond(Response.uncached(HttpResponseStatus.OK, status.get()))),
-                RouteSpec.get("/v1/admin/{what}", CellResponses.nodeOnly()),
+                RouteSpec.show("/v1/admin/status", status),RouteSpec.get("/v1/admin/{what}", CellResponses.nodeOnly()),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/{what}", CellResponses.nodeOnly()),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/{what}/{which}", CellResponses.nodeOnly()));
     }

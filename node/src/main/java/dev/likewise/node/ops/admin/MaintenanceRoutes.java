@@ -1,11 +1,15 @@
 package dev.likewise.node.ops.admin;
 
+import dev.likewise.node.api.WriteErrors;
+import io.netty.handler.codec.http.HttpMethod;
+import java.util.List;
+import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.node.host.Feature;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Backups;
-import dev.likewise.node.api.Backups.BackupException;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.NodeView;
@@ -25,11 +29,8 @@ import java.util.concurrent.CompletionStage;
  * The routes for maintenance tasks. Retirement and backup respond when they have finished, whereas an audit continues
  * in the background.
  */
-record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups, Audits audits) {
-    private static final int RETIRE_RETRY_SECONDS = 1;
-    private static final int BACKUP_RETRY_SECONDS = 30;
-
-    private record RetireBody(String replica) {}
+public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups, Audits audits) implements Feature {
+private record RetireBody(String replica) {}
 
     private record JoinBody(String clusterId, boolean force, boolean dryRun) {}
 
@@ -37,8 +38,16 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
 
     private record BackupBody(String name) {}
 
-    /** {@code POST /v1/admin/retire}: responds with 202 if losing this node's disk would still undo the retirement. */
-    void retire(Request request, Responder responder) {
+    @Override
+public List<RouteSpec> adminRoutes() { return List.of(RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/retire", this::retire),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/join", this::join),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/accept-loss", this::acceptLoss),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", this::backUp),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", this::startAudit),
+                RouteSpec.get("/v1/admin/audits/{audit}", this::auditReport)); }
+
+/** {@code POST /v1/admin/retire}: responds with 202 if losing this node's disk would still undo the retirement. */
+    private void retire(Request request, Responder responder) {
         ReplicaId replica =
                 member(JsonBody.read(request.body(), RetireBody.class).replica());
         if (replica.equals(view.self())) {
@@ -50,32 +59,23 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
             throw retireElsewhere(
                     "this node is retired itself, so no peer would learn of the retirement: send the request to another node");
         }
-        retirements
-                .retire(replica)
-                .whenComplete((retired, failure) -> responder.respond(
-                        failure == null
-                                ? Response.uncached(
-                                        retired.safe() ? HttpResponseStatus.OK : HttpResponseStatus.ACCEPTED, retired)
-                                : rejection("not retired: ", failure)));
+        responder.respondLater(retirements.retire(replica).thenApply(retired -> Response.uncached(retired.safe() ? HttpResponseStatus.OK : HttpResponseStatus.ACCEPTED, retired)), failure -> WriteErrors.notWritable("not retired: " + failure.getMessage()));
     }
 
     /** {@code POST /v1/admin/join}: responds before the node re-bootstraps. */
-    void join(Request request, Responder responder) {
+    private void join(Request request, Responder responder) {
         JoinBody body = JsonBody.read(request.body(), JoinBody.class);
         accept(retirements.join(clusterId(body.clusterId()), body.force(), body.dryRun()), "donor", responder);
     }
 
     /** {@code POST /v1/admin/accept-loss}: responds before the node founds its new cluster. */
-    void acceptLoss(Request request, Responder responder) {
+    private void acceptLoss(Request request, Responder responder) {
         AcceptLossBody body = JsonBody.read(request.body(), AcceptLossBody.class);
         accept(retirements.acceptLoss(body.force(), body.dryRun()), "previous_cluster_id", responder);
     }
 
     private static void accept(CompletionStage<?> decision, String field, Responder responder) {
-        decision.whenComplete((value, failure) -> responder.respond(
-                failure == null
-                        ? Response.uncached(HttpResponseStatus.ACCEPTED, Map.of(field, value.toString()))
-                        : rejection("nothing has changed: ", failure)));
+        responder.respondLater(decision.thenApply(value -> Response.uncached(HttpResponseStatus.ACCEPTED, Map.of(field, value.toString()))), failure -> WriteErrors.notWritable("nothing has changed: " + failure.getMessage()));
     }
 
     private static ClusterId clusterId(String text) {
@@ -86,13 +86,7 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
         }
     }
 
-    private static Response rejection(String outcome, Throwable failure) {
-        return Problems.response(
-                failure instanceof ServiceException rejected
-                        ? rejected
-                        : new ServiceException(ErrorCode.NOT_WRITABLE, outcome + failure.getMessage())
-                                .retryAfter(RETIRE_RETRY_SECONDS));
-    }
+
 
     /**
      * Accepts only complete replica ids, because a region or node name could match the replacement of the intended
@@ -112,33 +106,14 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
     }
 
     /** {@code POST /v1/admin/backup}: copies the store into a new directory below {@code backup-dir}. */
-    void backUp(Request request, Responder responder) {
-        backups.backUp(backupName(
-                        JsonBody.read(request.body(), BackupBody.class).name()))
-                .whenComplete((made, failure) -> responder.respond(
-                        failure == null
-                                ? Response.uncached(HttpResponseStatus.OK, made)
-                                : Problems.response(problem(failure))));
+    private void backUp(Request request, Responder responder) {
+        BackupBody body = JsonBody.read(request.body(), BackupBody.class);
+responder.respondLater(backups.backUp(new BackupName(body.name())).thenApply(Response::json), failure -> new ServiceException(ErrorCode.BACKUP_FAILED, failure.getMessage()));
     }
 
-    private static BackupName backupName(String name) {
-        try {
-            return new BackupName(name);
-        } catch (IllegalArgumentException e) {
-            throw ServiceException.field("name", "name: not " + e.getMessage());
-        }
-    }
 
-    private static ServiceException problem(Throwable failure) {
-        BackupException.Reason reason =
-                failure instanceof BackupException known ? known.reason() : BackupException.Reason.FAILED;
-        return switch (reason) {
-            case RUNNING -> new ServiceException(ErrorCode.BACKUP_RUNNING, failure.getMessage());
-            case REJECTED -> new ServiceException(ErrorCode.BACKUP_REJECTED, failure.getMessage());
-            case FAILED ->
-                new ServiceException(ErrorCode.BACKUP_FAILED, failure.getMessage()).retryAfter(BACKUP_RETRY_SECONDS);
-        };
-    }
+
+
 
     /** Returns the path of an audit's report. */
     static String auditPath(String id) {
@@ -146,7 +121,7 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
     }
 
     /** {@code POST /v1/admin/audit}: starts an audit and responds with 202 immediately. */
-    void startAudit(Request request, Responder responder) {
+    private void startAudit(Request request, Responder responder) {
         Audits.Request body = JsonBody.read(request.body(), Audits.Request.class);
         JsonBody.checkedIds("posts", body.posts(), Audits.POSTS_MAX);
         Audits.Started started = audits.start(body);
@@ -159,8 +134,8 @@ record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups
                 .with("Location", location));
     }
 
-    void auditReport(Request request, Responder responder) {
-        responder.respond(Response.uncached(HttpResponseStatus.OK, find(request.pathText("audit"))));
+    private void auditReport(Request request, Responder responder) {
+        responder.respond(Response.json(find(request.pathText("audit"))));
     }
 
     private AuditReport find(String id) {

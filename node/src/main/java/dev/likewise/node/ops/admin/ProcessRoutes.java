@@ -25,18 +25,16 @@ public record ProcessRoutes(Services services, Map<String, String> config) imple
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
-                RouteSpec.get("/healthz", fixed(Map.of("status", "ok"))),
+                RouteSpec.show("/healthz", () -> Map.of("status", "ok")),
                 RouteSpec.get("/readyz", (request, responder) -> StatusRoutes.readiness(services, request, responder)),
                 RouteSpec.get(
                         "/metrics",
                         Media.TEXT,
                         new MetricsRoute(services.backend().observability().scraper(), services.pool())),
-                RouteSpec.get("/v1/admin/config", fixed(Map.of("settings", config))));
+                RouteSpec.show("/v1/admin/config", () -> Map.of("settings", config)));
     }
 
-    private static Route fixed(Object body) {
-        return (request, responder) -> responder.respond(Response.uncached(HttpResponseStatus.OK, body));
-    }
+
 
     /**
      * {@code GET /metrics}: returns OpenMetrics if the client prefers it, as Prometheus does, and the Prometheus text

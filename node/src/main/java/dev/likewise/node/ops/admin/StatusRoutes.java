@@ -1,5 +1,9 @@
 package dev.likewise.node.ops.admin;
 
+import java.util.function.Supplier;
+import io.netty.handler.codec.http.HttpMethod;
+import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.node.host.Feature;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.NodeStatus;
 import dev.likewise.node.api.NodeStatus.MemberStatus;
@@ -26,36 +30,41 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /** The routes that report this node's state: readiness, health, status, statistics, peers, members and digests. */
-final class StatusRoutes {
+public final class StatusRoutes implements Feature {
     private final Services services;
     private final OwnCell cell;
     private final Audits auditor;
     private final NodeView view;
-    private final ReadPool pool;
-    private final Scraper scraper;
     private final Instant started;
 
-    StatusRoutes(Services services, NodeView view, OwnCell cell, Audits auditor) {
-        this.scraper = services.backend().observability().scraper();
+    public StatusRoutes(Services services, NodeView view, OwnCell cell, Audits auditor) {
         this.services = services;
         this.view = view;
         this.cell = cell;
         this.auditor = auditor;
-        this.pool = services.pool();
         this.started = services.clock().instant();
     }
 
-    /**
+    @Override
+public List<RouteSpec> adminRoutes() { return List.of(
+RouteSpec.show("/v1/admin/health", view::health), RouteSpec.show("/v1/admin/status", this::status),
+fromDisk("/v1/admin/stats", services.backend().observability().scraper()::stats),
+RouteSpec.show("/v1/admin/peers", () -> Map.of("peers", view.peers())),
+RouteSpec.show("/v1/admin/members", () -> Map.of("members", members())),
+fromDisk("/v1/admin/state", this::digests)); }
+
+private RouteSpec fromDisk(String path, Supplier<Record> body) {
+return RouteSpec.get(path, (request, responder) -> services.respondFromDisk(responder, () -> Response.json(body.get()))); }
+
+/**
      * {@code GET /readyz}: reports whether the node serves reads or, with {@code ?for=writes}, whether it accepts
      * writes. The two checks are separate because a node with a full disk still serves counts, and a load balancer
      * should keep sending it reads, especially if it is the only node of its region.
      */
     static void readiness(Services services, Request request, Responder responder) {
         List<String> reasons = reasons(services, request.query().text("for"));
-        respond(
-                responder,
-                reasons.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
-                new Readiness(reasons.isEmpty(), reasons));
+        responder.respond(Response.uncached(reasons.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
+                new Readiness(reasons.isEmpty(), reasons)));
     }
 
     private static List<String> reasons(Services services, String purpose) {
@@ -80,19 +89,14 @@ final class StatusRoutes {
         return reasons;
     }
 
-    void health(Request request, Responder responder) {
-        respond(responder, HttpResponseStatus.OK, view.health());
-    }
 
-    void status(Request request, Responder responder) {
+
+    private NodeStatus status() {
         List<String> reasons = reasons(services);
         Freshness freshness = view.freshness();
         NodeView.RegionStatus region = view.region();
         Audits.Summary audits = auditor.summary();
-        respond(
-                responder,
-                HttpResponseStatus.OK,
-                new NodeStatus(
+        return new NodeStatus(
                         view.cluster(),
                         view.clusterId(),
                         cell.map().version() == 0 ? "" : cell.name(),
@@ -127,7 +131,7 @@ final class StatusRoutes {
                                 audits.driftPosts(),
                                 audits.checkedAt(),
                                 audits.running(),
-                                audits.last().map(MaintenanceRoutes::auditPath))));
+                                audits.last().map(MaintenanceRoutes::auditPath)));
     }
 
     private long links(String state) {
@@ -138,16 +142,12 @@ final class StatusRoutes {
         return view.shards().stream().mapToLong(value).sum();
     }
 
-    void stats(Request request, Responder responder) {
-        pool.run(responder, () -> respond(responder, HttpResponseStatus.OK, scraper.stats()));
-    }
 
-    void peers(Request request, Responder responder) {
-        respond(responder, HttpResponseStatus.OK, Map.of("peers", view.peers()));
-    }
+
+
 
     /** Lists all current and former members that this node knows of. */
-    void members(Request request, Responder responder) {
+    private List<MemberStatus> members() {
         List<MemberStatus> members = new ArrayList<>();
         view.members()
                 .asMap()
@@ -159,26 +159,13 @@ final class StatusRoutes {
                         member.gossip(),
                         member.http(),
                         member.retired())));
-        respond(responder, HttpResponseStatus.OK, Map.of("members", members));
+        return members;
     }
 
-    /**
-     * {@code GET /v1/admin/state}: returns each shard's digests, so that nodes can be compared without fetching all
-     * posts. May take seconds.
-     */
-    void digests(Request request, Responder responder) {
-        pool.run(
-                responder,
-                () -> respond(
-                        responder,
-                        HttpResponseStatus.OK,
-                        new NodeView.Digests(
-                                view.self().toString(), view.clusterId(), view.isJoining(), view.digests())));
-    }
+/** Returns each shard's digests, so that nodes can be compared without fetching all posts. May take seconds. */
+private NodeView.Digests digests() { return new NodeView.Digests(view.self().toString(), view.clusterId(), view.isJoining(), view.digests()); }
 
     private record Readiness(boolean ready, List<String> reasons) {}
 
-    private static void respond(Responder responder, HttpResponseStatus status, Object body) {
-        responder.respond(Response.uncached(status, body));
-    }
+
 }

@@ -77,7 +77,7 @@ public final class RegionsMount implements Mount {
     void list(Request request, Responder responder) {
         List<LocalNode> nodes = new ArrayList<>();
         localServers.regions().forEach((region, names) -> names.forEach(node -> nodes.add(describe(region, node))));
-        responder.respond(Response.uncached(HttpResponseStatus.OK, Map.of("regions", nodes)));
+        responder.respond(Response.json(Map.of("regions", nodes)));
     }
 
     /** One entry of {@code GET /_dev}. The URLs are empty while the node is not running. */

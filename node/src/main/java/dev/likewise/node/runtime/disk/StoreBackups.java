@@ -1,12 +1,12 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.Trees;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Backups;
-import dev.likewise.node.api.Backups.BackupException;
-import dev.likewise.node.api.Backups.BackupException.Reason;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.telemetry.Alert;
@@ -52,7 +52,8 @@ import org.slf4j.LoggerFactory;
 public final class StoreBackups implements Backups, Monitored, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreBackups.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
-    private static final String DB = BackupFiles.DB;
+    private static final int RETRY_SECONDS = 30;
+private static final String DB = BackupFiles.DB;
     /** Room for the log and a flush. A compaction also needs as much as the store occupies. */
     private static final long HEADROOM_BYTES = 128L << 20;
 
@@ -125,7 +126,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
     public CompletableFuture<Backup> backUp(BackupName name) {
         if (!running.compareAndSet(false, true)) {
             return CompletableFuture.failedFuture(
-                    new BackupException(Reason.RUNNING, "another backup is in progress: wait for it to finish"));
+                    new ServiceException(ErrorCode.BACKUP_RUNNING, "another backup is in progress: wait for it to finish"));
         }
         CompletableFuture<Backup> response = new CompletableFuture<>();
         worker.<Backup>submit(Duration.ZERO, result -> run(name, result)).whenComplete((made, thrown) -> {
@@ -139,9 +140,9 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
                 response.complete(made);
             } else {
                 response.completeExceptionally(
-                        thrown instanceof BackupException
+                        thrown instanceof ServiceException
                                 ? thrown
-                                : new BackupException(Reason.FAILED, thrown.getMessage(), thrown));
+                                : failed(thrown.getMessage()));
             }
         });
         return response;
@@ -154,7 +155,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
             recordSuccess(made.at());
             LOG.info("backup of {} as of {} in {}: {} bytes", made.replica(), made.at(), made.path(), made.bytes());
             result.complete(made);
-        } catch (BackupException e) {
+        } catch (ServiceException e) {
             result.completeExceptionally(e);
         }
     }
@@ -169,7 +170,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
         }
     }
 
-    private Backup make(BackupName name) throws BackupException {
+    private Backup make(BackupName name) {
         Path dir = directory(name);
         requirePossible(dir);
         boolean wasThere = Files.exists(dir);
@@ -177,7 +178,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
         try {
             prepare(dir);
         } catch (IOException e) {
-            throw new BackupException(Reason.REJECTED, "'" + dir + "' cannot be written (" + Trees.reason(e) + ")", e);
+            throw rejected("'" + dir + "' cannot be written (" + Trees.reason(e) + ")");
         }
         boolean made = false;
         try {
@@ -186,22 +187,26 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
             made = true;
             return backup;
         } catch (IOException e) {
-            throw failed(dir, Trees.reason(e), e);
+            throw failed(dir, Trees.reason(e));
         } catch (UncheckedIOException e) {
-            throw failed(dir, Trees.reason(e.getCause()), e);
+            throw failed(dir, Trees.reason(e.getCause()));
         } catch (StoreException | IllegalStateException e) {
             // A closed store and a canceled copy throw IllegalStateException.
-            throw failed(dir, e.getMessage(), e);
+            throw failed(dir, e.getMessage());
         } finally {
             cleanUp(dir, wasThere, made);
         }
     }
 
-    private static BackupException failed(Path dir, String reason, Exception e) {
-        return new BackupException(Reason.FAILED, "the backup in '" + dir + "' failed (" + reason + ")", e);
-    }
+private static ServiceException failed(Path dir, String reason) {
+return failed("the backup in '" + dir + "' failed (" + reason + ")");
+}
 
-    private Path directory(BackupName name) throws BackupException {
+private static ServiceException failed(String message) {
+return new ServiceException(ErrorCode.BACKUP_FAILED, message).retryAfter(RETRY_SECONDS);
+}
+
+    private Path directory(BackupName name) {
         return backupDir
                 .orElseThrow(() -> rejected("this node has no directory for backups: start it with backup-dir"))
                 .toAbsolutePath()
@@ -209,7 +214,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
                 .resolve(name.text());
     }
 
-    private void requirePossible(Path dir) throws BackupException {
+    private void requirePossible(Path dir) {
         if (joining.getAsBoolean()) {
             throw rejected(
                     "this node has not completed its initial sync or rebuild: use another node, or see 'likewise status'");
@@ -219,12 +224,12 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
         }
     }
 
-    private static BackupException rejected(String reason) {
-        return new BackupException(Reason.REJECTED, reason);
+    private static ServiceException rejected(String reason) {
+        return new ServiceException(ErrorCode.BACKUP_REJECTED, reason);
     }
 
     /** Creates the directory, or checks that it is empty and writable. */
-    private void prepare(Path dir) throws IOException, BackupException {
+    private void prepare(Path dir) throws IOException {
         PrivateFiles.createDirectories(dir);
         List<String> others = Trees.unknownEntries(dir, Set.of("lost+found"));
         if (!others.isEmpty()) {
@@ -236,7 +241,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
                 .close();
     }
 
-    private Backup write(BackupName name, Path dir) throws IOException, BackupException {
+    private Backup write(BackupName name, Path dir) throws IOException {
         check();
         Instant at = clock.instant().truncatedTo(ChronoUnit.MILLIS);
         if (!(store.get() instanceof RocksNodeStore source)) {
@@ -273,7 +278,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
     }
 
     /** Returns the free space of the node's disk at which the backup must give up. */
-    private long requireSpace(Path dir, long bytes) throws IOException, BackupException {
+    private long requireSpace(Path dir, long bytes) throws IOException {
         long free = files.dir().toFile().getUsableSpace();
         long reserve = bytes + HEADROOM_BYTES;
         // Two mounts of one file system are different FileStores.

@@ -1,9 +1,9 @@
 package dev.likewise.node.ops.admin;
 
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServiceException;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.api.Backups.BackupException;
-import dev.likewise.node.api.Backups.BackupException.Reason;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestJson;
@@ -88,12 +88,12 @@ class BackupRouteTest {
 
     @ParameterizedTest
     @CsvSource({
-        "RUNNING, 409, /problems/backup-running",
-        "REJECTED, 409, /problems/backup-rejected",
-        "FAILED, 503, /problems/backup-failed"
+        "BACKUP_RUNNING, 409, /problems/backup-running",
+        "BACKUP_REJECTED, 409, /problems/backup-rejected",
+        "BACKUP_FAILED, 503, /problems/backup-failed"
     })
-    void failedBackupReportsItsCause(Reason reason, int status, String type) {
-        running.backups.failure = new BackupException(reason, "for a reason");
+    void failedBackupReportsItsCause(ErrorCode reason, int status, String type) {
+        running.backups.failure = new ServiceException(reason, "for a reason");
         HttpResponse<String> response = post("{\"name\":\"a\"}");
 
         assertThat(response.statusCode()).isEqualTo(status);

@@ -1,5 +1,7 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServiceException;
 import static dev.likewise.node.TestCluster.awaitTotals;
 import static dev.likewise.node.TestCluster.likes;
 import static dev.likewise.node.TestCluster.total;
@@ -14,8 +16,6 @@ import dev.likewise.node.Node;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Backups.Backup;
-import dev.likewise.node.api.Backups.BackupException;
-import dev.likewise.node.api.Backups.BackupException.Reason;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
@@ -50,11 +50,11 @@ class BackupTest {
         return node.backups().backUp(new BackupName(name)).toCompletableFuture().get();
     }
 
-    private static BackupException rejection(Node node, String name) {
+    private static ServiceException rejection(Node node, String name) {
         try {
             backUp(node, name);
         } catch (ExecutionException e) {
-            return (BackupException) e.getCause();
+            return (ServiceException) e.getCause();
         } catch (Exception e) {
             throw new AssertionError(e);
         }
@@ -473,8 +473,8 @@ class BackupTest {
     }
 
     private static void assertRejected(Node node, String name, String reason) {
-        BackupException rejection = rejection(node, name);
-        assertThat(rejection.reason()).isEqualTo(Reason.REJECTED);
+        ServiceException rejection = rejection(node, name);
+        assertThat(rejection.code()).isEqualTo(ErrorCode.BACKUP_REJECTED);
         assertThat(rejection).hasMessageContaining(reason);
     }
 

@@ -1,5 +1,7 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServiceException;
 import static dev.likewise.node.TestCluster.count;
 import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,8 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.likewise.common.Trees;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
-import dev.likewise.node.api.Backups.BackupException;
-import dev.likewise.node.api.Backups.BackupException.Reason;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -82,8 +82,8 @@ class CrossFileSystemBackupTest {
                     .isInstanceOf(ExecutionException.class)
                     .cause()
                     .hasMessage("the backup in '" + to + "' failed (no space left on device)")
-                    .extracting(e -> ((BackupException) e).reason())
-                    .isEqualTo(Reason.FAILED);
+                    .extracting(e -> ((ServiceException) e).code())
+                    .isEqualTo(ErrorCode.BACKUP_FAILED);
 
             assertThat(to).doesNotExist();
             assertThat(dir.resolve("us/backup.new")).doesNotExist();

@@ -1,13 +1,13 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServiceException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.api.Backups.Backup;
-import dev.likewise.node.api.Backups.BackupException;
-import dev.likewise.node.api.Backups.BackupException.Reason;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.store.RocksNodeStore;
@@ -80,11 +80,11 @@ class StoreBackupsTest {
         store.close();
     }
 
-    private static BackupException failure(CompletableFuture<Backup> response) {
+    private static ServiceException failure(CompletableFuture<Backup> response) {
         try {
             throw new AssertionError("the backup unexpectedly succeeded: " + response.get());
         } catch (ExecutionException e) {
-            return (BackupException) e.getCause();
+            return (ServiceException) e.getCause();
         } catch (Exception e) {
             throw new AssertionError(e);
         }
@@ -94,7 +94,7 @@ class StoreBackupsTest {
     void onlyOneBackupRunsAtATime() throws Exception {
         CompletableFuture<Backup> first = backups.backUp(new BackupName("first"));
         begun.await();
-        assertThat(failure(backups.backUp(new BackupName("second"))).reason()).isEqualTo(Reason.RUNNING);
+        assertThat(failure(backups.backUp(new BackupName("second"))).code()).isEqualTo(ErrorCode.BACKUP_RUNNING);
         assertThat(dir.resolve("second")).doesNotExist();
         released.countDown();
 
@@ -114,11 +114,11 @@ class StoreBackupsTest {
         released.countDown();
         closing.join();
 
-        assertThat(failure(response).reason()).isEqualTo(Reason.FAILED);
+        assertThat(failure(response).code()).isEqualTo(ErrorCode.BACKUP_FAILED);
         assertThat(failure(response)).hasMessageContaining("failed (the node is shutting down)");
         assertThat(dir.resolve("new")).doesNotExist();
         assertThat(dir.resolve("data/backup.new")).doesNotExist();
-        assertThat(failure(backups.backUp(new BackupName("empty"))).reason()).isEqualTo(Reason.FAILED);
+        assertThat(failure(backups.backUp(new BackupName("empty"))).code()).isEqualTo(ErrorCode.BACKUP_FAILED);
         assertThat(empty).isEmptyDirectory();
     }
 
@@ -127,8 +127,8 @@ class StoreBackupsTest {
         store.close();
         released.countDown();
 
-        BackupException failure = failure(backups.backUp(new BackupName("backup")));
-        assertThat(failure.reason()).isEqualTo(Reason.FAILED);
+        ServiceException failure = failure(backups.backUp(new BackupName("backup")));
+        assertThat(failure.code()).isEqualTo(ErrorCode.BACKUP_FAILED);
         assertThat(failure).hasMessageContaining("the store is closed");
         assertThat(dir.resolve("backup")).doesNotExist();
         assertThatThrownBy(() -> new Restore(dir.resolve("backup"), dir.resolve("again"), Optional.empty()).run())

@@ -1,5 +1,6 @@
 package dev.likewise.node;
 
+import dev.likewise.common.HostPort;
 import dev.likewise.common.HostPort.ListenException;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.Audits;
@@ -18,7 +19,6 @@ import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.FeatureHost;
 import dev.likewise.node.ops.console.LocalServers;
 import dev.likewise.node.runtime.engine.Lifecycle.Phase;
-import dev.likewise.node.runtime.peer.Addresses;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
@@ -64,12 +64,12 @@ public final class Node implements AutoCloseable {
         this.regions = regions;
         // A later instance must listen on the same ports, even if the operating system chose them.
         this.config = first.config
-                .with("http", Addresses.advertised(first.http.httpAddress()))
-                .with("admin", Addresses.advertised(first.http.adminAddress()))
+                .with("http", HostPort.advertised(first.http.httpAddress()))
+                .with("admin", HostPort.advertised(first.http.adminAddress()))
                 .with(
                         "redis",
-                        first.redisAddress().stream().map(Addresses::advertised).toArray(String[]::new))
-                .with("gossip", Addresses.advertised(first.gossipAddress));
+                        first.redisAddress().stream().map(HostPort::advertised).toArray(String[]::new))
+                .with("gossip", HostPort.advertised(first.gossipAddress));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.likewise.node;
 
+import dev.likewise.common.HostPort;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.api.Faults;
@@ -38,7 +39,6 @@ import dev.likewise.node.runtime.engine.EngineListener;
 import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.runtime.engine.NodeReads;
 import dev.likewise.node.runtime.engine.SystemClock;
-import dev.likewise.node.runtime.peer.Addresses;
 import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.runtime.store.StoreDamagedException;
 import dev.likewise.node.telemetry.Components;
@@ -231,7 +231,7 @@ final class NodeInstance implements AutoCloseable {
             verifier.start();
             engine.lifecycle().after(Phase.JOINING, writeRecovery::start);
         }
-        health.start(Addresses.advertised(http.adminAddress()));
+        health.start(HostPort.advertised(http.adminAddress()));
     }
 
     private FeatureHost serve(Optional<LocalServers> localServers) throws IOException {
@@ -256,12 +256,12 @@ final class NodeInstance implements AutoCloseable {
         LOG.info(
                 "{} is listening: http {}, admin {}, gossip {}",
                 engine.self(),
-                Addresses.advertised(http.httpAddress()),
-                Addresses.advertised(http.adminAddress()),
-                Addresses.advertised(gossipAddress));
+                HostPort.advertised(http.httpAddress()),
+                HostPort.advertised(http.adminAddress()),
+                HostPort.advertised(gossipAddress));
         redisAddress()
                 .ifPresent(
-                        address -> LOG.info("Listening for the Redis protocol on {}", Addresses.advertised(address)));
+                        address -> LOG.info("Listening for the Redis protocol on {}", HostPort.advertised(address)));
         if (config.api().ports().insecure()) {
             LOG.warn("insecure: any client that can reach this node has full access");
         }

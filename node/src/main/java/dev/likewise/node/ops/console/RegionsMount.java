@@ -1,5 +1,6 @@
 package dev.likewise.node.ops.console;
 
+import dev.likewise.common.HostPort;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.host.FeatureHost;
@@ -98,6 +99,6 @@ public final class RegionsMount implements Mount {
         String host = address.getAddress().isAnyLocalAddress()
                 ? "127.0.0.1"
                 : address.getAddress().getHostAddress();
-        return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+        return "http://" + new HostPort(host, address.getPort());
     }
 }

@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.cluster;
 
+import dev.likewise.common.HostPort;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.config.NodeConfig;
@@ -12,7 +13,6 @@ import dev.likewise.node.runtime.engine.EngineListener;
 import dev.likewise.node.runtime.engine.Lifecycle;
 import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.runtime.engine.SystemClock;
-import dev.likewise.node.runtime.peer.Addresses;
 import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.runtime.peer.PeerLinks.LocalNode;
 import dev.likewise.node.runtime.peer.PeerSettings;
@@ -121,9 +121,9 @@ public final class Replicator implements EngineListener, AutoCloseable {
                 .node()
                 .advertiseGossip()
                 .map(Object::toString)
-                .orElseGet(() -> Addresses.advertised(bound));
+                .orElseGet(() -> HostPort.advertised(bound));
         String scheme = config.api().tls().certFile().isPresent() ? "https" : "http";
-        String url = config.api().ports().advertiseHttp().orElseGet(() -> scheme + "://" + Addresses.advertised(http));
+        String url = config.api().ports().advertiseHttp().orElseGet(() -> scheme + "://" + HostPort.advertised(http));
         Gossip gossip = new Gossip(
                 config.gossip(),
                 engine.self(),

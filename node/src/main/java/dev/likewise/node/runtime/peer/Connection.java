@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.peer;
 
+import dev.likewise.common.HostPort;
 import dev.likewise.common.ConnectionFailure;
 import dev.likewise.node.runtime.peer.FrameCodec.FrameDecoder;
 import dev.likewise.node.runtime.peer.FrameCodec.FrameEncoder;
@@ -233,7 +234,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** The dialed address, or the remote address of an accepted connection. */
     String address() {
-        return isDialed() ? dialed : Addresses.text(channel.remoteAddress());
+        return isDialed() ? dialed : HostPort.numeric(channel.remoteAddress());
     }
 
     String reason() {

@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.peer;
 
+import dev.likewise.common.HostPort;
 import dev.likewise.common.HostPort.ListenException;
 import dev.likewise.node.net.Dialer;
 import dev.likewise.node.work.Supervisor;
@@ -90,17 +91,17 @@ final class Sockets {
      * @param failed receives the reason of a failure, in a later task of the event loop
      */
     void dial(Connection connection, String address, Consumer<String> failed) {
-        InetSocketAddress target;
+        HostPort target;
         try {
-            target = Addresses.parse(address);
+            target = HostPort.parse(address, 1);
         } catch (IllegalArgumentException e) {
-            loop.execute(() -> failed.accept(e.getMessage()));
+            loop.execute(() -> failed.accept("'" + address + "' (expected: " + HostPort.REMOTE_EXPECTED + ")"));
             return;
         }
         Consumer<Channel> install = connection::install;
         dialer.dial(
-                target.getHostString(),
-                target.getPort(),
+                target.host(),
+                target.port(),
                 loop,
                 this::options,
                 install.andThen(connections::add),

@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.peer;
 
+import dev.likewise.common.HostPort;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
@@ -78,14 +79,14 @@ final class TestNode implements AutoCloseable, ShardInbox {
         PeerLinks.GossipFactory protocol = (bound, driver) -> new Gossip(
                 gossip,
                 self,
-                new ClusterMember(1, List.of(Addresses.text(bound)), List.of(), false),
+                new ClusterMember(1, List.of(HostPort.numeric(bound)), List.of(), false),
                 members,
                 () -> views,
                 new SplittableRandom(1),
                 driver,
                 new Region(Region.Settings.STANDARD, self, gossip.placement().shards(), new FakeHost(() -> views)));
         try {
-            this.address = Addresses.text(links.start(protocol, () -> ""));
+            this.address = HostPort.numeric(links.start(protocol, () -> ""));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -143,9 +144,7 @@ final class TestNode implements AutoCloseable, ShardInbox {
     }
 
     InetSocketAddress socketAddress() {
-        InetSocketAddress parsed = Addresses.parse(address);
-        return new InetSocketAddress(parsed.getHostString(), parsed.getPort());
-    }
+        return HostPort.parse(address, 1).resolve();}
 
     private Now now() {
         return new Now(

@@ -1,5 +1,7 @@
 package dev.likewise.node.budget;
 
+import java.time.Duration;
+import dev.likewise.node.telemetry.LogThrottle;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,7 +17,7 @@ final class Rejections {
     private final Resource resource;
     private final LongAdder byLimit = new LongAdder();
     private final LongAdder byShare = new LongAdder();
-    private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
+    private final LogThrottle<Resource> throttle = new LogThrottle<>(Duration.ofMinutes(1), System::nanoTime);
 
     /** The latest rejection and its {@link System#nanoTime}. */
     private record Latest(Rejection rejection, long nanos) {}
@@ -31,23 +33,14 @@ final class Rejections {
             byLimit.increment();
         } else {
             byShare.increment();
-            log(client);
+            if (throttle.shouldLog(resource)) { LOG.warn("{} exceeds its share of {}; if it is your proxy, add it to trusted-proxies", client, resource.description()); }
         }
         Rejection rejection = new Rejection(resource, cause);
         latest = new Latest(rejection, System.nanoTime());
         return Optional.of(rejection);
     }
 
-    private void log(Client client) {
-        long now = System.nanoTime();
-        long next = nextLogNanos.get();
-        if (now - next >= 0 && nextLogNanos.compareAndSet(next, now + MINUTE_NANOS)) {
-            LOG.warn(
-                    "{} exceeds its share of {}; if it is your proxy, add it to trusted-proxies",
-                    client,
-                    resource.description());
-        }
-    }
+
 
     Usage usage(long used, long limit) {
         Optional<Rejection> recent = Optional.ofNullable(latest)

@@ -1,5 +1,6 @@
 package dev.likewise.node.service;
 
+import dev.likewise.node.telemetry.LogThrottle;
 import dev.likewise.common.ConnectionFailure;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
@@ -41,7 +42,6 @@ public final class FilterHook implements AutoCloseable {
     static final int BODY_BYTES_MAX = 64 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(FilterHook.class);
-    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** The decision of the filter service. */
     public enum FilterVerdict {
@@ -58,7 +58,7 @@ public final class FilterHook implements AutoCloseable {
     private final long timeoutMillis;
     private final EnumCounters<FilterOutcome> counters;
     private final Budget calls;
-    private final AtomicLong warnedAt = new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
+    private final LogThrottle<FilterOutcome> throttle = new LogThrottle<>(Duration.ofMinutes(1), System::nanoTime);
 
     /** Starts its threads on the first call. */
     private final ExecutorService threads;
@@ -252,9 +252,7 @@ public final class FilterHook implements AutoCloseable {
     }
 
     private void warn(String reason) {
-        long last = warnedAt.get();
-        long now = System.nanoTime();
-        if (now - last >= WARNING_INTERVAL_NANOS && warnedAt.compareAndSet(last, now)) {
+        if (throttle.shouldLog(FilterOutcome.TIMEOUT)){
             LOG.warn(
                     "filter-url returned no verdict ({}); falling back to filter-on-timeout or filter-taps. Check the filter service",
                     reason);

@@ -1,5 +1,9 @@
 package dev.likewise.node.ops.health;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.concurrent.TimeUnit;
+import dev.likewise.node.telemetry.LogThrottle;
 import static dev.likewise.node.telemetry.Formats.quoted;
 
 import dev.likewise.crdt.ReplicaId;
@@ -40,7 +44,8 @@ import java.util.stream.Collectors;
  * Thread-safe; no public method except {@link #start} blocks.
  */
 public final class HealthMonitor implements AutoCloseable {
-    private static final String WORKER = "health";
+    private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
+private static final String WORKER = "health";
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     /** Metrics are sampled less often because they are more expensive than the other inputs and change slowly. */
     private static final int EVALUATIONS_PER_SAMPLE = 3;
@@ -66,7 +71,7 @@ public final class HealthMonitor implements AutoCloseable {
 
     private final Supervisor supervisor;
     private final Worker worker;
-    private final WarningLog warningLog = new WarningLog();
+    private final LogThrottle<String> throttle = new LogThrottle<>(Duration.ofDays(1), System::nanoTime);
     private volatile List<String> warnings = List.of();
     private volatile Evaluation latest;
     private long evaluations;
@@ -174,7 +179,7 @@ public final class HealthMonitor implements AutoCloseable {
                 machine, links.linked(), check.issues(), engine.readRejection().isEmpty()));
         warnings = check.warnings();
         if (logs) {
-            warningLog.log(warnings, check.now());
+            warnings.stream().filter(throttle::shouldLog).forEach(LOG::warn);
         }
         Map<ReplicaId, String> received = links.healthOfPeers();
         if (!received.equals(lastReceived) || !machines.keySet().containsAll(received.keySet())) {

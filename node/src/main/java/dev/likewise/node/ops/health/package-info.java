@@ -3,7 +3,7 @@
  *
  * <pre>
  * the components  ---->  HealthCheck -+-> HealthReport -> peers -> ClusterChecks -> Health
- *                                     +-> warnings -> status response, WarningLog
+ *                                     +-> warnings -> status response, log
  * </pre>
  *
  * <p>{@code Alert} declares the conditions, and {@link dev.likewise.node.ops.health.HealthMonitor} runs the evaluation.

@@ -1,5 +1,8 @@
 package dev.likewise.node.runtime.engine;
 
+import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import dev.likewise.node.telemetry.LogThrottle;
 import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.telemetry.Health.Step;
@@ -19,26 +22,21 @@ import org.slf4j.LoggerFactory;
  */
 final class FaultLog implements Monitored {
     private static final Logger LOG = LoggerFactory.getLogger(FaultLog.class);
-    private static final long LOG_INTERVAL_MILLIS = 10_000;
 
-    private final SystemClock clock;
+    private final LogThrottle<ReplicaFault.Kind> throttle;
     private final EnumCounters<ReplicaFault.Kind> counts = new EnumCounters<>(ReplicaFault.Kind.class);
-    private final Map<ReplicaFault.Kind, Long> nextLogTicks = new EnumMap<>(ReplicaFault.Kind.class);
     private final Map<ReplicaFault.Kind, Long> suppressed = new EnumMap<>(ReplicaFault.Kind.class);
 
     FaultLog(SystemClock clock) {
-        this.clock = clock;
+        throttle = new LogThrottle<>(Duration.ofSeconds(10), () -> TimeUnit.MILLISECONDS.toNanos(clock.ticks()));
     }
 
     void report(int shard, ReplicaFault fault) {
         counts.count(fault.kind());
-        long now = clock.ticks();
-        Long next = nextLogTicks.get(fault.kind());
-        if (next != null && now - next < 0) {
+        if (!throttle.shouldLog(fault.kind())){
             suppressed.merge(fault.kind(), 1L, Long::sum);
             return;
         }
-        nextLogTicks.put(fault.kind(), now + LOG_INTERVAL_MILLIS);
         Long skipped = suppressed.remove(fault.kind());
         LOG.warn(
                 "{} in shard {} from {}, log of {}: {}{}",

@@ -1,5 +1,10 @@
 package dev.likewise.node.runtime.peer;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import dev.likewise.node.telemetry.LogThrottle;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,7 +19,6 @@ import org.slf4j.LoggerFactory;
  * only once. Gossip event loop only.
  */
 public final class LinkLog {
-    private static final long REMIND_MILLIS = 3_600_000;
     /** A link that comes up twice within this time is flapping. */
     private static final long STABLE_MILLIS = 10_000;
     /** Bounds memory, because hostile peers can use many addresses. */
@@ -26,17 +30,10 @@ public final class LinkLog {
 
     private final Predicate<String> dialed;
     private final LongSupplier ticks;
-    private final Map<LogKey, Long> lastLogged = new BoundedMap<>();
-    private final Map<String, Long> lastUp = new BoundedMap<>();
+    private final LogThrottle<LogKey> throttle;
+    private final Cache<String, Long> lastUp = Caffeine.newBuilder().maximumSize(REMEMBERED_MAX).executor(Runnable::run).build();
 
-    private static final class BoundedMap<K> extends LinkedHashMap<K, Long> {
-        private static final long serialVersionUID = 1L;
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<K, Long> eldest) {
-            return size() > REMEMBERED_MAX;
-        }
-    }
 
     /**
      * Creates the log.
@@ -47,6 +44,7 @@ public final class LinkLog {
     public LinkLog(Predicate<String> dialed, LongSupplier ticks) {
         this.dialed = dialed;
         this.ticks = ticks;
+this.throttle = new LogThrottle<>(Duration.ofHours(1), () -> TimeUnit.MILLISECONDS.toNanos(ticks.getAsLong()));
     }
 
     /** Logs that a link came up, went down or was rejected. */
@@ -80,7 +78,7 @@ public final class LinkLog {
         boolean steady = isStable(peer);
         lastUp.put(peer, ticks.getAsLong());
         if (steady) {
-            lastLogged.keySet().removeIf(logKey -> isOf(logKey, peer) || isOf(logKey, address));
+            throttle.reset(logKey -> isOf(logKey, peer) || isOf(logKey, address));
         }
         if (steady || shouldLog(peer, "up")) {
             LOG.info("Link to {} UP {}", peer, address);
@@ -89,7 +87,7 @@ public final class LinkLog {
 
     /** Whether the link is not flapping. */
     private boolean isStable(String peer) {
-        Long up = lastUp.get(peer);
+        Long up = lastUp.getIfPresent(peer);
         return up == null || ticks.getAsLong() - up >= STABLE_MILLIS;
     }
 
@@ -97,16 +95,7 @@ public final class LinkLog {
         return logKey.key().equals(key(peer));
     }
 
-    private boolean shouldLog(String peer, String what) {
-        LogKey logKey = new LogKey(key(peer), what);
-        long now = ticks.getAsLong();
-        Long last = lastLogged.get(logKey);
-        boolean isDue = last == null || now - last >= REMIND_MILLIS;
-        if (isDue) {
-            lastLogged.put(logKey, now);
-        }
-        return isDue;
-    }
+private boolean shouldLog(String peer, String what) { return throttle.shouldLog(new LogKey(key(peer), what)); }
 
     /** The key for a peer: its replica id, its dialed address, or else its host, because the source port changes. */
     private String key(String peer) {

@@ -175,7 +175,7 @@ public final class Features {
                 shared,
                 live,
                 new VisitorsFeature(shared),
-                new RedisServer(shared, live.counters(), redis),
+                new RedisServer(shared, live.counters().pushes(), redis),
                 StaticFiles.forClients()));
     }
 }

@@ -71,11 +71,11 @@ public final class Budgets implements Monitored {
 
     @Override
     public void writeMetrics(MetricWriter out) {
-        MetricWriter.Gauge used =
+        MetricWriter.Metric used =
                 out.gauge("likewise_budget_used", "How much of a resource all clients hold together.");
-        MetricWriter.Gauge limit =
+        MetricWriter.Metric limit =
                 out.gauge("likewise_budget_limit", "How much of a resource all clients may hold together.");
-        MetricWriter.Counter rejections = out.counter(
+        MetricWriter.Metric rejections = out.counter(
                 "likewise_budget_rejections_total",
                 "Rejections because a budget was exhausted (limit), or because an address held its share (share).");
         for (Usage usage : usage()) {

@@ -1,5 +1,6 @@
 package dev.likewise.node.redis;
 
+import java.util.concurrent.atomic.LongAdder;
 import dev.likewise.common.HostPort.ListenException;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.budget.Client;
@@ -41,7 +42,7 @@ public final class RedisServer implements Feature {
     private static final int KEEPALIVE_PROBES = 4;
     final Services services;
     final SharedServices shared;
-    final LiveCounters pushes;
+    final LongAdder pushes;
     final RedisCounters counters = new RedisCounters();
     volatile HttpServer http;
     final Queries queries;
@@ -54,7 +55,7 @@ public final class RedisServer implements Feature {
     private volatile boolean draining;
 
     /** @param address empty if the protocol is disabled; port 0 selects a free port */
-    public RedisServer(SharedServices shared, LiveCounters pushes, Optional<InetSocketAddress> address) {
+    public RedisServer(SharedServices shared, LongAdder pushes, Optional<InetSocketAddress> address) {
         this.shared = shared;
         this.services = shared.services();
         this.pushes = pushes;

@@ -1,5 +1,6 @@
 package dev.likewise.node.redis;
 
+import java.util.concurrent.atomic.LongAdder;
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.feature.live.LiveCounters;
 import dev.likewise.node.redis.Command.Verb;
@@ -23,7 +24,7 @@ final class Subscriber {
 
     private final Publisher publisher;
     private final RedisCounters counters;
-    private final LiveCounters pushes;
+    private final LongAdder pushes;
     private final RedisConnection connection;
     private final Replies replies;
     private final Budget.Lease channelLease;
@@ -36,7 +37,7 @@ final class Subscriber {
     Subscriber(
             Publisher publisher,
             RedisCounters counters,
-            LiveCounters pushes,
+            LongAdder pushes,
             RedisConnection connection,
             Replies replies,
             Budget.Lease channelLease) {
@@ -161,12 +162,12 @@ final class Subscriber {
     private void push(Publisher.Count count) {
         if (channels.contains(count.channel())) {
             replies.push("message", count.channel(), count.text());
-            pushes.pushed();
+            pushes.increment();
         }
         for (String pattern : patterns) {
             if (new Glob(pattern).matches(count.channel())) {
                 replies.push("pmessage", pattern, count.channel(), count.text());
-                pushes.pushed();
+                pushes.increment();
             }
         }
     }

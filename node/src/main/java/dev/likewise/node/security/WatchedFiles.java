@@ -73,7 +73,7 @@ public final class WatchedFiles<T> implements Monitored {
     }
 
     /** Returns the metric that counts the unusable sets of files. */
-    public static MetricWriter.Gauge unusable(MetricWriter out) {
+    public static MetricWriter.Metric unusable(MetricWriter out) {
         return out.gauge(
                 "likewise_unusable_files",
                 "Changed sets of key or certificate files that cannot be loaded. The old ones stay in use.");

@@ -71,7 +71,7 @@ public final class TapCounters {
     }
 
     void writeMetrics(MetricWriter out) {
-        MetricWriter.Counter taps = out.counter("likewise_taps_total", "Likes and unlikes, by transport and outcome.");
+        MetricWriter.Metric taps = out.counter("likewise_taps_total", "Likes and unlikes, by transport and outcome.");
         for (Via via : Via.values()) {
             for (TapStatus outcome : TapStatus.values()) {
                 taps.is(get(via, true, outcome), labels(via, "like", outcome));

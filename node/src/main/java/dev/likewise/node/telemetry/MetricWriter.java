@@ -28,8 +28,8 @@ public final class MetricWriter {
     private static final String TOTAL = "_total";
     private static final String INFO = "_info";
 
-    private final Map<String, Gauge> gauges = new HashMap<>();
-    private final Map<String, Counter> counters = new HashMap<>();
+    private final Map<String, Metric> gauges = new HashMap<>();
+    private final Map<String, Metric> counters = new HashMap<>();
     private final List<MetricSnapshot> infos = new ArrayList<>();
     private final Instant now;
 
@@ -44,8 +44,8 @@ public final class MetricWriter {
     }
 
     /** Adds a gauge. */
-    public Gauge gauge(String name, String help) {
-        return gauges.computeIfAbsent(name, first -> new Gauge(help, new TreeMap<>()));
+    public Metric gauge(String name, String help) {
+        return gauges.computeIfAbsent(name, first -> new Metric(help, new TreeMap<>()));
     }
 
     /**
@@ -53,8 +53,8 @@ public final class MetricWriter {
      *
      * @param name must end with {@code _total}
      */
-    public Counter counter(String name, String help) {
-        return counters.computeIfAbsent(removeSuffix(name, TOTAL), first -> new Counter(help, new TreeMap<>()));
+    public Metric counter(String name, String help) {
+        return counters.computeIfAbsent(removeSuffix(name, TOTAL), first -> new Metric(help, new TreeMap<>()));
     }
 
     /**
@@ -112,21 +112,10 @@ public final class MetricWriter {
                 name, labels.stream().collect(Collectors.toMap(Label::getName, Label::getValue)), value)));
     }
 
-    /** A family of gauges. */
-    public record Gauge(String help, Map<Labels, Double> values) {
-        /**
-         * Adds a sample.
-         *
-         * @param labels alternating names and values
-         */
-        public Gauge is(Number value, String... labels) {
-            values.merge(Labels.of(labels), value.doubleValue(), Double::sum);
-            return this;
-        }
-    }
 
-    /** A family of counters. */
-    public record Counter(String help, Map<Labels, Double> values) {
+
+    /** The samples of one gauge or counter. */
+    public record Metric(String help, Map<Labels, Double> values) {
         /** Adds one sample for each constant, under this label. */
         public void each(String label, EnumCounters<?> counters) {
             counters.forEach((constant, count) -> is(count, label, label(constant)));
@@ -137,7 +126,7 @@ public final class MetricWriter {
          *
          * @param labels alternating names and values
          */
-        public Counter is(Number value, String... labels) {
+        public Metric is(Number value, String... labels) {
             values.merge(Labels.of(labels), value.doubleValue(), Double::sum);
             return this;
         }

@@ -177,11 +177,11 @@ public final class Supervisor implements Monitored {
 
     @Override
     public void writeMetrics(MetricWriter out) {
-        MetricWriter.Counter failures =
+        MetricWriter.Metric failures =
                 out.counter("likewise_worker_failures_total", "Unexpected failures of background work.");
-        MetricWriter.Gauge failing =
+        MetricWriter.Metric failing =
                 out.gauge("likewise_worker_failing", "1 if a worker has failed within the last five minutes, else 0.");
-        MetricWriter.Gauge stopped = out.gauge(
+        MetricWriter.Metric stopped = out.gauge(
                 "likewise_worker_stopped", "1 if a worker has stopped until the process is restarted, else 0.");
         for (WorkerStatus status : statuses()) {
             failures.is(status.failures(), "worker", status.worker());

@@ -378,7 +378,7 @@ public class RedisPortTest {
         client.send("HELLO 3|SUBSCRIBE likes:p|MULTI|SADD p a|EXEC");
         stays(() -> held.size() == 1);
         releaseResponses();
-        await(() -> running.counters.live().pushes() == 1);
+        await(() -> running.counters.live().pushes().sum() == 1);
         assertThat(client.send("QUIT").rest()).startsWith("%7|").endsWith("*1|:1|>3|$7|message|$7|likes:p|$1|1|+OK|");
     }
 

@@ -122,9 +122,9 @@ public final class CellClient implements Monitored, AutoCloseable {
                 status.gateway());
         out.gauge("likewise_gateway_map_version", "Version of this gateway's cell map; 0 if it has none.")
                 .is(status.mapVersion());
-        MetricWriter.Gauge users =
+        MetricWriter.Metric users =
                 out.gauge("likewise_gateway_users_ratio", "Share of all users that the cell map assigns to a cell.");
-        MetricWriter.Gauge links = out.gauge(
+        MetricWriter.Metric links = out.gauge(
                 "likewise_gateway_links",
                 "Links to a cell's nodes. A link is up if its node serves reads for the cell.");
         for (GatewayStatus.CellLinks cell : status.cells()) {

@@ -30,7 +30,7 @@ final class EventStream implements StreamedBody, LiveClient.Protocol {
     @Override
     public void started(StreamedBody.Output stream) {
         out = stream;
-        hub.counters().addStreams(1);
+        hub.counters().streams().increment();
         client = new LiveClient(hub, request, out, this);
         out.write(JsonBytes.ascii("retry: " + Sink.retryMillis() + "\n\n"));
         if (client.reserve(initialCounts.size()).isPresent()) {
@@ -74,7 +74,7 @@ final class EventStream implements StreamedBody, LiveClient.Protocol {
 
     @Override
     public void ended() {
-        hub.counters().addStreams(-1);
+        hub.counters().streams().decrement();
         client.end();
     }
 }

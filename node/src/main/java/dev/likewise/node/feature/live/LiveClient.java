@@ -192,7 +192,7 @@ final class LiveClient {
         if (latest != null) {
             subscription.latest = latest;
             if (!pending.add(subscription)) {
-                hub.counters().conflated();
+                hub.counters().conflations().increment();
             }
         }
     }
@@ -312,7 +312,7 @@ final class LiveClient {
             return;
         }
         if (!isHidden) {
-            hub.counters().pushed();
+            hub.counters().pushes().increment();
         }
         subscription.lastSent = isHidden ? null : subscription.latest;
         write(subscription);

@@ -129,7 +129,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         }
         // Mark a woken topic too, so that the next tick retries if the immediate read fails.
         if (!markDirty(topic)) {
-            counters.conflated();
+            counters.conflations().increment();
         }
         if (topic.recordChange(System.nanoTime(), tickNanos) && topic.watchers.get() <= IMMEDIATE_PUSH_WATCHERS_MAX) {
             woken.add(topic);

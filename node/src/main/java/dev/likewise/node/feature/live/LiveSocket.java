@@ -113,7 +113,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     @Override
     public void opened(WebSocket opened) {
         socket = opened;
-        hub.counters().addSockets(1);
+        hub.counters().sockets().increment();
         client = new LiveClient(hub, request, socket, this);
         boolean mayOmitToken = anonymous && !services.settings().auth().privateReads();
         tokenMissing = !mayOmitToken && credentials.areMissing(request);
@@ -438,7 +438,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     @Override
     public void ended() {
         closed = true;
-        hub.counters().addSockets(-1);
+        hub.counters().sockets().decrement();
         if (user() != null) {
             hub.leave(user(), this);
         }

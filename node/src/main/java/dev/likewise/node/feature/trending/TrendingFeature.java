@@ -32,7 +32,7 @@ public record TrendingFeature(SharedServices shared, HotPosts hot) implements Fe
     /** An empty rank is exported as zero, so that its graph has no gaps. */
     @Override
     public void writeMetrics(MetricWriter out) {
-        MetricWriter.Gauge rates = out.gauge(
+        MetricWriter.Metric rates = out.gauge(
                 "likewise_hot_post_taps_per_second",
                 "Tap rate of this node's hottest posts over ten seconds, by rank. /v1/trending on the admin port names the posts.");
         List<Double> highest = hot.highestTapRates(RANKS);

@@ -37,7 +37,7 @@ public record LinkMonitor(NodeConfig config, Engine engine, PeerLinks links) imp
         Collection<Peer> peers = peers().values();
         writeLinks(out, peers);
         writeLag(out, peers);
-        MetricWriter.Gauge staleness = out.gauge(
+        MetricWriter.Metric staleness = out.gauge(
                 "likewise_view_staleness_seconds",
                 "Age of the latest point in time up to which this node has all writes of a region.");
         engine.freshness().lagMillis().forEach((region, millis) -> staleness.is(millis / 1_000.0, "region", region));
@@ -86,15 +86,15 @@ public record LinkMonitor(NodeConfig config, Engine engine, PeerLinks links) imp
     }
 
     private static void writeLinks(MetricWriter out, Collection<Peer> peers) {
-        MetricWriter.Gauge up = out.gauge("likewise_link_up", "Whether the link to a peer is up: 1 or 0.");
-        MetricWriter.Gauge offset = out.gauge(
+        MetricWriter.Metric up = out.gauge("likewise_link_up", "Whether the link to a peer is up: 1 or 0.");
+        MetricWriter.Metric offset = out.gauge(
                 "likewise_clock_offset_seconds",
                 "A peer's wall clock minus this node's, from the fastest recent ping; 0 while the link is down.");
-        MetricWriter.Gauge roundTrip = out.gauge(
+        MetricWriter.Metric roundTrip = out.gauge(
                 "likewise_link_round_trip_seconds",
                 "Round-trip time of the fastest recent ping; absent before the first.");
-        MetricWriter.Counter bytes = out.counter("likewise_link_bytes_total", "Bytes on the link to a peer.");
-        MetricWriter.Counter registers = out.counter(
+        MetricWriter.Metric bytes = out.counter("likewise_link_bytes_total", "Bytes on the link to a peer.");
+        MetricWriter.Metric registers = out.counter(
                 "likewise_link_registers_total",
                 "Registers in deltas on the link to a peer, including retransmissions.");
         for (Peer peer : peers) {
@@ -113,10 +113,10 @@ public record LinkMonitor(NodeConfig config, Engine engine, PeerLinks links) imp
     }
 
     private void writeLag(MetricWriter out, Collection<Peer> peers) {
-        MetricWriter.Gauge deltas = out.gauge(
+        MetricWriter.Metric deltas = out.gauge(
                 "likewise_replication_lag_deltas",
                 "Deltas of the origin that the peer is not known to have. Either of the two is this node.");
-        MetricWriter.Gauge seconds = out.gauge(
+        MetricWriter.Metric seconds = out.gauge(
                 "likewise_replication_lag_seconds",
                 "Approximate age of the oldest delta that the peer is missing; 0 if there is none.");
         String self = engine.self().fullName();

@@ -179,9 +179,9 @@ public final class ActiveStore implements EngineStore.Source, EngineListener, Mo
                 .is(load.antiEntropyPass().toSeconds());
         out.gauge("likewise_audit_pass_seconds", "Time allowed for the background audit of a store of this size.")
                 .is(load.auditPass().toSeconds());
-        MetricWriter.Gauge tables =
+        MetricWriter.Metric tables =
                 out.gauge("likewise_rocksdb_table_bytes", "Size of the table files in use, by column family.");
-        MetricWriter.Gauge rows = out.gauge("likewise_rocksdb_rows", "Approximate number of rows, by column family.");
+        MetricWriter.Metric rows = out.gauge("likewise_rocksdb_rows", "Approximate number of rows, by column family.");
         load.families().forEach((name, family) -> {
             tables.is(family.tableBytes(), "family", name);
             rows.is(family.rows(), "family", name);

@@ -103,7 +103,7 @@ final class EngineCounters implements Monitored {
         out.cache("counts", countHits.sum(), countMisses.sum());
         out.counter("likewise_toggles_total", "Taps that reversed the same user's earlier tap on the same post.")
                 .is(toggles.sum());
-        MetricWriter.Counter taps =
+        MetricWriter.Metric taps =
                 out.counter("likewise_shard_writes_total", "Writes that were made durable, by shard.");
         for (int shard = 0; shard < shardWrites.length; shard++) {
             taps.is(shardWrites[shard].sum(), "shard", Integer.toString(shard));

@@ -163,11 +163,11 @@ public class HttpCountersTest {
                             running.http.httpAddress(), "/v1/posts/p/likes/stream")) {
                 assertThat(socket.isSilent()).isTrue();
                 assertThat(watcher.next()).isNotNull();
-                await().until(() -> running.counters.live().sockets() == 1
-                        && running.counters.live().streams() == 1);
+                await().until(() -> running.counters.live().sockets().sum() == 1
+                        && running.counters.live().streams().sum() == 1);
             }
-            await().until(() -> running.counters.live().sockets() == 0
-                    && running.counters.live().streams() == 0);
+            await().until(() -> running.counters.live().sockets().sum() == 0
+                    && running.counters.live().streams().sum() == 0);
         }
     }
 

@@ -56,7 +56,7 @@ public final class Gateway implements AutoCloseable {
      * @throws IllegalArgumentException if no cell is configured
      */
     public static Gateway start(GatewayConfig config) throws IOException {
-        return start(config, config.api(), System::nanoTime);
+        return start(config, config.api(), Optional.empty(), Clock.systemUTC(), System::nanoTime);
     }
 
     /**
@@ -67,16 +67,9 @@ public final class Gateway implements AutoCloseable {
         return start(config, config.api(), Optional.of(localServers), Clock.systemUTC(), System::nanoTime);
     }
 
-    /**
-     * Like {@link #start(GatewayConfig)}, but with other API settings than those of the configuration. For tests.
-     *
-     * @param nanos the monotonic clock for the rate limits and timeouts
-     */
-    public static Gateway start(GatewayConfig config, ApiSettings settings, LongSupplier nanos) throws IOException {
-        return start(config, settings, Optional.empty(), Clock.systemUTC(), nanos);
-    }
 
-    /** The general form of the other {@code start} methods, with which a test can also set the wall clock. */
+
+    /** The general form of the other {@code start} methods, with which a test can set the API settings and clocks. */
     public static Gateway start(
             GatewayConfig config,
             ApiSettings settings,

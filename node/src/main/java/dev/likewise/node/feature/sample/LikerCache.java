@@ -193,11 +193,9 @@ final class LikerCache implements CountWatch, AutoCloseable {
         }
     }
 
-    @Override
-    public void changed(Subject subject) {}
+    
 
-    @Override
-    public void changed(RegisterKey key, boolean present) {}
+    
 
     void writeMetrics(MetricWriter out) {
         out.cache("samples", postCounters.hits(), postCounters.misses());

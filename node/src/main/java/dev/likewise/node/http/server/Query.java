@@ -1,5 +1,6 @@
 package dev.likewise.node.http.server;
 
+import java.util.HexFormat;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.ServiceException;
 import java.nio.ByteBuffer;
@@ -237,18 +238,12 @@ public final class Query {
     }
 
     private static int escape(String field, String raw, int at) {
-        boolean whole = at + 2 < raw.length();
-        int high = whole ? hexDigit(raw.charAt(at + 1)) : -1;
-        int low = whole ? hexDigit(raw.charAt(at + 2)) : -1;
-        if (high < 0 || low < 0) {
-            throw ServiceException.field(field, field + ": a broken percent escape at index " + at);
+        if (at + 2 >= raw.length() || !HexFormat.isHexDigit(raw.charAt(at + 1)) || !HexFormat.isHexDigit(raw.charAt(at + 2))) {throw ServiceException.field(field, field + ": a broken percent escape at index " + at);
         }
-        return high << 4 | low;
+        return HexFormat.fromHexDigits(raw, at + 1, at + 3);
     }
 
-    private static int hexDigit(char c) {
-        return c < 0x80 ? Character.digit(c, 16) : -1;
-    }
+
 
     private static String utf8(String field, ByteBuffer bytes, String expected) {
         try {

@@ -45,25 +45,9 @@ public record PeerSettings(
     private static final int FRAME_BYTES_MAX = 8 << 20;
     private static final int WRITE_BYTES_MAX = 256 << 20;
 
-    public PeerSettings {
-        if (bind.isUnresolved()) {
-            throw new IllegalArgumentException("gossip address: " + bind + " (expected: one that resolves)");
-        }
-        require("frame, bytes", frameBytesMax, 1);
-        require("waiting to be written, bytes", writeBytesMax, frameBytesMax);
-        require("waiting for writers, bytes", inboxBytesMax, 1);
-        require("accepted connections", acceptedMax, 1);
-        require("connect, ms", connectMillis, 1);
-        require("close, ms", closeMillis, 1);
-        require("tick, ms", tickMillis, 1);
-        require("clock drift, µs", maxClockDriftMicros, 0);
-    }
 
-    private static void require(String name, long value, long least) {
-        if (value < least) {
-            throw new IllegalArgumentException(name + ": " + value + " (expected: >= " + least + ")");
-        }
-    }
+
+
 
     /** The settings of a node. */
     public static PeerSettings of(NodeConfig config) {

@@ -1,5 +1,7 @@
 package dev.likewise.node.cells.gateway;
 
+import java.time.Clock;
+import java.util.Optional;
 import static dev.likewise.node.cells.gateway.Client.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -71,7 +73,7 @@ class GatewayFeedsTest {
 
     private void startGateway() throws Exception {
         GatewayConfig config = cells.config("us");
-        gateway = Gateway.start(config, config.api(), () -> System.nanoTime() + aheadNanos.get());
+        gateway = Gateway.start(config, config.api(), Optional.empty(), Clock.systemUTC(), () -> System.nanoTime() + aheadNanos.get());
         eventually(() -> assertThat(gateway.view().notReady().isEmpty()
                         && gateway.client().isMapConverged()
                         && gateway.client().cells().unreachableNodes().isEmpty())

@@ -1,5 +1,7 @@
 package dev.likewise.node.cells.gateway;
 
+import java.time.Clock;
+import java.util.Optional;
 import static dev.likewise.node.cells.gateway.Client.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,7 +59,7 @@ class GatewayRoutesTest {
                 .with("http-request-timeout", "1h")
                 .with("count-cache", "1min");
         cells.gateway(config).close();
-        gateway = Gateway.start(config, config.api(), () -> System.nanoTime() + AHEAD_NANOS.get());
+        gateway = Gateway.start(config, config.api(), Optional.empty(), Clock.systemUTC(), () -> System.nanoTime() + AHEAD_NANOS.get());
         eventually(() -> assertThat(gateway.client().cells().nodes()).hasSize(2));
         anybody = Client.of(gateway);
     }

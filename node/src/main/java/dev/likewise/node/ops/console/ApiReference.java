@@ -16,28 +16,26 @@ public final class ApiReference {
 
     /** The page and its files. The OpenAPI document does not describe them. */
     public static final List<RouteSpec> ROUTES = List.of(
-            RouteSpec.get("/docs", Media.HTML, new StaticResource(read("index.html"), type(Media.HTML), HEADERS)),
+            StaticResource.route("/docs", Media.HTML, read("index.html"), HEADERS),
             file("logo.svg", Media.SVG),
             file("reference.css", Media.CSS),
             file("reference.js", Media.JAVASCRIPT),
             library("swagger-ui.css", Media.CSS),
             library("swagger-ui-bundle.js", Media.JAVASCRIPT),
-            file(NOTICES, Media.TEXT, readLibrary(NOTICES)));
+            StaticResource.route("/docs/" + NOTICES, Media.TEXT, readLibrary(NOTICES), HEADERS));
 
     private ApiReference() {}
 
-    private static RouteSpec file(String name, Media media, byte[] content) {
-        return RouteSpec.get("/docs/" + name, media, new StaticResource(content, type(media), HEADERS));
-    }
+
 
     private static RouteSpec file(String name, Media media) {
-        return file(name, media, read(name));
+        return StaticResource.route("/docs/" + name, media, read(name), HEADERS);
     }
 
     /** Anyone may request these files, and uncompressed they would take half of an address's response budget. */
     private static RouteSpec library(String name, Media media) {
         return RouteSpec.get(
-                "/docs/" + name, media, StaticResource.alwaysCompressed(readLibrary(name), type(media), HEADERS));
+                "/docs/" + name, media, StaticResource.alwaysCompressed(readLibrary(name), media, HEADERS));
     }
 
     private static byte[] read(String name) {
@@ -48,7 +46,5 @@ public final class ApiReference {
         return StaticResource.readLibrary("swagger-ui/" + name);
     }
 
-    private static String type(Media media) {
-        return media.type() + "; charset=utf-8";
-    }
+
 }

@@ -1,5 +1,6 @@
 package dev.likewise.node.ops.console;
 
+import java.util.Locale;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.RouteSpec;
 import java.nio.charset.StandardCharsets;
@@ -14,11 +15,11 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public enum Console {
     /** All nodes of this process, with faults and scenarios. */
-    DEVELOPMENT("development"),
+    DEVELOPMENT,
     /** The gateways of this process, and the cells behind them. */
-    CELLS("cells"),
+    CELLS,
     /** The node that owns this admin port. */
-    OPERATOR("operator");
+    OPERATOR;
 
     private static final String[] HEADERS = StaticResource.pageHeaders("no-cache", "'self'");
     /** The placeholder for the mode in the page. */
@@ -95,12 +96,6 @@ public enum Console {
     /** Cached for all nodes of the process, because compressing the files is slow. */
     private static final Map<Console, List<RouteSpec>> ROUTES = new ConcurrentHashMap<>();
 
-    private final String mode;
-
-    Console(String mode) {
-        this.mode = mode;
-    }
-
     /**
      * Returns the routes for the page at {@code /}, its files under {@code /console/} and, on the admin port, the
      * moderation page.
@@ -111,7 +106,7 @@ public enum Console {
 
     private List<RouteSpec> load() {
         List<RouteSpec> routes = new ArrayList<>();
-        routes.add(route("/", Media.HTML, page(mode, "")));
+        routes.add(route("/", Media.HTML, page(name().toLowerCase(Locale.ROOT), "")));
         if (this == OPERATOR) {
             routes.add(route("/moderation", Media.HTML, page("moderation", "")));
         }
@@ -136,8 +131,7 @@ public enum Console {
     }
 
     private static RouteSpec route(String path, Media media, byte[] content) {
-        return RouteSpec.get(path, media, new StaticResource(content, media.type() + "; charset=utf-8", HEADERS));
-    }
+        return StaticResource.route(path, media, content, HEADERS);}
 
     private static Media media(String file) {
         String extension = file.substring(file.lastIndexOf('.') + 1);

@@ -9,18 +9,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The features that only serve files. */
-public final class StaticFiles implements Feature {
-    private final List<RouteSpec> routes;
-    private final List<RouteSpec> adminRoutes;
-    private final Optional<Mount> mount;
+public record StaticFiles(List<RouteSpec> routes, List<RouteSpec> adminRoutes, Optional<Mount> mount) implements Feature {
+public StaticFiles { routes = routes.stream().map(RouteSpec::exemptFromPrivateReads).toList(); }
 
-    private StaticFiles(List<RouteSpec> routes, List<RouteSpec> adminRoutes, Optional<Mount> mount) {
-        this.routes = routes.stream().map(RouteSpec::exemptFromPrivateReads).toList();
-        this.adminRoutes = adminRoutes;
-        this.mount = mount;
-    }
-
-    /** Serves the API documents, the API reference and the browser client on the public port. */
+/** Serves the API documents, the API reference and the browser client on the public port. */
     public static Feature forClients() {
         List<RouteSpec> routes = new ArrayList<>(List.of(
                 StaticResource.OPEN_API,
@@ -51,18 +43,9 @@ public final class StaticFiles implements Feature {
         return new StaticFiles(routes, List.of(), Optional.of(mount));
     }
 
-    @Override
-    public List<RouteSpec> routes() {
-        return routes;
-    }
 
-    @Override
-    public List<RouteSpec> adminRoutes() {
-        return adminRoutes;
-    }
 
-    @Override
-    public Optional<Mount> mount() {
-        return mount;
-    }
+
+
+
 }

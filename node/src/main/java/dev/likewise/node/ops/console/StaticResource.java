@@ -25,17 +25,17 @@ import java.util.zip.GZIPOutputStream;
 /** Serves immutable content. The content is compressed once, and each representation has a strong ETag. */
 public final class StaticResource implements Route {
     /** {@code GET /openapi.yaml}, on both ports: {@code docs/openapi.yaml} in the source tree. */
-    static final RouteSpec OPEN_API = publicFile("openapi.yaml", Media.YAML, Media.YAML.type());
+    static final RouteSpec OPEN_API = publicFile("openapi.yaml", Media.YAML);
 
     /**
      * {@code GET /live.schema.json}: the schema of WebSocket messages, {@code docs/live.schema.json} in the source
      * tree.
      */
-    static final RouteSpec LIVE_SCHEMA = publicFile("live.schema.json", Media.SCHEMA, Media.SCHEMA.type());
+    static final RouteSpec LIVE_SCHEMA = publicFile("live.schema.json", Media.SCHEMA);
 
     /** {@code GET /likewise.js}: the browser client, {@code clients/web/likewise.js} in the source tree. */
     static final RouteSpec CLIENT_MODULE =
-            publicFile("likewise.js", Media.JAVASCRIPT, Media.JAVASCRIPT.type() + "; charset=utf-8");
+            publicFile("likewise.js", Media.JAVASCRIPT);
 
     /** The files of {@code clients/web/likewise}. */
     public static final List<String> CLIENT_FILES = List.of(
@@ -62,13 +62,9 @@ public final class StaticResource implements Route {
     static final RouteSpec CLIENT_PARTS = clientParts();
 
     /** {@code GET /example}: a page with like buttons, served only by {@code likewise dev}. */
-    static final RouteSpec EXAMPLE_PAGE = RouteSpec.get(
-            "/example",
-            Media.HTML,
-            new StaticResource(
-                    readResource("example.html"), Media.HTML.type() + "; charset=utf-8", "Cache-Control", "no-cache"));
+    static final RouteSpec EXAMPLE_PAGE = route("/example", Media.HTML, readResource("example.html"), "Cache-Control", "no-cache");
 
-    private final Representation plain;
+private final Representation plain;
     private final Representation compressed;
 
     /**
@@ -92,18 +88,22 @@ public final class StaticResource implements Route {
         }
     }
 
-    /**
-     * @param commonHeaders the headers of every response, as alternating names and values
-     */
-    StaticResource(byte[] content, String contentType, String... commonHeaders) {
-        HeaderBlock common = HeaderBlock.of(commonHeaders).and("Vary", "Accept-Encoding");
+    private StaticResource(byte[] content, String contentType, String... commonHeaders) {
+HeaderBlock common = HeaderBlock.of(commonHeaders).and("Vary", "Accept-Encoding");
         plain = Representation.of(content, common, "Content-Type", contentType);
         compressed = compress(content, contentType, common);
     }
 
-    /** Serves a large file for browsers, which all accept gzip, without keeping or sending the uncompressed form. */
-    static Route alwaysCompressed(byte[] content, String contentType, String... commonHeaders) {
-        Representation compressed = compress(content, contentType, HeaderBlock.of(commonHeaders));
+    /** @param commonHeaders the headers of every response, as alternating names and values */
+static RouteSpec route(String path, Media media, byte[] content, String... commonHeaders) {
+return RouteSpec.get(path, media, new StaticResource(content, contentType(media), commonHeaders)); }
+
+/** YAML and JSON have no charset parameter. */
+private static String contentType(Media media) { return media.type() + (media == Media.YAML || media == Media.SCHEMA ? "" : "; charset=utf-8"); }
+
+/** Serves a large file for browsers, which all accept gzip, without keeping or sending the uncompressed form. */
+    static Route alwaysCompressed(byte[] content, Media media, String... commonHeaders) {
+        Representation compressed = compress(content, contentType(media), HeaderBlock.of(commonHeaders));
         return (request, responder) -> responder.respond(compressed.response(request));
     }
 
@@ -177,11 +177,10 @@ public final class StaticResource implements Route {
     }
 
     private static RouteSpec clientParts() {
-        String type = Media.JAVASCRIPT.type() + "; charset=utf-8";
         Map<String, Route> files = CLIENT_FILES.stream()
                 .collect(Collectors.toUnmodifiableMap(
                         name -> name,
-                        name -> publicFile("likewise/" + name, Media.JAVASCRIPT, type)
+                        name -> publicFile("likewise/" + name, Media.JAVASCRIPT)
                                 .route()));
         return RouteSpec.get("/likewise/{module}", Media.JAVASCRIPT, (request, responder) -> {
             Route file = files.get(request.pathText("module"));
@@ -193,11 +192,7 @@ public final class StaticResource implements Route {
         });
     }
 
-    private static RouteSpec publicFile(String name, Media media, String contentType) {
-        // Browsers pick up a changed file within five minutes.
-        return RouteSpec.get(
-                "/" + name,
-                media,
-                new StaticResource(readResource(name), contentType, "Cache-Control", "public, max-age=300"));
-    }
+private static RouteSpec publicFile(String name, Media media) {
+// Browsers pick up a changed file within five minutes.
+return route("/" + name, media, readResource(name), "Cache-Control", "public, max-age=300"); }
 }

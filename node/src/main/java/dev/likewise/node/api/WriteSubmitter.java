@@ -4,18 +4,14 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.UserRange;
 import java.util.function.Supplier;
 
-/** Submits clients' writes, and turns each rejection into the error that the client receives. Never blocks. */
-public final class WriteSubmitter {
-    private final Writes writes;
-    private final Supplier<ServiceException> misdirected;
-
-    /** @param misdirected creates the error for a user of another cell */
-    public WriteSubmitter(Writes writes, Supplier<ServiceException> misdirected) {
-        this.writes = writes;
-        this.misdirected = misdirected;
-    }
-
-    /** Returns the submitter of a node, which refers the users of other cells to a gateway. */
+/**
+ * Submits clients' writes, and turns each rejection into the error that the client receives. Never blocks.
+ *
+ * @param delegate the underlying port, for callers that handle rejections themselves
+ * @param misdirected creates the error for a user of another cell
+ */
+public record WriteSubmitter(Writes delegate, Supplier<ServiceException> misdirected) {
+/** Returns the submitter of a node, which refers the users of other cells to a gateway. */
     public static WriteSubmitter inCell(Writes writes, OwnCell cell) {
         return new WriteSubmitter(
                 writes,
@@ -23,19 +19,16 @@ public final class WriteSubmitter {
                         "this does not belong to cell " + cell.name() + " (expected: a request to a gateway)"));
     }
 
-    /** Returns the underlying port, for callers that handle rejections themselves. */
-    public Writes delegate() {
-        return writes;
-    }
+
 
     /** @throws ServiceException if the write is rejected, in which case none of its handlers runs */
     public void submit(PendingWrite write) {
-        requireAccepted(writes.submit(write));
+        requireAccepted(delegate.submit(write));
     }
 
     /** Like {@link #submit}, but see {@link Writes#submitBulk}. */
     public void submitBulk(PendingWrite write) {
-        requireAccepted(writes.submitBulk(write));
+        requireAccepted(delegate.submitBulk(write));
     }
 
     private void requireAccepted(Writes.SubmitResult result) {
@@ -49,7 +42,7 @@ public final class WriteSubmitter {
         return switch (rejection) {
             case OVERLOADED -> WriteErrors.overloaded();
             case NOT_WRITABLE ->
-                WriteErrors.notWritable(writes.rejection().orElse("the node is temporarily not accepting writes"));
+                WriteErrors.notWritable(delegate.rejection().orElse("the node is temporarily not accepting writes"));
             case MISDIRECTED -> misdirected.get();
             case ACCEPTED -> throw new IllegalArgumentException("the write was accepted");
         };
@@ -57,14 +50,14 @@ public final class WriteSubmitter {
 
     /** @throws ServiceException if the register belongs to another cell */
     public void requireInThisCell(RegisterKey key) {
-        if (!writes.range().contains(key)) {
+        if (!delegate.range().contains(key)) {
             throw errorFor(Writes.SubmitResult.MISDIRECTED);
         }
     }
 
     /** @throws ServiceException if the user belongs to another cell */
     public void requireInThisCell(String user) {
-        UserRange range = writes.range();
+        UserRange range = delegate.range();
         if (!range.isAll() && !range.contains(UserRange.positionOf(user))) {
             throw errorFor(Writes.SubmitResult.MISDIRECTED);
         }
@@ -72,10 +65,10 @@ public final class WriteSubmitter {
 
     /** @throws ServiceException if writes are rejected, or if the writers are too busy for a bulk request */
     public void requireRoomForBulk() {
-        if (writes.rejection().isPresent()) {
+        if (delegate.rejection().isPresent()) {
             throw errorFor(Writes.SubmitResult.NOT_WRITABLE);
         }
-        if (writes.isBusy()) {
+        if (delegate.isBusy()) {
             throw WriteErrors.overloaded();
         }
     }

@@ -201,7 +201,7 @@ public final class FetchedValues implements Reads {
         return awaitPage(
                 new ElementPage(subject, after, max, false),
                 max,
-                () -> shared.lists().elementsAfter(subject, after, max));
+                () -> shared.lists().elementPage(subject, after, max, false));
     }
 
     @Override
@@ -209,7 +209,7 @@ public final class FetchedValues implements Reads {
         return awaitPage(
                 new ElementPage(subject, before, max, true),
                 max,
-                () -> shared.lists().elementsBefore(subject, before, max));
+                () -> shared.lists().elementPage(subject, before, max, true));
     }
 
     @Override

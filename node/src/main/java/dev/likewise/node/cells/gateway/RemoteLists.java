@@ -32,17 +32,12 @@ final class RemoteLists {
         this.cells = cells;
     }
 
-    /** See {@link Reads#elementsAfter}. */
-    CompletableFuture<List<PresentElement>> elementsAfter(Subject subject, String after, int max) {
-        return elementPage(subject, after, max, false);
-    }
 
-    /** See {@link Reads#elementsBefore}. */
-    CompletableFuture<List<PresentElement>> elementsBefore(Subject subject, String before, int max) {
-        return elementPage(subject, before, max, true);
-    }
 
-    private CompletableFuture<List<PresentElement>> elementPage(
+
+
+    /** See {@link Reads#elementsAfter} and {@link Reads#elementsBefore}. */
+CompletableFuture<List<PresentElement>> elementPage(
             Subject subject, String from, int max, boolean backwards) {
         Call call = Call.newBuilder()
                 .setElements(ElementsCall.newBuilder()

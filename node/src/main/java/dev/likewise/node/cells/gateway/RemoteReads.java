@@ -137,12 +137,12 @@ final class RemoteReads implements Reads, IdempotencyRecords {
 
     @Override
     public List<PresentElement> elementsAfter(Subject subject, String after, int max) {
-        return CellResponses.await(lists.elementsAfter(subject, after, max));
+        return CellResponses.await(lists.elementPage(subject, after, max, false));
     }
 
     @Override
     public List<PresentElement> elementsBefore(Subject subject, String before, int max) {
-        return CellResponses.await(lists.elementsBefore(subject, before, max));
+        return CellResponses.await(lists.elementPage(subject, before, max, true));
     }
 
     @Override

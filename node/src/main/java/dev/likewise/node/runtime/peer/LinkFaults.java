@@ -173,14 +173,9 @@ public final class LinkFaults {
             if (in.equals(out)) {
                 return passesAll(in) ? List.of() : List.of(in);
             }
-            if (passesAll(in)) {
-                return List.of(directed(out, Direction.OUT));
-            }
-            LinkFault inOnly = directed(in, Direction.IN);
-            return passesAll(out) ? List.of(inOnly) : List.of(inOnly, directed(out, Direction.OUT));
-        }
+            return Stream.of(directed(in, Direction.IN), directed(out, Direction.OUT)).filter(fault -> !passesAll(fault)).toList(); }
 
-        private static LinkFault directed(LinkFault fault, Direction direction) {
+private static LinkFault directed(LinkFault fault, Direction direction) {
             return new LinkFault(
                     direction,
                     fault.partitioned(),

@@ -1,9 +1,9 @@
 package dev.likewise.common;
 
-import java.net.SocketAddress;
-import java.net.InetAddress;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -62,20 +62,24 @@ public record HostPort(String host, int port) {
     }
 
     /** Returns the IP address and port of a socket, even if its host name is known. */
-public static String numeric(SocketAddress address) {
-return address instanceof InetSocketAddress inet && !inet.isUnresolved() ? new HostPort(inet.getAddress().getHostAddress(), inet.getPort()).toString() : String.valueOf(address);
-}
+    public static String numeric(SocketAddress address) {
+        return address instanceof InetSocketAddress inet && !inet.isUnresolved()
+                ? new HostPort(inet.getAddress().getHostAddress(), inet.getPort()).toString()
+                : String.valueOf(address);
+    }
 
-/** Returns the address to advertise to other machines. A wildcard is replaced by the host name as a best guess. */
-public static String advertised(InetSocketAddress address) {
-try {
-return address.getAddress().isAnyLocalAddress() ? new HostPort(InetAddress.getLocalHost().getHostName(), address.getPort()).toString() : numeric(address);
-} catch (UnknownHostException e) {
-return numeric(new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort()));
-}
-}
+    /** Returns the address to advertise to other machines. A wildcard is replaced by the host name as a best guess. */
+    public static String advertised(InetSocketAddress address) {
+        try {
+            return address.getAddress().isAnyLocalAddress()
+                    ? new HostPort(InetAddress.getLocalHost().getHostName(), address.getPort()).toString()
+                    : numeric(address);
+        } catch (UnknownHostException e) {
+            return numeric(new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort()));
+        }
+    }
 
-/** Returns the format that {@link #parse} accepts. */
+    /** Returns the format that {@link #parse} accepts. */
     @Override
     public String toString() {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;

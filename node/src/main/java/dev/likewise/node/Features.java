@@ -1,8 +1,5 @@
 package dev.likewise.node;
 
-import dev.likewise.node.ops.admin.FaultRoutes;
-import dev.likewise.node.ops.admin.MaintenanceRoutes;
-import dev.likewise.node.ops.admin.StatusRoutes;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Backups;
 import dev.likewise.node.api.EventLog;
@@ -43,8 +40,11 @@ import dev.likewise.node.feature.viewers.ViewersFeature;
 import dev.likewise.node.feature.visitors.VisitorsFeature;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
+import dev.likewise.node.ops.admin.FaultRoutes;
 import dev.likewise.node.ops.admin.GatewayAdminFeature;
+import dev.likewise.node.ops.admin.MaintenanceRoutes;
 import dev.likewise.node.ops.admin.ProcessRoutes;
+import dev.likewise.node.ops.admin.StatusRoutes;
 import dev.likewise.node.ops.console.Console;
 import dev.likewise.node.ops.console.LocalServers;
 import dev.likewise.node.ops.console.StaticFiles;
@@ -133,7 +133,9 @@ public final class Features {
                     new CellRoutes(cell, services.pool()),
                     new SplitRoutes(splits),
                     new ProcessRoutes(services, config),
-                    new StatusRoutes(services, view, cell, audits), new MaintenanceRoutes(view, retirements, backups, audits), new FaultRoutes(view, faults),
+                    new StatusRoutes(services, view, cell, audits),
+                    new MaintenanceRoutes(view, retirements, backups, audits),
+                    new FaultRoutes(view, faults),
                     StaticFiles.forOperators());
         }
     }

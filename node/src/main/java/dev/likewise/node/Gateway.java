@@ -67,8 +67,6 @@ public final class Gateway implements AutoCloseable {
         return start(config, config.api(), Optional.of(localServers), Clock.systemUTC(), System::nanoTime);
     }
 
-
-
     /** The general form of the other {@code start} methods, with which a test can set the API settings and clocks. */
     public static Gateway start(
             GatewayConfig config,

@@ -260,8 +260,7 @@ final class NodeInstance implements AutoCloseable {
                 HostPort.advertised(http.adminAddress()),
                 HostPort.advertised(gossipAddress));
         redisAddress()
-                .ifPresent(
-                        address -> LOG.info("Listening for the Redis protocol on {}", HostPort.advertised(address)));
+                .ifPresent(address -> LOG.info("Listening for the Redis protocol on {}", HostPort.advertised(address)));
         if (config.api().ports().insecure()) {
             LOG.warn("insecure: any client that can reach this node has full access");
         }

@@ -156,17 +156,17 @@ public interface Reads {
 
     /** A listener for values that may have changed. It runs within a group commit, so it must not block. */
     interface CountWatch {
-/** Ignores all changes. */
-CountWatch NONE = () -> {};
+        /** Ignores all changes. */
+        CountWatch NONE = () -> {};
 
         /** The count of a subject may have changed. A read after this call sees the change. */
- default void changed(Subject subject) {}
+        default void changed(Subject subject) {}
 
         /**
          * A register, such as a like, was added or removed, or has a new kind, such as another reaction or comment
          * status. A read after this call sees the new count. Called before {@link #changed(Subject)}.
          */
- default void changed(RegisterKey key, boolean present) {}
+        default void changed(RegisterKey key, boolean present) {}
 
         /** A register was replaced in any way, and the write is about to be acknowledged. Never called on a gateway. */
         default void replaced(RegisterKey key, LwwRegister before, LwwRegister after) {}

@@ -29,7 +29,7 @@ public class ServiceException extends RuntimeException {
         super(detail, null, false, false);
         this.code = code;
         this.field = field;
-this.retrySeconds = code.isUnavailable() ? 1 : 0;
+        this.retrySeconds = code.isUnavailable() ? 1 : 0;
     }
 
     /**

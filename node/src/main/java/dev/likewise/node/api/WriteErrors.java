@@ -6,8 +6,7 @@ public final class WriteErrors {
     private WriteErrors() {}
 
     public static ServiceException overloaded() {
-        return new ServiceException(ErrorCode.OVERLOADED, "too many writes are waiting")
-                .shed(ShedReason.WRITES);
+        return new ServiceException(ErrorCode.OVERLOADED, "too many writes are waiting").shed(ShedReason.WRITES);
     }
 
     public static ServiceException notWritable(String reason) {
@@ -16,7 +15,7 @@ public final class WriteErrors {
 
     public static ServiceException clockRejected() {
         return new ServiceException(
-                        ErrorCode.CLOCK_REJECTED, "writes cannot be timestamped until the node's clock is corrected");
+                ErrorCode.CLOCK_REJECTED, "writes cannot be timestamped until the node's clock is corrected");
     }
 
     /** Returns the error for a write that may or may not be durable. */

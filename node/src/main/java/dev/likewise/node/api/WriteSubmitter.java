@@ -11,15 +11,13 @@ import java.util.function.Supplier;
  * @param misdirected creates the error for a user of another cell
  */
 public record WriteSubmitter(Writes delegate, Supplier<ServiceException> misdirected) {
-/** Returns the submitter of a node, which refers the users of other cells to a gateway. */
+    /** Returns the submitter of a node, which refers the users of other cells to a gateway. */
     public static WriteSubmitter inCell(Writes writes, OwnCell cell) {
         return new WriteSubmitter(
                 writes,
                 () -> cell.misdirected(
                         "this does not belong to cell " + cell.name() + " (expected: a request to a gateway)"));
     }
-
-
 
     /** @throws ServiceException if the write is rejected, in which case none of its handlers runs */
     public void submit(PendingWrite write) {

@@ -1,10 +1,9 @@
 package dev.likewise.node.budget;
 
-import java.time.Duration;
 import dev.likewise.node.telemetry.LogThrottle;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,14 +32,17 @@ final class Rejections {
             byLimit.increment();
         } else {
             byShare.increment();
-            if (throttle.shouldLog(resource)) { LOG.warn("{} exceeds its share of {}; if it is your proxy, add it to trusted-proxies", client, resource.description()); }
+            if (throttle.shouldLog(resource)) {
+                LOG.warn(
+                        "{} exceeds its share of {}; if it is your proxy, add it to trusted-proxies",
+                        client,
+                        resource.description());
+            }
         }
         Rejection rejection = new Rejection(resource, cause);
         latest = new Latest(rejection, System.nanoTime());
         return Optional.of(rejection);
     }
-
-
 
     Usage usage(long used, long limit) {
         Optional<Rejection> recent = Optional.ofNullable(latest)

@@ -110,9 +110,8 @@ public record Services(
         public void admit(Request request) {
             if (view.isJoining()) {
                 throw new ServiceException(
-                                ErrorCode.NOT_READABLE,
-                                view.notReadable().orElse("joining: the initial sync is in progress")
-                                        + "; try another node");
+                        ErrorCode.NOT_READABLE,
+                        view.notReadable().orElse("joining: the initial sync is in progress") + "; try another node");
             }
             route.admit(request);
         }

@@ -1,11 +1,9 @@
 package dev.likewise.node.redis;
 
-import java.util.concurrent.atomic.LongAdder;
 import dev.likewise.common.HostPort.ListenException;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
-import dev.likewise.node.feature.live.LiveCounters;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Acceptor;
@@ -26,6 +24,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The Redis protocol port. It shares the event loops, read threads, tokens, certificate, timeouts and budgets of the

@@ -1,8 +1,6 @@
 package dev.likewise.node.redis;
 
-import java.util.concurrent.atomic.LongAdder;
 import dev.likewise.node.budget.Budget;
-import dev.likewise.node.feature.live.LiveCounters;
 import dev.likewise.node.redis.Command.Verb;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -12,6 +10,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 
 /** The subscriptions of one connection, and its unsent counts. Runs on the event loop unless stated otherwise. */
 final class Subscriber {

@@ -1,6 +1,5 @@
 package dev.likewise.node.service;
 
-import dev.likewise.node.telemetry.LogThrottle;
 import dev.likewise.common.ConnectionFailure;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
@@ -11,6 +10,7 @@ import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.json.Json;
 import dev.likewise.node.telemetry.EnumCounters;
+import dev.likewise.node.telemetry.LogThrottle;
 import dev.likewise.node.work.Supervisor;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -178,8 +177,7 @@ public final class FilterHook implements AutoCloseable {
                                         ? new ServiceException(
                                                 ErrorCode.REJECTED_BY_FILTER, "the site's filter rejected this")
                                         : new ServiceException(
-                                                        ErrorCode.OVERLOADED,
-                                                        "the site's filter did not respond in time");
+                                                ErrorCode.OVERLOADED, "the site's filter did not respond in time");
                             }
                             onVerdict.accept(verdict);
                         })));
@@ -252,7 +250,7 @@ public final class FilterHook implements AutoCloseable {
     }
 
     private void warn(String reason) {
-        if (throttle.shouldLog(FilterOutcome.TIMEOUT)){
+        if (throttle.shouldLog(FilterOutcome.TIMEOUT)) {
             LOG.warn(
                     "filter-url returned no verdict ({}); falling back to filter-on-timeout or filter-taps. Check the filter service",
                     reason);

@@ -42,7 +42,8 @@ public final class Responses {
      */
     static final HeaderBlock PUBLIC = NOT_MODIFIED.and("Content-Type", "application/json");
 
-    private static final HeaderBlock FRESHNESS_UNKNOWN = JSON.and("Cache-Control", "no-store").and(VARY);
+    private static final HeaderBlock FRESHNESS_UNKNOWN =
+            JSON.and("Cache-Control", "no-store").and(VARY);
 
     /** The headers of data that rarely changes. */
     public static final HeaderBlock RARELY_CHANGING = JSON.and("Cache-Control", "public, max-age=30");

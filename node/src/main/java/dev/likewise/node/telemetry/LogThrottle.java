@@ -19,12 +19,22 @@ public final class LogThrottle<K> {
 
     /** @param nanos a monotonic clock */
     public LogThrottle(Duration interval, LongSupplier nanos) {
-        logged = Caffeine.newBuilder().maximumSize(KEYS_MAX).expireAfterWrite(interval).ticker(nanos::getAsLong).executor(Runnable::run).<K, Boolean>build().asMap();
+        logged = Caffeine.newBuilder()
+                .maximumSize(KEYS_MAX)
+                .expireAfterWrite(interval)
+                .ticker(nanos::getAsLong)
+                .executor(Runnable::run)
+                .<K, Boolean>build()
+                .asMap();
     }
 
     /** Returns true at most once per interval for each key. */
-    public boolean shouldLog(K key) { return logged.putIfAbsent(key, true) == null; }
+    public boolean shouldLog(K key) {
+        return logged.putIfAbsent(key, true) == null;
+    }
 
     /** Lets some messages be logged again immediately. */
-    public void reset(Predicate<K> keys) { logged.keySet().removeIf(keys); }
+    public void reset(Predicate<K> keys) {
+        logged.keySet().removeIf(keys);
+    }
 }

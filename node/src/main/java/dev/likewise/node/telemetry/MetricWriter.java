@@ -112,8 +112,6 @@ public final class MetricWriter {
                 name, labels.stream().collect(Collectors.toMap(Label::getName, Label::getValue)), value)));
     }
 
-
-
     /** The samples of one gauge or counter. */
     public record Metric(String help, Map<Labels, Double> values) {
         /** Adds one sample for each constant, under this label. */

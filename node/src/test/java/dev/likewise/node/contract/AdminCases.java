@@ -1,12 +1,12 @@
 package dev.likewise.node.contract;
 
-import dev.likewise.node.api.ErrorCode;
-import dev.likewise.node.api.ServiceException;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.BackdatedWrites;
+import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.testing.FakeAudits;
 import dev.likewise.node.testing.FakeNode;

@@ -1,9 +1,8 @@
 package dev.likewise.node.testing;
 
-import dev.likewise.node.api.ErrorCode;
-import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Backups;
 import dev.likewise.node.api.Backups.BackupName;
+import dev.likewise.node.api.ServiceException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -296,8 +296,7 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
 
     private void fail(PendingCall pending, ErrorCode type) {
         inFlight.decrementAndGet();
-        pending.reply()
-                .completeExceptionally(new ServiceException(type, "the link to a node was closed"));
+        pending.reply().completeExceptionally(new ServiceException(type, "the link to a node was closed"));
     }
 
     @Override

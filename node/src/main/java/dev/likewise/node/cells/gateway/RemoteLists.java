@@ -32,13 +32,8 @@ final class RemoteLists {
         this.cells = cells;
     }
 
-
-
-
-
     /** See {@link Reads#elementsAfter} and {@link Reads#elementsBefore}. */
-CompletableFuture<List<PresentElement>> elementPage(
-            Subject subject, String from, int max, boolean backwards) {
+    CompletableFuture<List<PresentElement>> elementPage(Subject subject, String from, int max, boolean backwards) {
         Call call = Call.newBuilder()
                 .setElements(ElementsCall.newBuilder()
                         .setSubject(CellFrames.name(subject))

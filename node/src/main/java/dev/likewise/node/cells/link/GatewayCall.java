@@ -8,7 +8,6 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
-import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.ServiceException;

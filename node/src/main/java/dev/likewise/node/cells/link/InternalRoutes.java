@@ -12,7 +12,6 @@ import dev.likewise.node.json.Json;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -55,8 +54,8 @@ public final class InternalRoutes {
     public static RouteSpec route(String path, Services services, Function<Request, Record> response) {
         return RouteSpec.get(
                 path,
-                (request, responder) -> services.respondFromDisk(
-                        responder, () -> Response.json(response.apply(request))));
+                (request, responder) ->
+                        services.respondFromDisk(responder, () -> Response.json(response.apply(request))));
     }
 
     /** Computes a string for each post of a call, and omits the posts for which there is none. */

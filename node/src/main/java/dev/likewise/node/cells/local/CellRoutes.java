@@ -2,7 +2,6 @@ package dev.likewise.node.cells.local;
 
 import dev.likewise.common.HttpUrl;
 import dev.likewise.crdt.CellMap;
-import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
 import dev.likewise.node.api.CellStatus;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.OwnCell;
@@ -15,7 +14,6 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 
 /** The admin routes that show and update this node's cell map. */
@@ -30,8 +28,6 @@ public record CellRoutes(OwnCell cell, ReadPool pool) implements Feature {
                 RouteSpec.show("/v1/admin/cells", () -> CellStatus.of(cell)),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/cells/{cell}/urls", this::changeUrls));
     }
-
-
 
     /** {@code PUT /v1/admin/cells/{cell}/urls}: responds once the new map is durable. */
     void changeUrls(Request request, Responder responder) {

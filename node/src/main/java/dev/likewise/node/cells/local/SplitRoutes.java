@@ -1,20 +1,16 @@
 package dev.likewise.node.cells.local;
 
-import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Splits;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.JsonBody;
-import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -35,8 +31,6 @@ public record SplitRoutes(Splits splits) implements Feature {
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:abort", this::abort),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:recover", this::recover));
     }
-
-
 
     /** {@code POST /v1/admin/cells:split}. */
     void split(Request request, Responder responder) {

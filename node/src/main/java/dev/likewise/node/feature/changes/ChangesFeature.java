@@ -304,9 +304,9 @@ public final class ChangesFeature implements Feature {
     private void requireNotBehind(ClusterReader reader, ClusterPosition position) {
         reader.awaitedBeforeExport(position, view.stability()).ifPresent(awaited -> {
             throw new ServiceException(
-                            ErrorCode.NOT_READABLE,
-                            "this node may lack changes that you have read, and is waiting for " + awaited
-                                    + "; use another node, or wait. If a member's disk is lost, retire it");
+                    ErrorCode.NOT_READABLE,
+                    "this node may lack changes that you have read, and is waiting for " + awaited
+                            + "; use another node, or wait. If a member's disk is lost, retire it");
         });
     }
 

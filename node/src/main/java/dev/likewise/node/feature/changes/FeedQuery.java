@@ -209,10 +209,10 @@ public record FeedQuery(
             services.respondFromDisk(
                     responder,
                     () -> Response.json(Map.of(
-                                    "ranges",
-                                    ranges.apply(request).stream()
-                                            .map(UserRange::toString)
-                                            .toList())));
+                            "ranges",
+                            ranges.apply(request).stream()
+                                    .map(UserRange::toString)
+                                    .toList())));
         });
     }
 

@@ -7,14 +7,12 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.JsonBody;
-import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -108,6 +106,7 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
     }
 
     private static void respond(Responder responder, CompletionStage<?> result, ErrorCode failureCode) {
-        responder.respondLater(result.thenApply(Response::json), failure -> new ServiceException(failureCode, failure.getMessage()));
+        responder.respondLater(
+                result.thenApply(Response::json), failure -> new ServiceException(failureCode, failure.getMessage()));
     }
 }

@@ -54,7 +54,6 @@ final class BatchRoute implements Route {
     /** How many batches may run at once. Further ones get 503 before their body is read. */
     private static final int BATCHES_MAX = 16;
 
-
     private final SharedServices shared;
     private final Services services;
     private final AtomicInteger running = new AtomicInteger();
@@ -97,8 +96,7 @@ final class BatchRoute implements Route {
     }
 
     private static ServiceException tooManyBatches() {
-        return new ServiceException(ErrorCode.OVERLOADED, "too many batches are in progress")
-                .shed(ShedReason.BATCHES);
+        return new ServiceException(ErrorCode.OVERLOADED, "too many batches are in progress").shed(ShedReason.BATCHES);
     }
 
     /**

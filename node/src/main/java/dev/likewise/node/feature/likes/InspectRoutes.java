@@ -1,6 +1,5 @@
 package dev.likewise.node.feature.likes;
 
-import dev.likewise.node.http.server.Response;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
@@ -20,6 +19,7 @@ import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Response;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SharedServices;
@@ -94,18 +94,21 @@ final class InspectRoutes {
         String viewer = request.caller().user();
         // Read the lag and the positions first. Otherwise they could cover taps that the counter entries lack.
         Map<String, Long> lagMillis = new TreeMap<>(view.freshness().lagMillis());
-        shared.reader()
-                .respondCold(
-                        responder,
-                        reader -> Response.json( readVector(reader, post, viewer, lagMillis)));
+        shared.reader().respondCold(responder, reader -> Response.json(readVector(reader, post, viewer, lagMillis)));
     }
 
     private VectorView readVector(RegisterReader reader, Subject post, String viewer, Map<String, Long> lagMillis) {
         boolean joining = view.isJoining();
         Map<String, String> applied = view.applied(post, reader.reads());
         boolean hidden = reader.isHidden(post.id(), viewer);
-Optional<PnVector> entries = hidden ? Optional.empty() : Optional.of(reader.counterEntries(post));
-return new VectorView(post.id(), hidden, entries.map(PnVector::count), entries.map(PnVector::raw), entries.map(this::byRegion), hidden ? 0 : reader.register(RegisterKey.base(post.id())).weight(),
+        Optional<PnVector> entries = hidden ? Optional.empty() : Optional.of(reader.counterEntries(post));
+        return new VectorView(
+                post.id(),
+                hidden,
+                entries.map(PnVector::count),
+                entries.map(PnVector::raw),
+                entries.map(this::byRegion),
+                hidden ? 0 : reader.register(RegisterKey.base(post.id())).weight(),
                 applied,
                 lagMillis,
                 view.clusterId(),
@@ -137,7 +140,7 @@ return new VectorView(post.id(), hidden, entries.map(PnVector::count), entries.m
                 request.pathId("post"), Query.checkedAccountOrVisitor("user", request.pathText("user")));
         services.writes().requireInThisCell(key);
         services.credentials().requireScope(request, SCOPE);
-        shared.reader().respondCold(responder, reader -> Response.json( readRegister(reader, key)));
+        shared.reader().respondCold(responder, reader -> Response.json(readRegister(reader, key)));
     }
 
     private static RegisterView readRegister(RegisterReader reader, RegisterKey key) {
@@ -185,8 +188,6 @@ return new VectorView(post.id(), hidden, entries.map(PnVector::count), entries.m
 
     private static boolean isUp(String region, String self, List<PeerStatus> peers) {
         return region.equals(self)
-                || peers.stream()
-                        .anyMatch(peer ->
-                                peer.region().equals(region) && peer.isUp());
+                || peers.stream().anyMatch(peer -> peer.region().equals(region) && peer.isUp());
     }
 }

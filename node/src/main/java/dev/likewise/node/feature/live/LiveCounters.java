@@ -12,9 +12,11 @@ import java.util.concurrent.atomic.LongAdder;
  * @param conflations changes that a newer one replaced before they were sent
  */
 public record LiveCounters(LongAdder sockets, LongAdder streams, LongAdder pushes, LongAdder conflations) {
-LiveCounters() { this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()); }
+    LiveCounters() {
+        this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
+    }
 
-void writeMetrics(MetricWriter out) {
+    void writeMetrics(MetricWriter out) {
         out.gauge("likewise_live_sockets", "WebSockets that are open.").is(sockets.sum());
         out.gauge("likewise_live_streams", "Open event streams of counts.").is(streams.sum());
         out.counter("likewise_live_pushes_total", "Counts pushed to watching clients.")

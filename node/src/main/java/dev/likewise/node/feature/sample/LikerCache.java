@@ -193,10 +193,6 @@ final class LikerCache implements CountWatch, AutoCloseable {
         }
     }
 
-    
-
-    
-
     void writeMetrics(MetricWriter out) {
         out.cache("samples", postCounters.hits(), postCounters.misses());
         out.cache("follows", viewerCounters.hits(), viewerCounters.misses());

@@ -22,7 +22,6 @@ import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.json.JsonException;
 import dev.likewise.node.service.Relations;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;

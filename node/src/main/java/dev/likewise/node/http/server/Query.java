@@ -1,6 +1,5 @@
 package dev.likewise.node.http.server;
 
-import java.util.HexFormat;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.ServiceException;
 import java.nio.ByteBuffer;
@@ -8,6 +7,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -238,12 +238,13 @@ public final class Query {
     }
 
     private static int escape(String field, String raw, int at) {
-        if (at + 2 >= raw.length() || !HexFormat.isHexDigit(raw.charAt(at + 1)) || !HexFormat.isHexDigit(raw.charAt(at + 2))) {throw ServiceException.field(field, field + ": a broken percent escape at index " + at);
+        if (at + 2 >= raw.length()
+                || !HexFormat.isHexDigit(raw.charAt(at + 1))
+                || !HexFormat.isHexDigit(raw.charAt(at + 2))) {
+            throw ServiceException.field(field, field + ": a broken percent escape at index " + at);
         }
         return HexFormat.fromHexDigits(raw, at + 1, at + 3);
     }
-
-
 
     private static String utf8(String field, ByteBuffer bytes, String expected) {
         try {

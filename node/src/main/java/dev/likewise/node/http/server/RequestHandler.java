@@ -582,9 +582,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         private Response unsent(Rejection rejection) {
             ServiceException why = ServiceException.of(rejection);
             return Problems.response(
-                    hasEffects()
-                            ? new ServiceException(ErrorCode.OUTCOME_UNKNOWN, why.getMessage())
-                            : why);
+                    hasEffects() ? new ServiceException(ErrorCode.OUTCOME_UNKNOWN, why.getMessage()) : why);
         }
 
         private void deliver(Response given) {

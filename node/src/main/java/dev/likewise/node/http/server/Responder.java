@@ -1,10 +1,10 @@
 package dev.likewise.node.http.server;
 
-import java.util.function.Function;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** The destination of the response to one request. Thread-safe. */
 public interface Responder extends Requester {
@@ -21,16 +21,19 @@ public interface Responder extends Requester {
         respond(Problems.response(problem));
     }
 
-/**
- * Sends the response when a task completes.
- *
- * @param problem converts a failure that is not a {@link ServiceException}
- */
-default void respondLater(CompletionStage<Response> task, Function<Throwable, ServiceException> problem) {
-task.whenComplete((response, failure) -> {
-Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-if (cause == null) { respond(response); } else {
-reject(cause instanceof ServiceException known ? known : problem.apply(cause)); }
-});
-}
+    /**
+     * Sends the response when a task completes.
+     *
+     * @param problem converts a failure that is not a {@link ServiceException}
+     */
+    default void respondLater(CompletionStage<Response> task, Function<Throwable, ServiceException> problem) {
+        task.whenComplete((response, failure) -> {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            if (cause == null) {
+                respond(response);
+            } else {
+                reject(cause instanceof ServiceException known ? known : problem.apply(cause));
+            }
+        });
+    }
 }

@@ -177,6 +177,8 @@ public final class Response {
         return of(status, UNCACHED_JSON, Json.bytes(body));
     }
 
-/** Like {@link #uncached}, with status 200. */
-public static Response json(Object body) { return uncached(HttpResponseStatus.OK, body); }
+    /** Like {@link #uncached}, with status 200. */
+    public static Response json(Object body) {
+        return uncached(HttpResponseStatus.OK, body);
+    }
 }

@@ -1,7 +1,7 @@
 package dev.likewise.node.http.server;
 
-import java.util.function.Supplier;
 import io.netty.handler.codec.http.HttpMethod;
+import java.util.function.Supplier;
 
 /**
  * One entry of the routing table.
@@ -66,11 +66,11 @@ public record RouteSpec(HttpMethod method, String template, Media media, BodyMod
     }
 
     /** A GET without parameters that responds with a record or a map. The supplier must not block. */
-public static RouteSpec show(String template, Supplier<?> body) {
-return get(template, (request, responder) -> responder.respond(Response.json(body.get())));
-}
+    public static RouteSpec show(String template, Supplier<?> body) {
+        return get(template, (request, responder) -> responder.respond(Response.json(body.get())));
+    }
 
-/** A GET that responds with another media type. */
+    /** A GET that responds with another media type. */
     public static RouteSpec get(String template, Media media, Route route) {
         return new RouteSpec(HttpMethod.GET, template, media, BodyMode.IGNORED, route);
     }

@@ -1,6 +1,5 @@
 package dev.likewise.node.ops.admin;
 
-import dev.likewise.node.host.Feature;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Faults;
@@ -8,20 +7,18 @@ import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /**
  * The routes that inject faults into links, the clock and the disk. A field that a request omits means no fault.
@@ -33,12 +30,11 @@ public record FaultRoutes(NodeView view, Optional<Faults> injector) implements F
     private static final long OFFSET_MILLIS_MAX = 3_155_760_000_000L;
 
     @Override
-public List<RouteSpec> adminRoutes() {
-return List.of(
+    public List<RouteSpec> adminRoutes() {
+        return List.of(
                 RouteSpec.get("/v1/admin/links", this::links),
                 RouteSpec.get("/v1/admin/links/{peer}", this::link),
-                RouteSpec.changeWithBody(
-                        HttpMethod.PUT, "/v1/admin/links/{peer}", this::putLink),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/links/{peer}", this::putLink),
                 RouteSpec.change(HttpMethod.DELETE, "/v1/admin/links/{peer}", this::healLink),
                 RouteSpec.get("/v1/admin/clock", this::clock),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/clock", this::putClock),
@@ -47,9 +43,11 @@ return List.of(
                 RouteSpec.change(HttpMethod.DELETE, "/v1/admin/disk", this::healDisk));
     }
 
-    private Faults faults() { return injector.orElseThrow(() -> notFound("this node runs without chaos; start it with --chaos true")); }
+    private Faults faults() {
+        return injector.orElseThrow(() -> notFound("this node runs without chaos; start it with --chaos true"));
+    }
 
-private void links(Request request, Responder responder) {
+    private void links(Request request, Responder responder) {
         Map<String, Object> links = new TreeMap<>();
         faults().linkFaults().forEach((peer, list) -> links.put(peer, json(list)));
         responder.respond(Response.json(Map.of("links", links)));
@@ -64,7 +62,7 @@ private void links(Request request, Responder responder) {
     }
 
     private void putLink(Request request, Responder responder) {
-Faults faults = faults();
+        Faults faults = faults();
         String peer = request.pathText("peer");
         LinkFault fault = linkFault(JsonBody.read(request.body(), LinkFaultJson.class));
         orNotFound(() -> faults.putLinkFault(peer, fault));
@@ -171,7 +169,7 @@ Faults faults = faults();
     }
 
     private void putClock(Request request, Responder responder) {
-Faults faults = faults();
+        Faults faults = faults();
         long offset = JsonBody.read(request.body(), ClockFault.class).offsetMillis();
         if (Math.abs(offset) > OFFSET_MILLIS_MAX || offset == Long.MIN_VALUE) {
             throw ServiceException.field(
@@ -194,6 +192,4 @@ Faults faults = faults();
         faults().putDiskFault(DiskFault.NONE);
         disk(request, responder);
     }
-
-
 }

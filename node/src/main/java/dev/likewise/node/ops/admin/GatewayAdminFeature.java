@@ -3,10 +3,8 @@ package dev.likewise.node.ops.admin;
 import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.cells.gateway.CellResponses;
 import dev.likewise.node.host.Feature;
-import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -18,7 +16,8 @@ public record GatewayAdminFeature(Supplier<GatewayStatus> status) implements Fea
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
-                RouteSpec.show("/v1/admin/status", status),RouteSpec.get("/v1/admin/{what}", CellResponses.nodeOnly()),
+                RouteSpec.show("/v1/admin/status", status),
+                RouteSpec.get("/v1/admin/{what}", CellResponses.nodeOnly()),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/{what}", CellResponses.nodeOnly()),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/{what}/{which}", CellResponses.nodeOnly()));
     }

@@ -1,10 +1,5 @@
 package dev.likewise.node.ops.admin;
 
-import dev.likewise.node.api.WriteErrors;
-import io.netty.handler.codec.http.HttpMethod;
-import java.util.List;
-import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.host.Feature;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.AuditReport;
@@ -15,13 +10,17 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Retirements;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.api.WriteErrors;
+import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.HttpException;
 import dev.likewise.node.http.server.JsonBody;
-import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.RouteSpec;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -29,8 +28,9 @@ import java.util.concurrent.CompletionStage;
  * The routes for maintenance tasks. Retirement and backup respond when they have finished, whereas an audit continues
  * in the background.
  */
-public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups, Audits audits) implements Feature {
-private record RetireBody(String replica) {}
+public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups, Audits audits)
+        implements Feature {
+    private record RetireBody(String replica) {}
 
     private record JoinBody(String clusterId, boolean force, boolean dryRun) {}
 
@@ -39,14 +39,17 @@ private record RetireBody(String replica) {}
     private record BackupBody(String name) {}
 
     @Override
-public List<RouteSpec> adminRoutes() { return List.of(RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/retire", this::retire),
+    public List<RouteSpec> adminRoutes() {
+        return List.of(
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/retire", this::retire),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/join", this::join),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/accept-loss", this::acceptLoss),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", this::backUp),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", this::startAudit),
-                RouteSpec.get("/v1/admin/audits/{audit}", this::auditReport)); }
+                RouteSpec.get("/v1/admin/audits/{audit}", this::auditReport));
+    }
 
-/** {@code POST /v1/admin/retire}: responds with 202 if losing this node's disk would still undo the retirement. */
+    /** {@code POST /v1/admin/retire}: responds with 202 if losing this node's disk would still undo the retirement. */
     private void retire(Request request, Responder responder) {
         ReplicaId replica =
                 member(JsonBody.read(request.body(), RetireBody.class).replica());
@@ -59,7 +62,12 @@ public List<RouteSpec> adminRoutes() { return List.of(RouteSpec.changeWithBody(H
             throw retireElsewhere(
                     "this node is retired itself, so no peer would learn of the retirement: send the request to another node");
         }
-        responder.respondLater(retirements.retire(replica).thenApply(retired -> Response.uncached(retired.safe() ? HttpResponseStatus.OK : HttpResponseStatus.ACCEPTED, retired)), failure -> WriteErrors.notWritable("not retired: " + failure.getMessage()));
+        responder.respondLater(
+                retirements
+                        .retire(replica)
+                        .thenApply(retired -> Response.uncached(
+                                retired.safe() ? HttpResponseStatus.OK : HttpResponseStatus.ACCEPTED, retired)),
+                failure -> WriteErrors.notWritable("not retired: " + failure.getMessage()));
     }
 
     /** {@code POST /v1/admin/join}: responds before the node re-bootstraps. */
@@ -75,7 +83,10 @@ public List<RouteSpec> adminRoutes() { return List.of(RouteSpec.changeWithBody(H
     }
 
     private static void accept(CompletionStage<?> decision, String field, Responder responder) {
-        responder.respondLater(decision.thenApply(value -> Response.uncached(HttpResponseStatus.ACCEPTED, Map.of(field, value.toString()))), failure -> WriteErrors.notWritable("nothing has changed: " + failure.getMessage()));
+        responder.respondLater(
+                decision.thenApply(
+                        value -> Response.uncached(HttpResponseStatus.ACCEPTED, Map.of(field, value.toString()))),
+                failure -> WriteErrors.notWritable("nothing has changed: " + failure.getMessage()));
     }
 
     private static ClusterId clusterId(String text) {
@@ -85,8 +96,6 @@ public List<RouteSpec> adminRoutes() { return List.of(RouteSpec.changeWithBody(H
             throw ServiceException.field("cluster_id", e.getMessage());
         }
     }
-
-
 
     /**
      * Accepts only complete replica ids, because a region or node name could match the replacement of the intended
@@ -108,12 +117,10 @@ public List<RouteSpec> adminRoutes() { return List.of(RouteSpec.changeWithBody(H
     /** {@code POST /v1/admin/backup}: copies the store into a new directory below {@code backup-dir}. */
     private void backUp(Request request, Responder responder) {
         BackupBody body = JsonBody.read(request.body(), BackupBody.class);
-responder.respondLater(backups.backUp(new BackupName(body.name())).thenApply(Response::json), failure -> new ServiceException(ErrorCode.BACKUP_FAILED, failure.getMessage()));
+        responder.respondLater(
+                backups.backUp(new BackupName(body.name())).thenApply(Response::json),
+                failure -> new ServiceException(ErrorCode.BACKUP_FAILED, failure.getMessage()));
     }
-
-
-
-
 
     /** Returns the path of an audit's report. */
     static String auditPath(String id) {

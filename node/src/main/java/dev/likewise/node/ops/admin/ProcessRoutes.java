@@ -34,8 +34,6 @@ public record ProcessRoutes(Services services, Map<String, String> config) imple
                 RouteSpec.show("/v1/admin/config", () -> Map.of("settings", config)));
     }
 
-
-
     /**
      * {@code GET /metrics}: returns OpenMetrics if the client prefers it, as Prometheus does, and the Prometheus text
      * format otherwise.

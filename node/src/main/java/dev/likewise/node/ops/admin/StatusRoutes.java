@@ -1,9 +1,5 @@
 package dev.likewise.node.ops.admin;
 
-import java.util.function.Supplier;
-import io.netty.handler.codec.http.HttpMethod;
-import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.host.Feature;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.NodeStatus;
 import dev.likewise.node.api.NodeStatus.MemberStatus;
@@ -12,12 +8,12 @@ import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.ServerView;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.host.Observability.Scraper;
+import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
-import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.ShardView.TombstoneGauges;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -27,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /** The routes that report this node's state: readiness, health, status, statistics, peers, members and digests. */
@@ -46,24 +43,30 @@ public final class StatusRoutes implements Feature {
     }
 
     @Override
-public List<RouteSpec> adminRoutes() { return List.of(
-RouteSpec.show("/v1/admin/health", view::health), RouteSpec.show("/v1/admin/status", this::status),
-fromDisk("/v1/admin/stats", services.backend().observability().scraper()::stats),
-RouteSpec.show("/v1/admin/peers", () -> Map.of("peers", view.peers())),
-RouteSpec.show("/v1/admin/members", () -> Map.of("members", members())),
-fromDisk("/v1/admin/state", this::digests)); }
+    public List<RouteSpec> adminRoutes() {
+        return List.of(
+                RouteSpec.show("/v1/admin/health", view::health),
+                RouteSpec.show("/v1/admin/status", this::status),
+                fromDisk("/v1/admin/stats", services.backend().observability().scraper()::stats),
+                RouteSpec.show("/v1/admin/peers", () -> Map.of("peers", view.peers())),
+                RouteSpec.show("/v1/admin/members", () -> Map.of("members", members())),
+                fromDisk("/v1/admin/state", this::digests));
+    }
 
-private RouteSpec fromDisk(String path, Supplier<Record> body) {
-return RouteSpec.get(path, (request, responder) -> services.respondFromDisk(responder, () -> Response.json(body.get()))); }
+    private RouteSpec fromDisk(String path, Supplier<Record> body) {
+        return RouteSpec.get(
+                path, (request, responder) -> services.respondFromDisk(responder, () -> Response.json(body.get())));
+    }
 
-/**
+    /**
      * {@code GET /readyz}: reports whether the node serves reads or, with {@code ?for=writes}, whether it accepts
      * writes. The two checks are separate because a node with a full disk still serves counts, and a load balancer
      * should keep sending it reads, especially if it is the only node of its region.
      */
     static void readiness(Services services, Request request, Responder responder) {
         List<String> reasons = reasons(services, request.query().text("for"));
-        responder.respond(Response.uncached(reasons.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
+        responder.respond(Response.uncached(
+                reasons.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
                 new Readiness(reasons.isEmpty(), reasons)));
     }
 
@@ -89,49 +92,46 @@ return RouteSpec.get(path, (request, responder) -> services.respondFromDisk(resp
         return reasons;
     }
 
-
-
     private NodeStatus status() {
         List<String> reasons = reasons(services);
         Freshness freshness = view.freshness();
         NodeView.RegionStatus region = view.region();
         Audits.Summary audits = auditor.summary();
         return new NodeStatus(
-                        view.cluster(),
-                        view.clusterId(),
-                        cell.map().version() == 0 ? "" : cell.name(),
-                        view.self().region(),
-                        view.self().node(),
-                        view.self().toString(),
-                        ServerView.version(),
-                        started,
-                        Duration.between(started, services.clock().instant()).toMillis(),
-                        reasons.isEmpty(),
-                        reasons,
-                        view.warnings(),
-                        view.placement().shards(),
-                        view.placement().spread(),
-                        freshness.asOf(),
-                        List.copyOf(freshness.behind()),
-                        new TreeMap<>(freshness.lagMillis()),
-                        new NodeStatus.Links(links("up"), links("down"), links("rejected")),
-                        new NodeStatus.MemberList(
-                                view.members().active().size(),
-                                view.members().retired().size()),
-                        region.acks(),
-                        region.durability(),
-                        region.siblings(),
-                        sum(ShardView::unsentDeltas),
-                        sum(shard -> shard.pending() ? 1 : 0),
-                        new TombstoneGauges(
-                                sum(shard -> shard.tombstones().live()),
-                                sum(shard -> shard.tombstones().credited()),
-                                sum(shard -> shard.tombstones().purged())),
-                        new Audits.Summary(
-                                audits.driftPosts(),
-                                audits.checkedAt(),
-                                audits.running(),
-                                audits.last().map(MaintenanceRoutes::auditPath)));
+                view.cluster(),
+                view.clusterId(),
+                cell.map().version() == 0 ? "" : cell.name(),
+                view.self().region(),
+                view.self().node(),
+                view.self().toString(),
+                ServerView.version(),
+                started,
+                Duration.between(started, services.clock().instant()).toMillis(),
+                reasons.isEmpty(),
+                reasons,
+                view.warnings(),
+                view.placement().shards(),
+                view.placement().spread(),
+                freshness.asOf(),
+                List.copyOf(freshness.behind()),
+                new TreeMap<>(freshness.lagMillis()),
+                new NodeStatus.Links(links("up"), links("down"), links("rejected")),
+                new NodeStatus.MemberList(
+                        view.members().active().size(), view.members().retired().size()),
+                region.acks(),
+                region.durability(),
+                region.siblings(),
+                sum(ShardView::unsentDeltas),
+                sum(shard -> shard.pending() ? 1 : 0),
+                new TombstoneGauges(
+                        sum(shard -> shard.tombstones().live()),
+                        sum(shard -> shard.tombstones().credited()),
+                        sum(shard -> shard.tombstones().purged())),
+                new Audits.Summary(
+                        audits.driftPosts(),
+                        audits.checkedAt(),
+                        audits.running(),
+                        audits.last().map(MaintenanceRoutes::auditPath)));
     }
 
     private long links(String state) {
@@ -141,10 +141,6 @@ return RouteSpec.get(path, (request, responder) -> services.respondFromDisk(resp
     private long sum(ToLongFunction<ShardView> value) {
         return view.shards().stream().mapToLong(value).sum();
     }
-
-
-
-
 
     /** Lists all current and former members that this node knows of. */
     private List<MemberStatus> members() {
@@ -162,10 +158,10 @@ return RouteSpec.get(path, (request, responder) -> services.respondFromDisk(resp
         return members;
     }
 
-/** Returns each shard's digests, so that nodes can be compared without fetching all posts. May take seconds. */
-private NodeView.Digests digests() { return new NodeView.Digests(view.self().toString(), view.clusterId(), view.isJoining(), view.digests()); }
+    /** Returns each shard's digests, so that nodes can be compared without fetching all posts. May take seconds. */
+    private NodeView.Digests digests() {
+        return new NodeView.Digests(view.self().toString(), view.clusterId(), view.isJoining(), view.digests());
+    }
 
     private record Readiness(boolean ready, List<String> reasons) {}
-
-
 }

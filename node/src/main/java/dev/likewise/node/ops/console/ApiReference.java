@@ -26,8 +26,6 @@ public final class ApiReference {
 
     private ApiReference() {}
 
-
-
     private static RouteSpec file(String name, Media media) {
         return StaticResource.route("/docs/" + name, media, read(name), HEADERS);
     }
@@ -45,6 +43,4 @@ public final class ApiReference {
     private static byte[] readLibrary(String name) {
         return StaticResource.readLibrary("swagger-ui/" + name);
     }
-
-
 }

@@ -1,11 +1,11 @@
 package dev.likewise.node.ops.console;
 
-import java.util.Locale;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.RouteSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -131,7 +131,8 @@ public enum Console {
     }
 
     private static RouteSpec route(String path, Media media, byte[] content) {
-        return StaticResource.route(path, media, content, HEADERS);}
+        return StaticResource.route(path, media, content, HEADERS);
+    }
 
     private static Media media(String file) {
         String extension = file.substring(file.lastIndexOf('.') + 1);

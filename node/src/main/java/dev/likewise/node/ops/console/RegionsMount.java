@@ -8,7 +8,6 @@ import dev.likewise.node.http.server.Dispatcher.Mount;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -58,7 +57,8 @@ public final class RegionsMount implements Mount {
         }
         return localServers
                 .servers(node)
-                .orElseThrow(() -> new ServiceException(ErrorCode.NOT_READABLE, "the node " + node + " is not running"));
+                .orElseThrow(
+                        () -> new ServiceException(ErrorCode.NOT_READABLE, "the node " + node + " is not running"));
     }
 
     private static boolean isAdmin(String path) {

@@ -9,10 +9,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The features that only serve files. */
-public record StaticFiles(List<RouteSpec> routes, List<RouteSpec> adminRoutes, Optional<Mount> mount) implements Feature {
-public StaticFiles { routes = routes.stream().map(RouteSpec::exemptFromPrivateReads).toList(); }
+public record StaticFiles(List<RouteSpec> routes, List<RouteSpec> adminRoutes, Optional<Mount> mount)
+        implements Feature {
+    public StaticFiles {
+        routes = routes.stream().map(RouteSpec::exemptFromPrivateReads).toList();
+    }
 
-/** Serves the API documents, the API reference and the browser client on the public port. */
+    /** Serves the API documents, the API reference and the browser client on the public port. */
     public static Feature forClients() {
         List<RouteSpec> routes = new ArrayList<>(List.of(
                 StaticResource.OPEN_API,
@@ -42,10 +45,4 @@ public StaticFiles { routes = routes.stream().map(RouteSpec::exemptFromPrivateRe
         routes.add(StaticResource.EXAMPLE_PAGE);
         return new StaticFiles(routes, List.of(), Optional.of(mount));
     }
-
-
-
-
-
-
 }

@@ -34,8 +34,7 @@ public final class StaticResource implements Route {
     static final RouteSpec LIVE_SCHEMA = publicFile("live.schema.json", Media.SCHEMA);
 
     /** {@code GET /likewise.js}: the browser client, {@code clients/web/likewise.js} in the source tree. */
-    static final RouteSpec CLIENT_MODULE =
-            publicFile("likewise.js", Media.JAVASCRIPT);
+    static final RouteSpec CLIENT_MODULE = publicFile("likewise.js", Media.JAVASCRIPT);
 
     /** The files of {@code clients/web/likewise}. */
     public static final List<String> CLIENT_FILES = List.of(
@@ -62,9 +61,10 @@ public final class StaticResource implements Route {
     static final RouteSpec CLIENT_PARTS = clientParts();
 
     /** {@code GET /example}: a page with like buttons, served only by {@code likewise dev}. */
-    static final RouteSpec EXAMPLE_PAGE = route("/example", Media.HTML, readResource("example.html"), "Cache-Control", "no-cache");
+    static final RouteSpec EXAMPLE_PAGE =
+            route("/example", Media.HTML, readResource("example.html"), "Cache-Control", "no-cache");
 
-private final Representation plain;
+    private final Representation plain;
     private final Representation compressed;
 
     /**
@@ -89,19 +89,22 @@ private final Representation plain;
     }
 
     private StaticResource(byte[] content, String contentType, String... commonHeaders) {
-HeaderBlock common = HeaderBlock.of(commonHeaders).and("Vary", "Accept-Encoding");
+        HeaderBlock common = HeaderBlock.of(commonHeaders).and("Vary", "Accept-Encoding");
         plain = Representation.of(content, common, "Content-Type", contentType);
         compressed = compress(content, contentType, common);
     }
 
     /** @param commonHeaders the headers of every response, as alternating names and values */
-static RouteSpec route(String path, Media media, byte[] content, String... commonHeaders) {
-return RouteSpec.get(path, media, new StaticResource(content, contentType(media), commonHeaders)); }
+    static RouteSpec route(String path, Media media, byte[] content, String... commonHeaders) {
+        return RouteSpec.get(path, media, new StaticResource(content, contentType(media), commonHeaders));
+    }
 
-/** YAML and JSON have no charset parameter. */
-private static String contentType(Media media) { return media.type() + (media == Media.YAML || media == Media.SCHEMA ? "" : "; charset=utf-8"); }
+    /** YAML and JSON have no charset parameter. */
+    private static String contentType(Media media) {
+        return media.type() + (media == Media.YAML || media == Media.SCHEMA ? "" : "; charset=utf-8");
+    }
 
-/** Serves a large file for browsers, which all accept gzip, without keeping or sending the uncompressed form. */
+    /** Serves a large file for browsers, which all accept gzip, without keeping or sending the uncompressed form. */
     static Route alwaysCompressed(byte[] content, Media media, String... commonHeaders) {
         Representation compressed = compress(content, contentType(media), HeaderBlock.of(commonHeaders));
         return (request, responder) -> responder.respond(compressed.response(request));
@@ -180,8 +183,7 @@ private static String contentType(Media media) { return media.type() + (media ==
         Map<String, Route> files = CLIENT_FILES.stream()
                 .collect(Collectors.toUnmodifiableMap(
                         name -> name,
-                        name -> publicFile("likewise/" + name, Media.JAVASCRIPT)
-                                .route()));
+                        name -> publicFile("likewise/" + name, Media.JAVASCRIPT).route()));
         return RouteSpec.get("/likewise/{module}", Media.JAVASCRIPT, (request, responder) -> {
             Route file = files.get(request.pathText("module"));
             if (file == null) {
@@ -192,7 +194,8 @@ private static String contentType(Media media) { return media.type() + (media ==
         });
     }
 
-private static RouteSpec publicFile(String name, Media media) {
-// Browsers pick up a changed file within five minutes.
-return route("/" + name, media, readResource(name), "Cache-Control", "public, max-age=300"); }
+    private static RouteSpec publicFile(String name, Media media) {
+        // Browsers pick up a changed file within five minutes.
+        return route("/" + name, media, readResource(name), "Cache-Control", "public, max-age=300");
+    }
 }

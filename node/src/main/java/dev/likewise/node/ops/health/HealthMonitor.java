@@ -1,9 +1,5 @@
 package dev.likewise.node.ops.health;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.concurrent.TimeUnit;
-import dev.likewise.node.telemetry.LogThrottle;
 import static dev.likewise.node.telemetry.Formats.quoted;
 
 import dev.likewise.crdt.ReplicaId;
@@ -16,6 +12,7 @@ import dev.likewise.node.telemetry.Health;
 import dev.likewise.node.telemetry.Health.HealthIssue;
 import dev.likewise.node.telemetry.Health.Step;
 import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.LogThrottle;
 import dev.likewise.node.telemetry.Machine;
 import dev.likewise.node.telemetry.MetricSamples;
 import dev.likewise.node.telemetry.MetricSamples.MetricSample;
@@ -37,6 +34,8 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Evaluates this node's health once a second. The health and status responses, the report to peers and the warnings in
@@ -45,7 +44,7 @@ import java.util.stream.Collectors;
  */
 public final class HealthMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
-private static final String WORKER = "health";
+    private static final String WORKER = "health";
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     /** Metrics are sampled less often because they are more expensive than the other inputs and change slowly. */
     private static final int EVALUATIONS_PER_SAMPLE = 3;

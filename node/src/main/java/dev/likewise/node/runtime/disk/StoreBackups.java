@@ -1,13 +1,13 @@
 package dev.likewise.node.runtime.disk;
 
-import dev.likewise.node.api.ErrorCode;
-import dev.likewise.node.api.ServiceException;
 import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.Trees;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Backups;
 import dev.likewise.node.api.Backups.BackupName;
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.Formats;
@@ -53,7 +53,7 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreBackups.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final int RETRY_SECONDS = 30;
-private static final String DB = BackupFiles.DB;
+    private static final String DB = BackupFiles.DB;
     /** Room for the log and a flush. A compaction also needs as much as the store occupies. */
     private static final long HEADROOM_BYTES = 128L << 20;
 
@@ -125,8 +125,8 @@ private static final String DB = BackupFiles.DB;
     @Override
     public CompletableFuture<Backup> backUp(BackupName name) {
         if (!running.compareAndSet(false, true)) {
-            return CompletableFuture.failedFuture(
-                    new ServiceException(ErrorCode.BACKUP_RUNNING, "another backup is in progress: wait for it to finish"));
+            return CompletableFuture.failedFuture(new ServiceException(
+                    ErrorCode.BACKUP_RUNNING, "another backup is in progress: wait for it to finish"));
         }
         CompletableFuture<Backup> response = new CompletableFuture<>();
         worker.<Backup>submit(Duration.ZERO, result -> run(name, result)).whenComplete((made, thrown) -> {
@@ -140,9 +140,7 @@ private static final String DB = BackupFiles.DB;
                 response.complete(made);
             } else {
                 response.completeExceptionally(
-                        thrown instanceof ServiceException
-                                ? thrown
-                                : failed(thrown.getMessage()));
+                        thrown instanceof ServiceException ? thrown : failed(thrown.getMessage()));
             }
         });
         return response;
@@ -198,13 +196,13 @@ private static final String DB = BackupFiles.DB;
         }
     }
 
-private static ServiceException failed(Path dir, String reason) {
-return failed("the backup in '" + dir + "' failed (" + reason + ")");
-}
+    private static ServiceException failed(Path dir, String reason) {
+        return failed("the backup in '" + dir + "' failed (" + reason + ")");
+    }
 
-private static ServiceException failed(String message) {
-return new ServiceException(ErrorCode.BACKUP_FAILED, message).retryAfter(RETRY_SECONDS);
-}
+    private static ServiceException failed(String message) {
+        return new ServiceException(ErrorCode.BACKUP_FAILED, message).retryAfter(RETRY_SECONDS);
+    }
 
     private Path directory(BackupName name) {
         return backupDir

@@ -2,7 +2,6 @@ package dev.likewise.node.runtime.engine;
 
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.telemetry.Alert;
-import dev.likewise.node.telemetry.Health.Step;
 import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.MetricSamples.MetricSample;
 import dev.likewise.node.telemetry.MetricWriter;
@@ -145,8 +144,13 @@ final class EngineCounters implements Monitored {
                             > Threshold.SHARD_IMBALANCE_FACTOR.value()
                                     * check.metrics().rate(shards.get(shards.size() / 2))) {
                 String detail = check.machine().admin() + "/v1/trending lists the hottest posts.";
-check.raise(Alert.SHARD_IMBALANCE, detail, List.of(check.latencyStep()), busiest.label("shard"), check.node());
-}
+                check.raise(
+                        Alert.SHARD_IMBALANCE,
+                        detail,
+                        List.of(check.latencyStep()),
+                        busiest.label("shard"),
+                        check.node());
+            }
         }
     }
 }

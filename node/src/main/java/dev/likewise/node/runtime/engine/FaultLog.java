@@ -1,18 +1,18 @@
 package dev.likewise.node.runtime.engine;
 
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
-import dev.likewise.node.telemetry.LogThrottle;
 import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.telemetry.Health.Step;
 import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.LogThrottle;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.replication.replica.StepOutcome.ReplicaFault;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +33,7 @@ final class FaultLog implements Monitored {
 
     void report(int shard, ReplicaFault fault) {
         counts.count(fault.kind());
-        if (!throttle.shouldLog(fault.kind())){
+        if (!throttle.shouldLog(fault.kind())) {
             suppressed.merge(fault.kind(), 1L, Long::sum);
             return;
         }

@@ -1,7 +1,7 @@
 package dev.likewise.node.runtime.peer;
 
-import dev.likewise.common.HostPort;
 import dev.likewise.common.ConnectionFailure;
+import dev.likewise.common.HostPort;
 import dev.likewise.node.runtime.peer.FrameCodec.FrameDecoder;
 import dev.likewise.node.runtime.peer.FrameCodec.FrameEncoder;
 import dev.likewise.node.runtime.peer.FrameCodec.MalformedFrame;

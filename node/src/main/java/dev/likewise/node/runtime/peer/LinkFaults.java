@@ -173,9 +173,12 @@ public final class LinkFaults {
             if (in.equals(out)) {
                 return passesAll(in) ? List.of() : List.of(in);
             }
-            return Stream.of(directed(in, Direction.IN), directed(out, Direction.OUT)).filter(fault -> !passesAll(fault)).toList(); }
+            return Stream.of(directed(in, Direction.IN), directed(out, Direction.OUT))
+                    .filter(fault -> !passesAll(fault))
+                    .toList();
+        }
 
-private static LinkFault directed(LinkFault fault, Direction direction) {
+        private static LinkFault directed(LinkFault fault, Direction direction) {
             return new LinkFault(
                     direction,
                     fault.partitioned(),

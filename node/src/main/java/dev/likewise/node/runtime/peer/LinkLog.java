@@ -2,12 +2,10 @@ package dev.likewise.node.runtime.peer;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
 import dev.likewise.node.telemetry.LogThrottle;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -31,9 +29,10 @@ public final class LinkLog {
     private final Predicate<String> dialed;
     private final LongSupplier ticks;
     private final LogThrottle<LogKey> throttle;
-    private final Cache<String, Long> lastUp = Caffeine.newBuilder().maximumSize(REMEMBERED_MAX).executor(Runnable::run).build();
-
-
+    private final Cache<String, Long> lastUp = Caffeine.newBuilder()
+            .maximumSize(REMEMBERED_MAX)
+            .executor(Runnable::run)
+            .build();
 
     /**
      * Creates the log.
@@ -44,7 +43,7 @@ public final class LinkLog {
     public LinkLog(Predicate<String> dialed, LongSupplier ticks) {
         this.dialed = dialed;
         this.ticks = ticks;
-this.throttle = new LogThrottle<>(Duration.ofHours(1), () -> TimeUnit.MILLISECONDS.toNanos(ticks.getAsLong()));
+        this.throttle = new LogThrottle<>(Duration.ofHours(1), () -> TimeUnit.MILLISECONDS.toNanos(ticks.getAsLong()));
     }
 
     /** Logs that a link came up, went down or was rejected. */
@@ -95,7 +94,9 @@ this.throttle = new LogThrottle<>(Duration.ofHours(1), () -> TimeUnit.MILLISECON
         return logKey.key().equals(key(peer));
     }
 
-private boolean shouldLog(String peer, String what) { return throttle.shouldLog(new LogKey(key(peer), what)); }
+    private boolean shouldLog(String peer, String what) {
+        return throttle.shouldLog(new LogKey(key(peer), what));
+    }
 
     /** The key for a peer: its replica id, its dialed address, or else its host, because the source port changes. */
     private String key(String peer) {

@@ -45,10 +45,6 @@ public record PeerSettings(
     private static final int FRAME_BYTES_MAX = 8 << 20;
     private static final int WRITE_BYTES_MAX = 256 << 20;
 
-
-
-
-
     /** The settings of a node. */
     public static PeerSettings of(NodeConfig config) {
         Optional<GossipTlsFiles> tls = config.settings()

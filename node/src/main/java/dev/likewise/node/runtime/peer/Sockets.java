@@ -99,13 +99,7 @@ final class Sockets {
             return;
         }
         Consumer<Channel> install = connection::install;
-        dialer.dial(
-                target.host(),
-                target.port(),
-                loop,
-                this::options,
-                install.andThen(connections::add),
-                failed);
+        dialer.dial(target.host(), target.port(), loop, this::options, install.andThen(connections::add), failed);
     }
 
     private Bootstrap options(InetAddress peer) {

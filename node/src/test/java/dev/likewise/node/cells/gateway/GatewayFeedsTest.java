@@ -1,7 +1,5 @@
 package dev.likewise.node.cells.gateway;
 
-import java.time.Clock;
-import java.util.Optional;
 import static dev.likewise.node.cells.gateway.Client.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,10 +27,12 @@ import dev.likewise.testkit.Slow;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -73,7 +73,8 @@ class GatewayFeedsTest {
 
     private void startGateway() throws Exception {
         GatewayConfig config = cells.config("us");
-        gateway = Gateway.start(config, config.api(), Optional.empty(), Clock.systemUTC(), () -> System.nanoTime() + aheadNanos.get());
+        gateway = Gateway.start(
+                config, config.api(), Optional.empty(), Clock.systemUTC(), () -> System.nanoTime() + aheadNanos.get());
         eventually(() -> assertThat(gateway.view().notReady().isEmpty()
                         && gateway.client().isMapConverged()
                         && gateway.client().cells().unreachableNodes().isEmpty())

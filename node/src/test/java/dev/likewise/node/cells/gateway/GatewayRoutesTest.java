@@ -1,7 +1,5 @@
 package dev.likewise.node.cells.gateway;
 
-import java.time.Clock;
-import java.util.Optional;
 import static dev.likewise.node.cells.gateway.Client.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,8 +17,10 @@ import dev.likewise.node.testing.TestJson;
 import dev.likewise.testkit.Slow;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
@@ -59,7 +59,8 @@ class GatewayRoutesTest {
                 .with("http-request-timeout", "1h")
                 .with("count-cache", "1min");
         cells.gateway(config).close();
-        gateway = Gateway.start(config, config.api(), Optional.empty(), Clock.systemUTC(), () -> System.nanoTime() + AHEAD_NANOS.get());
+        gateway = Gateway.start(
+                config, config.api(), Optional.empty(), Clock.systemUTC(), () -> System.nanoTime() + AHEAD_NANOS.get());
         eventually(() -> assertThat(gateway.client().cells().nodes()).hasSize(2));
         anybody = Client.of(gateway);
     }

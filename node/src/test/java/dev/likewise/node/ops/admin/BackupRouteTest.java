@@ -1,10 +1,10 @@
 package dev.likewise.node.ops.admin;
 
-import dev.likewise.node.api.ErrorCode;
-import dev.likewise.node.api.ServiceException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.api.Backups.BackupName;
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestJson;
 import java.net.http.HttpResponse;

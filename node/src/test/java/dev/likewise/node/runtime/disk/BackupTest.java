@@ -1,7 +1,5 @@
 package dev.likewise.node.runtime.disk;
 
-import dev.likewise.node.api.ErrorCode;
-import dev.likewise.node.api.ServiceException;
 import static dev.likewise.node.TestCluster.awaitTotals;
 import static dev.likewise.node.TestCluster.likes;
 import static dev.likewise.node.TestCluster.total;
@@ -17,7 +15,9 @@ import dev.likewise.node.Node.StartException;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Backups.Backup;
 import dev.likewise.node.api.Backups.BackupName;
+import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.disk.QuarantinedStore.RecoveryState;
 import dev.likewise.node.runtime.disk.Restore.Restored;

@@ -1,7 +1,5 @@
 package dev.likewise.node.runtime.disk;
 
-import dev.likewise.node.api.ErrorCode;
-import dev.likewise.node.api.ServiceException;
 import static dev.likewise.node.TestCluster.count;
 import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +9,8 @@ import dev.likewise.common.Trees;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Backups.BackupName;
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,5 @@
 package dev.likewise.node.runtime.disk;
 
-import dev.likewise.node.api.ErrorCode;
-import dev.likewise.node.api.ServiceException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +7,8 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.api.Backups.Backup;
 import dev.likewise.node.api.Backups.BackupName;
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.StoreIdentity;

@@ -144,7 +144,8 @@ final class TestNode implements AutoCloseable, ShardInbox {
     }
 
     InetSocketAddress socketAddress() {
-        return HostPort.parse(address, 1).resolve();}
+        return HostPort.parse(address, 1).resolve();
+    }
 
     private Now now() {
         return new Now(

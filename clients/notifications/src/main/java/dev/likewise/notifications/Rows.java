@@ -2,15 +2,12 @@ package dev.likewise.notifications;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.likewise.notifications.Row.Like;
 import dev.likewise.notifications.Row.Message;
 import dev.likewise.notifications.Row.Milestone;
 import dev.likewise.notifications.Row.NotifierState;
 import dev.likewise.notifications.Row.Recipient;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -37,6 +34,7 @@ final class Rows {
     private static final byte TIMER = 't';
 
     private static final int TIMERS_PER_SCAN = 256;
+    private static final JsonMapper JSON = new JsonMapper();
 
     /** A row and its stored form in the batch. */
     private static final class Slot {
@@ -174,13 +172,13 @@ final class Rows {
         Slot slot = new Slot();
         slot.stored = store.get(key.getBytes(UTF_8));
         if (slot.stored != null) {
-            slot.row = empty(key);
-            try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(slot.stored))) {
-                slot.row.dueMillis = in.readLong();
-                slot.row.read(in);
+            try {
+                slot.row = JSON.readerForUpdating(empty(key)).readValue(slot.stored);
             } catch (IOException e) {
                 throw new IllegalStateException(
-                        "a row of the notification state cannot be read (" + e.getMessage() + ")", e);
+                        "a row of the notification state cannot be read (" + e.getMessage()
+                                + "): use the version that wrote it",
+                        e);
             }
             slot.timerMillis = slot.row.dueMillis;
             slotOfRow.put(slot.row, slot);
@@ -200,14 +198,11 @@ final class Rows {
     }
 
     private static byte[] bytes(Row row) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeLong(row.dueMillis);
-            row.write(out);
+        try {
+            return JSON.writeValueAsBytes(row);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return bytes.toByteArray();
     }
 
     private static byte[] timer(long dueMillis, String key) {

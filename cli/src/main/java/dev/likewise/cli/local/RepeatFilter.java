@@ -81,7 +81,7 @@ final class RepeatFilter extends TurboFilter {
                         more == 1
                                 ? "{} more line within {} was suppressed: {}"
                                 : "{} more lines within {} were suppressed: {}",
-                        new Object[] {more, window, kind.message},
+                        new Object[] {more, window, kind.message.replace("{}", "...")},
                         null);
             }
         }

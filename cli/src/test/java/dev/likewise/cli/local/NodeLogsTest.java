@@ -95,7 +95,7 @@ class NodeLogsTest {
                         10,
                         new Condition<>(
                                 message -> message.matches("Dialing 127\\.0\\.0\\.1:[0-9]+ failed: .*"), "of a dial"))
-                .contains("1 more line within 10 s was suppressed: Dialing {} failed: {}");
+                .contains("1 more line within 10 s was suppressed: Dialing ... failed: ...");
     }
 
     @Test

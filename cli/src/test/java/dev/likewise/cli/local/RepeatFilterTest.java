@@ -56,7 +56,7 @@ class RepeatFilterTest {
                         "WARN A read failed: 0",
                         "WARN A read failed: 1",
                         "WARN A read failed: 2",
-                        "WARN 97 more lines within 10 s were suppressed: A read failed: {}");
+                        "WARN 97 more lines within 10 s were suppressed: A read failed: ...");
         assertThat(log.list.get(3).getLoggerName()).isEqualTo(logger.getName());
     }
 

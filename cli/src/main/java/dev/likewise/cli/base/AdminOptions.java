@@ -23,6 +23,9 @@ public final class AdminOptions {
     /** During a rotation, the file that commands share with nodes holds two tokens. */
     private static final int TOKENS_MAX = 2;
 
+    private static final int LENGTH_MIN = 16;
+    private static final int LENGTH_MAX = 1_024;
+
     @Spec(Spec.Target.MIXEE)
     CommandSpec mixee;
 
@@ -71,14 +74,23 @@ public final class AdminOptions {
     private AdminClient client(URI url, boolean assumed) {
         ClientCommand command = ClientCommand.of(mixee);
         Optional<String> token = tokenFile != null
-                ? Optional.of(TokenOption.read("--admin-token-file", tokenFile, TOKENS_MAX))
-                : command.variable(TOKEN_VARIABLE)
-                        .map(file -> TokenOption.read(TOKEN_VARIABLE, Path.of(file.trim()), TOKENS_MAX));
+                ? Optional.of(readToken("--admin-token-file", tokenFile))
+                : command.variable(TOKEN_VARIABLE).map(file -> readToken(TOKEN_VARIABLE, Path.of(file.trim())));
         NodeBuilder<AdminClient> builder = command.connector("--admin", assumed).admin(url.toString());
         token.ifPresent(value -> builder.token(() -> value));
         AdminClient node = builder.build();
         command.closeAtEnd(node::close);
         return node;
+    }
+
+    /** No node accepts a token of another length, and its 401 would not point to the file. */
+    private static String readToken(String option, Path file) {
+        String token = TokenOption.read(option, file, TOKENS_MAX);
+        if (token.length() < LENGTH_MIN || token.length() > LENGTH_MAX) {
+            throw Failure.usage(option + ": " + file + " holds a token of " + token.length() + " characters (expected: "
+                    + LENGTH_MIN + " to " + LENGTH_MAX + ")");
+        }
+        return token;
     }
 
     private boolean isChosen() {

@@ -127,7 +127,7 @@ public final class ChangesCommand extends ClientCommand {
                 isUnavailable = true;
                 output.note(e.getMessage() + "; trying again");
             }
-            return new FeedPage(List.of(), cursor, false, false, List.of(), 0);
+            return new FeedPage(List.of(), List.of(), cursor, false, false, List.of(), 0);
         }
     }
 

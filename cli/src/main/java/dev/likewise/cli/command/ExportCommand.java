@@ -203,7 +203,7 @@ public final class ExportCommand extends ClientCommand {
 
     @FunctionalInterface
     private interface PageWriter {
-        void write(List<String> page) throws IOException;
+        void write(FeedPage page) throws IOException;
     }
 
     /** Reads all pages, and returns the cursor of the last one. */
@@ -216,7 +216,7 @@ public final class ExportCommand extends ClientCommand {
             do {
                 Optional<String> after = Optional.ofNullable(page).map(FeedPage::cursor);
                 page = withRetries(() -> part.page(after), after.isEmpty(), output);
-                writer.write(page.lines());
+                writer.write(page);
                 lines += page.lines().size();
                 skipped += page.unreadableRows();
                 if (progress) {
@@ -237,8 +237,8 @@ public final class ExportCommand extends ClientCommand {
         return report(done, summary, output);
     }
 
-    private static void copy(List<String> page, Writer out) throws IOException {
-        for (String line : page) {
+    private static void copy(FeedPage page, Writer out) throws IOException {
+        for (String line : page.lines()) {
             out.append(line).append('\n');
         }
     }
@@ -282,9 +282,8 @@ public final class ExportCommand extends ClientCommand {
         return isToFile() ? name.contains(".ndjson") || name.contains(".jsonl") : output.isJson();
     }
 
-    private static void convert(List<String> page, MergedRegisters deferred, DumpConverter dump) throws IOException {
-        for (String json : page) {
-            FeedLine line = FeedLine.parse(json);
+    private static void convert(FeedPage page, MergedRegisters deferred, DumpConverter dump) throws IOException {
+        for (FeedLine line : FeedLine.of(page)) {
             RegisterChange change = line.change();
             if (DumpLine.involvesComments(change.key().subject())) {
                 deferred.merge(line);

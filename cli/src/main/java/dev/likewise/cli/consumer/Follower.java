@@ -256,8 +256,7 @@ public final class Follower {
     private static ParsedPage read(NodeClient node, FeedConsumer consumer, Function<ChangeFeed, FeedPage> call) {
         FeedPage page = call.apply(node.feed(consumer.wantsEverything() ? Content.EVERYTHING : Content.LIKES));
         try {
-            return new ParsedPage(
-                    page, page.lines().stream().map(FeedLine::parse).toList());
+            return new ParsedPage(page, FeedLine.of(page));
         } catch (IllegalArgumentException e) {
             throw Unreachable.notLikewise(node.url(), "--url", e);
         }

@@ -1,5 +1,6 @@
 package dev.likewise.cli.command;
 
+import dev.likewise.testkit.Slow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +13,9 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.client.AdminClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -19,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class BackupCommandTest {
@@ -176,5 +181,17 @@ class BackupCommandTest {
                 .containsExactly("would back up the store of us/us-1/0c to us-7, in /var/backups on its machine.\n"
                         + "Type yes to continue: ");
         assertThat(backups()).hasSize(1);
+    }
+
+    @Test
+    @Slow
+    void truncatedAdminTokenIsAUsageError(@TempDir Path dir) throws IOException {
+        Path token = Files.writeString(dir.resolve("token"), "short\n");
+
+        CommandRun run = run("backup", "us-7", "--yes", "--admin-token-file", token.toString());
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains("holds a token of 5 characters (expected: 16 to 1024)");
+        assertThat(us.requests()).isEmpty();
     }
 }

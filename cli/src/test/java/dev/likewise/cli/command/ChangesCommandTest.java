@@ -1,5 +1,6 @@
 package dev.likewise.cli.command;
 
+import dev.likewise.testkit.Slow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
@@ -48,13 +49,19 @@ class ChangesCommandTest {
 
     @Test
     void printsAllChangesLineByLine() {
-        us.respondOnceWith(page("{\"e\":1}\n{\"e\":\"ü\"}\n", "c2", true));
+        us.respondOnceWith(page("{\"post\":\"p\",\"count\":1}\n{\"post\":\"ü\",\"count\":2}\n", "c2", true));
         us.respondOnceWith(page("", "c5", true));
-        us.respondOnceWith(page("{\"e\":6}\n", "c6", false));
+        us.respondOnceWith(page("{\"post\":\"p\",\"count\":6}\n", "c6", false));
         CommandRun run = changes();
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
         assertThat(run.lines())
-                .containsExactly("{\"e\":1}", "{\"e\":\"ü\"}", cursor("c2"), cursor("c5"), "{\"e\":6}", cursor("c6"));
+                .containsExactly(
+                        "{\"post\":\"p\",\"count\":1}",
+                        "{\"post\":\"ü\",\"count\":2}",
+                        cursor("c2"),
+                        cursor("c5"),
+                        "{\"post\":\"p\",\"count\":6}",
+                        cursor("c6"));
         assertThat(parameters()).containsExactly("of=likes&after=0", "of=likes&after=c2", "of=likes&after=c5");
         assertThat(run.err()).isEmpty();
     }
@@ -65,16 +72,18 @@ class ChangesCommandTest {
 
     @Test
     void followResumesAtItsCursorAfterAnOutage() {
-        us.respondOnceWith(page("{\"e\":1}\n", "c1", false));
+        us.respondOnceWith(page("{\"post\":\"p\",\"count\":1}\n", "c1", false));
         us.respondOnceWith(Reply.problem(503, "the store could not be read"));
         us.respondOnceWith(Reply.problem(503, "the store could not be read"));
         String foreign = "{\"type\":\"/problems/wrong-cluster\",\"detail\":\"another cluster\"}";
         us.respondOnceWith(new Reply(409, "application/problem+json", foreign, Map.of()));
         us.respondOnceWith(page("", "c1", false));
-        us.respondOnceWith(page("{\"e\":2}\n", "c2", false));
+        us.respondOnceWith(page("{\"post\":\"p\",\"count\":2}\n", "c2", false));
         us.respondOnceWith(Reply.problem(410, "this ends the test"));
         CommandRun run = changes("--follow", "--of", "counts");
-        assertThat(run.lines()).containsExactly("{\"e\":1}", cursor("c1"), "{\"e\":2}", cursor("c2"));
+        assertThat(run.lines())
+                .containsExactly(
+                        "{\"post\":\"p\",\"count\":1}", cursor("c1"), "{\"post\":\"p\",\"count\":2}", cursor("c2"));
         assertThat(parameters().subList(1, 6)).containsOnly("of=counts&after=c1");
         assertThat(run.err().lines()).hasSize(4);
         assertThat(run.err()).contains("another cluster; trying again", "is reachable again");
@@ -82,7 +91,7 @@ class ChangesCommandTest {
 
     @Test
     void withoutFollowingAnOutageEndsIt() {
-        us.respondOnceWith(page("{\"e\":1}\n", "c1", true));
+        us.respondOnceWith(page("{\"post\":\"p\",\"count\":1}\n", "c1", true));
         us.respondOnceWith(Reply.problem(503, "the store could not be read"));
         CommandRun run = changes();
         assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
@@ -97,7 +106,7 @@ class ChangesCommandTest {
 
     @Test
     void expiredCursorIsExplained() {
-        us.respondOnceWith(page("{\"e\":1}\n", "c1", false));
+        us.respondOnceWith(page("{\"post\":\"p\",\"count\":1}\n", "c1", false));
         us.respondOnceWith(Reply.problem(410, "after: record 7 of shard 2 is not kept any more"));
         CommandRun run = changes("--follow");
         assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
@@ -119,5 +128,16 @@ class ChangesCommandTest {
     void otherServerIsNotMistakenForANode() {
         us.respondOnceWith(Reply.json("{}"));
         assertThat(changes().exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+    }
+
+    @Test
+    @Slow
+    void oversizedResponseIsNotBuffered() {
+        us.respondOnceWith(page("{\"post\":\"p\",\"count\":1}" + " ".repeat(64 << 20), "c1", false));
+
+        CommandRun run = changes();
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+        assertThat(run.err()).contains("does not respond like a Likewise node");
     }
 }

@@ -39,6 +39,7 @@ public final class ChangeFeed {
      * Up to about 5,000 changes.
      *
      * @param lines one JSON object for each change, as the node wrote it
+     * @param changes the same lines, parsed
      * @param cursor where the next page begins; store it atomically with the effects of the changes
      * @param more whether the next page is available now. If not, an export is complete.
      * @param behind whether the node still lacks changes that precede the given cursor
@@ -47,6 +48,7 @@ public final class ChangeFeed {
      */
     public record FeedPage(
             List<String> lines,
+            List<Change> changes,
             String cursor,
             boolean more,
             boolean behind,
@@ -55,12 +57,8 @@ public final class ChangeFeed {
         /** Copies the lists. */
         public FeedPage {
             lines = List.copyOf(lines);
+            changes = List.copyOf(changes);
             missingCells = List.copyOf(missingCells);
-        }
-
-        /** {@linkplain Change#parse Parses} the lines. */
-        public List<Change> changes() {
-            return lines.stream().map(Change::parse).toList();
         }
     }
 
@@ -172,10 +170,14 @@ public final class ChangeFeed {
         return sender.sendForResponse(request, ChangeFeed::page);
     }
 
+    /** Parses the lines within the call, so that a damaged page is retried like any other unreadable response. */
     private static FeedPage page(HttpResponse<byte[]> response) {
         HttpHeaders headers = response.headers();
+        List<String> lines =
+                new String(response.body(), StandardCharsets.UTF_8).lines().toList();
         return new FeedPage(
-                new String(response.body(), StandardCharsets.UTF_8).lines().toList(),
+                lines,
+                lines.stream().map(Change::parse).toList(),
                 headers.firstValue("Likewise-Cursor")
                         .orElseThrow(() -> new IllegalArgumentException("the page has no Likewise-Cursor header")),
                 headers.firstValue("Likewise-More").orElseThrow().equals("true"),

@@ -1,17 +1,23 @@
 package dev.likewise.client;
 
 import java.net.ConnectException;
+import java.net.ProtocolException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpTimeoutException;
 import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -55,8 +61,7 @@ final class Http {
     CompletableFuture<HttpResponse<byte[]>> send(HttpRequest.Builder request, Duration timeout) {
         // With HTTP/2, Java 17 fails the requests that exceed the server's limit of streams instead of queueing them.
         request.version(HttpClient.Version.HTTP_1_1);
-        CompletableFuture<HttpResponse<byte[]>> exchange =
-                client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+        CompletableFuture<HttpResponse<byte[]>> exchange = client.sendAsync(request.build(), head -> new BoundedBody());
         return exchange.copy()
                 .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionallyAsync(
@@ -134,6 +139,47 @@ final class Http {
                     throw new IllegalStateException(e);
                 }
             });
+        }
+    }
+
+    /** Keeps a wrong address from exhausting the heap. The JDK has {@code BodyHandlers.limiting} only from Java 25. */
+    private static final class BoundedBody implements BodySubscriber<byte[]> {
+        private static final int BYTES_MAX = 64 << 20;
+
+        private final BodySubscriber<byte[]> body = HttpResponse.BodySubscribers.ofByteArray();
+        private Flow.Subscription subscription;
+        private long bytes;
+
+        @Override
+        public void onSubscribe(Flow.Subscription given) {
+            subscription = given;
+            body.onSubscribe(given);
+        }
+
+        @Override
+        public void onNext(List<ByteBuffer> buffers) {
+            bytes += buffers.stream().mapToLong(ByteBuffer::remaining).sum();
+            if (bytes <= BYTES_MAX) {
+                body.onNext(buffers);
+            } else {
+                body.onError(new ProtocolException("the response has more than " + BYTES_MAX + " bytes"));
+                subscription.cancel();
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            body.onError(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            body.onComplete();
+        }
+
+        @Override
+        public CompletionStage<byte[]> getBody() {
+            return body.getBody();
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.likewise.client;
 
+import dev.likewise.testkit.Slow;
 import static dev.likewise.client.ScriptedNode.problem;
 import static dev.likewise.client.ScriptedNode.respond;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -71,5 +72,12 @@ class ChangeFeedTest {
 
         play(DAMAGED, DAMAGED);
         assertThat(feed.export(Optional.empty()).unreadableRows()).isEqualTo(2);
+    }
+
+    @Test
+    @Slow
+    void truncatedLineIsReadAgainFromAnotherNode() {
+        play(respond(200, "{\"post\":\"p", "Likewise-Cursor", "truncated", "Likewise-More", "false"), COMPLETE);
+        assertThat(feed.changes("old").cursor()).isEqualTo("next");
     }
 }

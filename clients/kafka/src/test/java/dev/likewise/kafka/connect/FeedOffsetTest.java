@@ -68,10 +68,10 @@ class FeedOffsetTest implements OffsetStorageReader {
 
     @Test
     void exportRemembersUnreadableRowsAndTheLastCursor() {
-        FeedPage intact = new FeedPage(List.of(), "next", true, false, List.of(), 0);
+        FeedPage intact = new FeedPage(List.of(), List.of(), "next", true, false, List.of(), 0);
 
         FeedOffset offset = FeedOffset.needingExport("last")
-                .after(new FeedPage(List.of(), "first", true, false, List.of(), 1))
+                .after(new FeedPage(List.of(), List.of(), "first", true, false, List.of(), 1))
                 .after(intact);
 
         assertThat(offset.isIncomplete()).isTrue();

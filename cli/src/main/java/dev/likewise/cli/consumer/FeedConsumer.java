@@ -8,9 +8,6 @@ import java.util.Optional;
  * the results of its changes, so it may be killed at any point.
  */
 public interface FeedConsumer {
-    /** Whether the consumer wants all relations, not only the likes of posts. */
-    boolean wantsEverything();
-
     /** Returns the last cursor that the consumer received; empty initially and while an export is in progress. */
     Optional<String> cursor();
 

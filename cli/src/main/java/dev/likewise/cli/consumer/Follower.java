@@ -221,7 +221,7 @@ public final class Follower {
             boolean isTemporary = false;
             for (int tried = 0; tried < nodes.size(); tried++, current = (current + 1) % nodes.size()) {
                 try {
-                    ParsedPage page = read(nodes.get(current), consumer, call);
+                    ParsedPage page = read(nodes.get(current), call);
                     responded();
                     return Optional.of(page);
                 } catch (Failure e) {
@@ -253,8 +253,8 @@ public final class Follower {
 
     private record ParsedPage(FeedPage page, List<FeedLine> lines) {}
 
-    private static ParsedPage read(NodeClient node, FeedConsumer consumer, Function<ChangeFeed, FeedPage> call) {
-        FeedPage page = call.apply(node.feed(consumer.wantsEverything() ? Content.EVERYTHING : Content.LIKES));
+    private static ParsedPage read(NodeClient node, Function<ChangeFeed, FeedPage> call) {
+        FeedPage page = call.apply(node.feed(Content.EVERYTHING));
         try {
             return new ParsedPage(page, FeedLine.of(page));
         } catch (IllegalArgumentException e) {

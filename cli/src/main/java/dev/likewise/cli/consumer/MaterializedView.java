@@ -174,11 +174,6 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
     }
 
     @Override
-    public boolean wantsEverything() {
-        return false;
-    }
-
-    @Override
     public Optional<String> cursor() {
         try (Batch batch = batch()) {
             return Optional.of(batch.cursor()).filter(cursor -> !cursor.isEmpty());

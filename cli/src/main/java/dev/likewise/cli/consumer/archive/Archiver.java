@@ -182,11 +182,6 @@ final class Archiver implements FeedConsumer {
     }
 
     @Override
-    public boolean wantsEverything() {
-        return true;
-    }
-
-    @Override
     public Optional<String> cursor() {
         boolean isOld = hasElapsed(head.exportedAt(), schedule.exportEvery());
         boolean due = cursor.isEmpty() || exportFirst != 0 || (isOld && follower.isNodeUpToDate());

@@ -90,12 +90,6 @@ final class Notifier implements FeedConsumer, AutoCloseable {
         view = MaterializedView.open(directory, this::onDeltas, clock);
     }
 
-    /** Blocks and hidden counts are included only in the feed of all relations. */
-    @Override
-    public boolean wantsEverything() {
-        return true;
-    }
-
     @Override
     public Optional<String> cursor() {
         return view.cursor();

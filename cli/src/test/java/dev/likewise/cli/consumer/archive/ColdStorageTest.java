@@ -574,7 +574,6 @@ class ColdStorageTest {
 
         Set<String> shown = metricsIn(meters.scrape());
 
-        assertThat(archiver.wantsEverything()).isTrue();
         assertThat(metricsIn(Files.readString(Path.of("../docs/how-to/operate/archive.md"))))
                 .isEqualTo(shown);
         assertThat(metricsIn(Files.readString(Path.of("../docker/prometheus/rules/archive.yml"))))

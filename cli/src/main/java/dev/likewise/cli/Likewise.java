@@ -46,7 +46,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
-import java.util.TreeMap;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -285,8 +284,7 @@ public final class Likewise extends CommandGroup {
         @Override
         protected int run(Output output) {
             Versions versions = Versions.current();
-            output.result(
-                    new TreeMap<>(Map.of("version", versions.version(), "java", versions.java())), versions.line());
+            output.result(versions, versions.line());
             return ExitCode.OK;
         }
     }

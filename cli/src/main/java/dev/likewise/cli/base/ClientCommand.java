@@ -6,6 +6,8 @@ import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.crdt.Ids;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -120,6 +122,22 @@ public abstract class ClientCommand extends BaseCommand {
                     option + ": " + file + " does not hold certificates (expected: PEM, -----BEGIN CERTIFICATE-----)",
                     e);
         }
+    }
+
+    /** Reads the lines of the UTF-8 file that an option names, ignoring a byte order mark. */
+    public static List<String> readLines(String option, Path file) {
+        try {
+            return Files.readString(file).replaceFirst("^\\uFEFF", "").lines().toList();
+        } catch (CharacterCodingException e) {
+            throw Failure.usage(option + ": " + file + " is not UTF-8: convert it, for instance with iconv", e);
+        } catch (IOException e) {
+            throw Failure.unreadable(option, file, e);
+        }
+    }
+
+    /** Like {@link #readLines}, without the blank lines. */
+    public static List<String> readValues(String option, Path file) {
+        return readLines(option, file).stream().filter(line -> !line.isBlank()).toList();
     }
 
     public static String checkId(String what, String id) {

@@ -1,7 +1,6 @@
 package dev.likewise.cli.base;
 
 import dev.likewise.cli.shell.Failure;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,18 +56,12 @@ public class TokenOption {
 
     /** Returns the first token in a file that has one on each line. */
     static String read(String option, Path file, int tokensMax) {
-        try {
-            List<String> tokens = Files.readString(file)
-                    .lines()
-                    .map(String::trim)
-                    .filter(line -> !line.isEmpty())
-                    .toList();
-            if (tokens.isEmpty() || tokens.size() > tokensMax || !tokens.get(0).matches(TOKEN)) {
-                throw Failure.usage(option + ": " + file + " does not hold a token (expected: one line of ASCII)");
-            }
-            return tokens.get(0);
-        } catch (IOException e) {
-            throw Failure.unreadable(option, file, e);
+        List<String> tokens = ClientCommand.readValues(option, file);
+        if (tokens.isEmpty()
+                || tokens.size() > tokensMax
+                || !tokens.get(0).trim().matches(TOKEN)) {
+            throw Failure.usage(option + ": " + file + " does not hold a token (expected: one line of ASCII)");
         }
+        return tokens.get(0).trim();
     }
 }

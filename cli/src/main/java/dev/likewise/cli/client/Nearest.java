@@ -1,5 +1,6 @@
 package dev.likewise.cli.client;
 
+import dev.likewise.cli.shell.Failure;
 import dev.likewise.client.NodeClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,24 +29,18 @@ public final class Nearest {
      * @throws Rejected if a node was reached, but none accepted
      */
     public <T> T call(Function<NodeClient, T> call) {
-        Rejected rejected = null;
-        List<Unreachable> unreachable = new ArrayList<>();
+        List<Failure> failures = new ArrayList<>();
         for (NodeClient node : byDistance()) {
             try {
                 return call.apply(node);
-            } catch (Rejected e) {
+            } catch (Failure e) {
                 if (!e.isTemporary()) {
                     throw e;
                 }
-                rejected = e;
-            } catch (Unreachable e) {
-                unreachable.add(e);
+                failures.add(e);
             }
         }
-        if (rejected != null) {
-            throw rejected;
-        }
-        throw Unreachable.all(unreachable);
+        throw Unreachable.all(failures);
     }
 
     /** Returns the node that responds to a ping first, followed by the others. */

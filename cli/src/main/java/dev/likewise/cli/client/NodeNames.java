@@ -1,5 +1,6 @@
 package dev.likewise.cli.client;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.client.Admin;
 import dev.likewise.client.AdminClient;
@@ -21,6 +22,11 @@ public final class NodeNames {
         return "cluster " + status.value().cluster()
                 + status.value().cell().map(cell -> ", cell " + cell).orElse("") + ", node " + status.label() + " at "
                 + node.url();
+    }
+
+    /** Returns the body of a response, with the region and the name of its node. */
+    public static ObjectNode withOrigin(NodeResponse<?> response) {
+        return response.body().deepCopy().put("region", response.region()).put("node", response.node());
     }
 
     /** Returns the shortest names that distinguish the nodes: their regions, otherwise their labels or URLs. */

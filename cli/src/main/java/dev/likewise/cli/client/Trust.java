@@ -10,9 +10,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -25,8 +23,6 @@ public final class Trust {
 
     /** Empty for Java's default authorities. */
     private final List<Certificate> authorities;
-
-    private SSLContext context;
 
     private Trust(List<Certificate> authorities) {
         this.authorities = authorities;
@@ -87,33 +83,16 @@ public final class Trust {
     }
 
     /** Returns a TLS context that trusts the authorities. */
-    public synchronized SSLContext context() {
+    public SSLContext context() {
         try {
             if (authorities.isEmpty()) {
                 return SSLContext.getDefault();
             }
-            if (context == null) {
-                context = SSLContext.getInstance("TLS");
-                context.init(null, managers(), null);
-            }
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, managers(), null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("Java lacks TLS", e);
         }
-    }
-
-    /** Returns the authorities as PEM, or empty if they are Java's defaults. */
-    public Optional<String> pem() {
-        StringBuilder pem = new StringBuilder();
-        try {
-            for (Certificate authority : authorities) {
-                pem.append("-----BEGIN CERTIFICATE-----\n")
-                        .append(Base64.getMimeEncoder().encodeToString(authority.getEncoded()))
-                        .append("\n-----END CERTIFICATE-----\n");
-            }
-        } catch (CertificateException e) {
-            throw new IllegalStateException("a certificate that was decoded cannot be encoded", e);
-        }
-        return authorities.isEmpty() ? Optional.empty() : Optional.of(pem.toString());
     }
 }

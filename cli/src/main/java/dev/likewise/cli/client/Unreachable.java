@@ -7,7 +7,6 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** No Likewise node responded at a URL. */
 public final class Unreachable extends Failure {
@@ -61,14 +60,19 @@ public final class Unreachable extends Failure {
         return responses;
     }
 
-    /** Combines the failures of several nodes. */
-    public static Unreachable all(List<Unreachable> each) {
-        Unreachable first = each.get(0);
-        if (each.size() == 1) {
-            return first;
+    /** Combines the failures of several nodes. A rejection wins, because it says more than a connection failure. */
+    public static Failure all(List<? extends Failure> failures) {
+        List<String> what = new ArrayList<>();
+        for (Failure failure : failures) {
+            if (!(failure instanceof Unreachable unreachable)) {
+                return failure;
+            }
+            what.add(unreachable.what);
         }
-        String what = each.stream().map(one -> one.what).collect(Collectors.joining(", "));
-        return new Unreachable(what, first.reason, first.remedy, first);
+        Unreachable first = (Unreachable) failures.get(0);
+        return failures.size() == 1
+                ? first
+                : new Unreachable(String.join(", ", what), first.reason, first.remedy, first);
     }
 
     /** Returns the cause in a few words. */

@@ -1,5 +1,6 @@
 package dev.likewise.cli.command;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.client.NodeNames;
@@ -20,11 +21,10 @@ import dev.likewise.client.CellNodes;
 import dev.likewise.client.NodeResponse;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -51,9 +51,6 @@ import picocli.CommandLine.Parameters;
         })
 public final class AuditCommand extends ClientCommand {
     private static final int POSTS_MAX = 1_000;
-    private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
     @Parameters(
             paramLabel = "POST",
@@ -100,11 +97,14 @@ public final class AuditCommand extends ClientCommand {
         List<NodeResponse<Audit>> audits = new ArrayList<>();
         nodes.forEach(node -> audits.add(node.startAudit(names, acceptLoss)));
         try {
-            await(nodes, audits, output);
+            new Polling(shell.time(), timeoutOr(Polling.FOREVER))
+                    .until(Optional::isEmpty, () -> refresh(nodes, audits, output))
+                    .ifPresent(slow -> {
+                        throw Failure.rejected("the audit is still running: see " + slow.url() + "/v1/admin/audits/"
+                                + slow.value().id() + ", or specify a longer --timeout");
+                    });
         } finally {
-            if (output.progressWanted()) {
-                output.progress("");
-            }
+            output.progress("");
         }
         return report(audits, output);
     }
@@ -115,38 +115,20 @@ public final class AuditCommand extends ClientCommand {
         }
     }
 
-    /** Polls the reports until all audits have ended. */
-    private void await(List<AdminClient> nodes, List<NodeResponse<Audit>> audits, Output output) {
-        long start = shell.time().nanos();
-        Duration pause = FIRST_PAUSE;
-        while (audits.stream().anyMatch(AuditCommand::isRunning)) {
-            failIfTimedOut(audits, start);
-            if (output.progressWanted()) {
-                output.progress(progress(audits));
-            }
-            shell.time().pause(pause);
-            pause = pause.multipliedBy(2).compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : LONGEST_PAUSE;
-            for (int i = 0; i < nodes.size(); i++) {
-                if (isRunning(audits.get(i))) {
-                    audits.set(i, nodes.get(i).audit(audits.get(i).value().id()));
-                }
+    /** Replaces the reports of the audits that are running, and returns one that still is. */
+    private static Optional<NodeResponse<Audit>> refresh(
+            List<AdminClient> nodes, List<NodeResponse<Audit>> audits, Output output) {
+        output.progress(progress(audits));
+        for (int i = 0; i < nodes.size(); i++) {
+            if (isRunning(audits.get(i))) {
+                audits.set(i, nodes.get(i).audit(audits.get(i).value().id()));
             }
         }
+        return audits.stream().filter(AuditCommand::isRunning).findFirst();
     }
 
     private static boolean isRunning(NodeResponse<Audit> audit) {
         return audit.value().state() == AuditState.RUNNING;
-    }
-
-    private void failIfTimedOut(List<NodeResponse<Audit>> audits, long start) {
-        long waitedNanos = shell.time().nanos() - start;
-        if (Thread.currentThread().isInterrupted()
-                || waitedNanos >= timeoutOr(NO_TIMEOUT).toNanos()) {
-            NodeResponse<Audit> slow =
-                    audits.stream().filter(AuditCommand::isRunning).findFirst().orElseThrow();
-            throw Failure.rejected("the audit is still running: see " + slow.url() + "/v1/admin/audits/"
-                    + slow.value().id() + ", or specify a longer --timeout");
-        }
     }
 
     private static String progress(List<NodeResponse<Audit>> audits) {
@@ -162,7 +144,8 @@ public final class AuditCommand extends ClientCommand {
     private static int report(List<NodeResponse<Audit>> audits, Output output) {
         boolean clean = audits.stream().allMatch(audit -> audit.value().isClean());
         if (output.isJson()) {
-            output.json(json(audits, clean));
+            output.json(
+                    new Result(clean, audits.stream().map(NodeNames::withOrigin).toList()));
         } else {
             print(audits, output);
         }
@@ -177,30 +160,15 @@ public final class AuditCommand extends ClientCommand {
         return clean ? ExitCode.OK : ExitCode.NO;
     }
 
-    private static Map<String, Object> json(List<NodeResponse<Audit>> audits, boolean clean) {
-        List<Map<String, Object>> all = new ArrayList<>();
-        for (NodeResponse<Audit> audit : audits) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("region", audit.region());
-            one.put("node", audit.node());
-            audit.body().properties().forEach(field -> one.put(field.getKey(), field.getValue()));
-            all.add(one);
-        }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("clean", clean);
-        json.put("audits", all);
-        return json;
-    }
+    private record Result(boolean clean, List<ObjectNode> audits) {}
 
     /** Prints a row for each finding, then the reasons why some were not repaired, then a verdict for each node. */
     private static void print(List<NodeResponse<Audit>> audits, Output output) {
         boolean several = audits.size() > 1;
-        Table table = several
-                ? new Table("NODE", "POST", "CHECK", "EXPECTED", "FOUND", "REPAIRED")
-                : new Table("POST", "CHECK", "EXPECTED", "FOUND", "REPAIRED");
+        Table table = new Table(several ? "NODE" : List.of(), "POST", "CHECK", "EXPECTED", "FOUND", "REPAIRED");
         Set<String> reasons = new LinkedHashSet<>();
         for (NodeResponse<Audit> audit : audits) {
-            String node = several ? audit.label() : "";
+            List<String> node = several ? List.of(audit.label()) : List.of();
             for (Finding finding : audit.value().drift()) {
                 addRow(table, node, finding, finding.repaired() ? "yes" : "no", reasons);
             }
@@ -218,17 +186,9 @@ public final class AuditCommand extends ClientCommand {
     }
 
     /** @param node empty in a table without a column for it */
-    private static void addRow(Table table, String node, Finding finding, String repaired, Set<String> reasons) {
-        List<Object> cells = new ArrayList<>();
-        if (!node.isEmpty()) {
-            cells.add(node);
-        }
-        cells.add(finding.post().orElse("-"));
-        cells.add(finding.of().map(of -> of + ": ").orElse("") + what(finding));
-        cells.add(finding.expected());
-        cells.add(finding.found());
-        cells.add(repaired);
-        table.row(cells);
+    private static void addRow(Table table, List<String> node, Finding finding, String repaired, Set<String> reasons) {
+        String check = finding.of().map(of -> of + ": ").orElse("") + what(finding);
+        table.row(node, finding.post().orElse("-"), check, finding.expected(), finding.found(), repaired);
         if (!finding.detail().isEmpty()) {
             reasons.add("  " + Text.printable(kind(finding) + ": " + finding.detail()));
         }

@@ -14,8 +14,6 @@ import dev.likewise.client.AdminClient;
 import dev.likewise.client.NodeResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -72,7 +70,7 @@ public final class BackupCommand extends ClientCommand {
         String description = "would back up the store of " + replica + " to " + Text.printable(name) + ", in "
                 + Text.printable(backupRoot) + " on its machine.";
         if (confirmation.isDryRun()) {
-            printDryRun(output, replica, backupRoot, description);
+            output.result(new Preview(replica, name, backupRoot, true), description);
         } else {
             confirmation.require(shell, description, "yes", "nothing was backed up");
             report(output, backUp(node));
@@ -87,14 +85,7 @@ public final class BackupCommand extends ClientCommand {
                         () -> Failure.rejected("the node has no backup directory: start it with --backup-dir DIR"));
     }
 
-    private void printDryRun(Output output, String replica, String backupRoot, String description) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("replica", replica);
-        json.put("name", name);
-        json.put("backup_dir", backupRoot);
-        json.put("dry_run", true);
-        output.result(json, description);
-    }
+    private record Preview(String replica, String name, String backupDir, boolean dryRun) {}
 
     NodeResponse<Backup> backUp(AdminClient node) {
         try {

@@ -5,9 +5,7 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -48,14 +46,8 @@ public final class CompletionCommand extends BaseCommand {
         }
         String script = AutoComplete.bash("likewise", spec.root().commandLine());
         String whole = name.equals("zsh") ? ZSH + script : script;
-        if (output.isJson()) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("shell", name);
-            json.put("script", whole);
-            output.json(json);
-        } else {
-            whole.lines().forEach(output::line);
-        }
+        record Result(String shell, String script) {}
+        output.result(new Result(name, whole), whole.stripTrailing());
         return ExitCode.OK;
     }
 }

@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -222,13 +221,10 @@ public final class CountCommand extends ClientCommand {
         if (showsLikers()) {
             entries.put("LIKED BY", CountCommand::likedBy);
         }
-        Table table = new Table(
-                Stream.concat(Stream.of("POST"), entries.keySet().stream()).toList());
-        counts.forEach((post, counted) -> {
-            List<Object> row = new ArrayList<>(List.of(post));
-            entries.values().forEach(entry -> row.add(entry.apply(counted)));
-            table.row(row);
-        });
+        Table table = new Table("POST", entries.keySet());
+        counts.forEach((post, counted) -> table.row(
+                post,
+                entries.values().stream().map(entry -> entry.apply(counted)).toList()));
         return table;
     }
 

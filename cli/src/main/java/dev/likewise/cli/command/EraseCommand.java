@@ -16,7 +16,6 @@ import dev.likewise.client.Erasure;
 import dev.likewise.client.Erasure.IdProgress;
 import dev.likewise.client.Erasure.Progress;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,7 +94,7 @@ public final class EraseCommand extends ClientCommand {
     }
 
     private List<String> usersInFile() {
-        List<String> lines = lines("--users", users);
+        List<String> lines = readLines("--users", users);
         List<String> all = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             if (!lines.get(i).isEmpty()) {
@@ -124,7 +123,7 @@ public final class EraseCommand extends ClientCommand {
         Path file = proofsFile != null ? proofsFile : Path.of(users + ".proofs");
         try {
             // The proofs of an earlier run are the only evidence of those erasures, so they are kept.
-            List<String> earlier = Files.exists(file) ? lines("--proofs", file) : List.of();
+            List<String> earlier = Files.exists(file) ? readLines("--proofs", file) : List.of();
             if (!earlier.stream()
                     .allMatch(line ->
                             line.isBlank() || Erasure.PROOF.matcher(line).matches())) {
@@ -283,16 +282,5 @@ public final class EraseCommand extends ClientCommand {
         json.put("gone_within_ms", after.goneWithinMs());
         json.put("erasures", after.erasures());
         return json;
-    }
-
-    /** Reads the lines of a UTF-8 file, ignoring a byte order mark. */
-    static List<String> lines(String option, Path file) {
-        try {
-            return Files.readString(file).replaceFirst("^\\uFEFF", "").lines().toList();
-        } catch (CharacterCodingException e) {
-            throw Failure.usage(option + ": " + file + " is not UTF-8: convert it, for instance with iconv", e);
-        } catch (IOException e) {
-            throw Failure.unreadable(option, file, e);
-        }
     }
 }

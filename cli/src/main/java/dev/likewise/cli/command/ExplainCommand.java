@@ -1,5 +1,6 @@
 package dev.likewise.cli.command;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.TokenOption;
 import dev.likewise.cli.base.UrlOption;
@@ -15,6 +16,7 @@ import dev.likewise.client.NodeClient.LikeState;
 import dev.likewise.client.NodeResponse;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Stamp;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -141,16 +143,11 @@ public final class ExplainCommand extends ClientCommand {
     }
 
     private Map<String, Object> json(Survey<LikeState> survey, Registers registers) {
-        List<Map<String, Object>> nodes = new ArrayList<>();
+        record Node(URI url, String region, String node, boolean wins, JsonNode register) {}
+        List<Node> nodes = new ArrayList<>();
         for (int i = 0; i < registers.nodes().size(); i++) {
             NodeResponse<LikeState> response = survey.responses().get(i);
-            Map<String, Object> node = new LinkedHashMap<>();
-            node.put("url", response.url());
-            node.put("region", response.region());
-            node.put("node", response.node());
-            node.put("wins", registers.wins(i));
-            node.put("register", response.body());
-            nodes.add(node);
+            nodes.add(new Node(response.url(), response.region(), response.node(), registers.wins(i), response.body()));
         }
         LikeState winner = registers.winner();
         Map<String, Object> json = new LinkedHashMap<>();
@@ -161,7 +158,7 @@ public final class ExplainCommand extends ClientCommand {
         json.put("version", winner.stamp().map(Stamp::toString).orElse(null));
         json.put("why", registers.explanation(post, element));
         json.put("nodes", nodes);
-        json.put("unreachable", survey.missingJson());
+        json.put("unreachable", survey.missing());
         return json;
     }
 

@@ -13,9 +13,7 @@ import dev.likewise.client.AdminClient;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -86,10 +84,9 @@ public final class FaultCommand extends ClientCommand {
                 node.setLinkFault(peer, fault);
             }
         }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("peer", peer);
-        json.put("link", heal ? null : fault);
-        output.result(json, "the link to " + peer + " " + (heal ? "is healed" : describe()));
+        record Result(String peer, LinkFault link) {}
+        output.result(
+                new Result(peer, heal ? null : fault), "the link to " + peer + " " + (heal ? "is healed" : describe()));
         return ExitCode.OK;
     }
 

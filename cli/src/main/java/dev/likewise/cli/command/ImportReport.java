@@ -8,7 +8,7 @@ import dev.likewise.cli.shell.Text;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +22,11 @@ import java.util.stream.Collectors;
 record ImportReport(Dump dump, long added, List<String> names, Comparison found, Duration writing, Duration comparing) {
     /** Returns the highest count of an outcome on any node. */
     long maxCount(ImportOutcome outcome) {
-        return found.tallies().stream()
-                .mapToLong(tally -> tally.count(outcome))
-                .max()
-                .orElse(0);
+        return Collections.max(counts(outcome));
+    }
+
+    private List<Long> counts(ImportOutcome outcome) {
+        return found.tallies().stream().map(tally -> tally.count(outcome)).toList();
     }
 
     /** The first rows as they would be imported. */
@@ -48,17 +49,11 @@ record ImportReport(Dump dump, long added, List<String> names, Comparison found,
 
     /** @param hasLines whether the user has a file in which to look lines up */
     Table table(boolean dryRun, boolean hasLines) {
-        List<String> headings = new ArrayList<>(List.of("LINES"));
-        headings.addAll(names);
-        headings.add("");
-        Table table = new Table(headings);
+        Table table = new Table("LINES", names, "");
         for (ImportOutcome outcome : ImportOutcome.values()) {
             if (maxCount(outcome) > 0 || outcome == ImportOutcome.UNCHANGED) {
-                List<Object> cells = new ArrayList<>(List.of(label(outcome, dryRun)));
-                found.tallies().forEach(tally -> cells.add(tally.count(outcome)));
                 boolean usual = outcome == ImportOutcome.ADDED || outcome == ImportOutcome.UNCHANGED;
-                cells.add(usual || !hasLines ? "" : examples(outcome));
-                table.row(cells);
+                table.row(label(outcome, dryRun), counts(outcome), usual || !hasLines ? "" : examples(outcome));
             }
         }
         return table;

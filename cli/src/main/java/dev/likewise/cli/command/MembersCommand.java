@@ -1,5 +1,6 @@
 package dev.likewise.cli.command;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.shell.ExitCode;
@@ -9,7 +10,6 @@ import dev.likewise.cli.shell.Table;
 import dev.likewise.client.Admin.Member;
 import dev.likewise.client.Admin.Peer;
 import dev.likewise.client.AdminClient;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -45,7 +45,7 @@ public final class MembersCommand extends ClientCommand {
             output.json(Map.of(
                     "members",
                     members.stream()
-                            .map(member -> json(member, link(member, self, peers)))
+                            .map(member -> new LinkedMember(member, link(member, self, peers)))
                             .toList()));
         } else {
             Table table = new Table("REPLICA", "STATE", "LINK", "GOSSIP");
@@ -79,15 +79,5 @@ public final class MembersCommand extends ClientCommand {
                 .orElse("none");
     }
 
-    private static Map<String, Object> json(Member member, String link) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("replica", member.replica());
-        json.put("region", member.region());
-        json.put("node", member.node());
-        json.put("gossip", member.gossip());
-        json.put("http", member.http());
-        json.put("retired", member.retired());
-        json.put("link", link);
-        return json;
-    }
+    private record LinkedMember(@JsonUnwrapped Member member, String link) {}
 }

@@ -3,13 +3,15 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Time;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import picocli.CommandLine.Option;
 
 /** Repeats a request with growing pauses until the response is acceptable or the timeout expires. */
 final class Polling {
+    static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
+
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
@@ -63,9 +65,7 @@ final class Polling {
             try {
                 return request.get();
             } catch (Failure e) {
-                if (!e.isTemporary()
-                        || waited().compareTo(timeout) >= 0
-                        || Thread.currentThread().isInterrupted()) {
+                if (!e.isTemporary() || isOver()) {
                     throw e;
                 }
                 if (first) {
@@ -76,41 +76,11 @@ final class Polling {
         }
     }
 
-    Duration waited() {
-        return Duration.ofNanos(time.nanos() - start);
+    boolean isOver() {
+        return waited().compareTo(timeout) >= 0 || Thread.currentThread().isInterrupted();
     }
 
-    /** The options of commands that support {@code --watch}. */
-    static final class WatchOptions {
-        @Option(names = "--watch", description = "Show each change until Ctrl-C.")
-        boolean watch;
-
-        @Option(
-                names = "--every",
-                paramLabel = "TIME",
-                defaultValue = "1s",
-                description = "The poll interval of --watch (default: 1s).")
-        Duration every;
-
-        @Option(names = "--for", paramLabel = "TIME", description = "Stop watching after this time.")
-        Duration atMost;
-
-        boolean isOn() {
-            return watch;
-        }
-
-        /** With {@code --watch}, runs the action after each poll interval until {@code --for} expires. */
-        void repeat(Time time, Runnable poll) {
-            long start = time.nanos();
-            while (watch && !isOver(time, start)) {
-                time.pause(every);
-                poll.run();
-            }
-        }
-
-        private boolean isOver(Time time, long start) {
-            return Thread.currentThread().isInterrupted()
-                    || (atMost != null && time.nanos() - start >= atMost.toNanos());
-        }
+    Duration waited() {
+        return Duration.ofNanos(time.nanos() - start);
     }
 }

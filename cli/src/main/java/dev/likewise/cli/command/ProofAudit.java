@@ -1,5 +1,7 @@
 package dev.likewise.cli.command;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -37,7 +39,7 @@ final class ProofAudit {
     Path file;
 
     /** What one node has found. */
-    private record Found(String node, ErasureAudit audit) {
+    private record Found(String node, @JsonUnwrapped ErasureAudit audit) {
         List<ErasureTraces> notGone() {
             return audit.erasures().stream()
                     .filter(one -> one.state() != ErasureState.GONE)
@@ -83,7 +85,7 @@ final class ProofAudit {
         }
         boolean gone = all.stream().allMatch(Found::isClean);
         if (output.isJson()) {
-            output.json(json(all, gone, unasked));
+            output.json(new Result(gone, unasked, all));
         } else {
             print(all, unasked, output);
         }
@@ -93,9 +95,7 @@ final class ProofAudit {
     private List<String> proofs() {
         List<String> all = new ArrayList<>(given);
         if (file != null) {
-            EraseCommand.lines("--proofs", file).stream()
-                    .filter(line -> !line.isBlank())
-                    .forEach(all::add);
+            all.addAll(ClientCommand.readValues("--proofs", file));
         }
         if (all.isEmpty() || !all.stream().allMatch(Erasure.PROOF.asMatchPredicate())) {
             throw Failure.usage(
@@ -104,30 +104,15 @@ final class ProofAudit {
         return all.stream().distinct().toList();
     }
 
-    private static Map<String, Object> json(List<Found> all, boolean gone, Set<String> unasked) {
-        List<Map<String, Object>> nodes = new ArrayList<>();
-        for (Found found : all) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("node", found.node());
-            one.put("quarantined", found.audit().quarantined());
-            one.put("scrub_by", found.audit().scrubBy());
-            one.put("erasures", found.audit().erasures());
-            nodes.add(one);
-        }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("gone", gone);
-        json.put("not_asked", unasked);
-        json.put("nodes", nodes);
-        return json;
-    }
+    private record Result(boolean gone, Set<String> notAsked, List<Found> nodes) {}
 
     private static void print(List<Found> all, Set<String> unasked, Output output) {
         Table table = new Table("NODE", "PROOF", "LIKES", "ROWS", "STATE");
         for (Found found : all) {
             found.notGone().stream()
                     .limit(ROWS_MAX)
-                    .forEach(one -> table.row(
-                            List.of(found.node(), one.proof(), one.likes(), one.rows(), describe(one, found))));
+                    .forEach(
+                            one -> table.row(found.node(), one.proof(), one.likes(), one.rows(), describe(one, found)));
         }
         if (!table.isEmpty() && !output.isQuiet()) {
             output.table(table);

@@ -12,9 +12,7 @@ import dev.likewise.client.Admin.Member;
 import dev.likewise.client.Admin.Retirement;
 import dev.likewise.client.AdminClient;
 import dev.likewise.client.NodeResponse;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -60,7 +58,7 @@ public final class RetireCommand extends ClientCommand {
             throw Failure.usage("a node cannot retire itself: specify another node with --admin");
         }
         if (confirmation.isDryRun()) {
-            printDryRun(output, member, members, link);
+            output.result(new Preview(replica, member.retired(), link, true), describe(member, members, link));
             return ExitCode.OK;
         }
         if (!member.retired()) {
@@ -106,14 +104,7 @@ public final class RetireCommand extends ClientCommand {
         return staying.size() == 1 && !staying.contains(leaving.node());
     }
 
-    private static void printDryRun(Output output, Member member, List<Member> members, String link) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("replica", member.replica());
-        json.put("retired", member.retired());
-        json.put("link", link);
-        json.put("dry_run", true);
-        output.result(json, describe(member, members, link));
-    }
+    private record Preview(String replica, boolean retired, String link, boolean dryRun) {}
 
     private static int report(Output output, NodeResponse<Retirement> response) {
         Retirement retired = response.value();

@@ -1,5 +1,7 @@
 package dev.likewise.cli.command;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -11,7 +13,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -23,12 +24,16 @@ import java.util.function.Function;
  */
 record Survey<T>(List<NodeResponse<T>> responses, List<Missing> missing) {
     /** A node that did not respond. It is named by its region if it is that region's only node, otherwise by URL. */
-    record Missing(NodeClient node, String name, Failure why) {
+    @JsonIgnoreProperties("why")
+    record Missing(URI url, String name, Failure why) {
+        @JsonProperty
+        String reason() {
+            return why instanceof Unreachable unreachable ? unreachable.reason() : why.getMessage();
+        }
+
         /** {@code us unreachable (connection refused)}. */
         String sentence() {
-            return why instanceof Unreachable unreachable
-                    ? name + " unreachable (" + unreachable.reason() + ")"
-                    : name + " is unavailable";
+            return name + (why instanceof Unreachable ? " unreachable (" + reason() + ")" : " is unavailable");
         }
     }
 
@@ -53,11 +58,11 @@ record Survey<T>(List<NodeResponse<T>> responses, List<Missing> missing) {
             }
         }
         if (responses.isEmpty()) {
-            throw worst(List.copyOf(failures.values()));
+            throw Unreachable.all(List.copyOf(failures.values()));
         }
         List<Region> regions = failures.isEmpty() ? List.of() : regions(responsive);
         List<Missing> missing = new ArrayList<>();
-        failures.forEach((node, why) -> missing.add(new Missing(node, name(node.url(), regions), why)));
+        failures.forEach((node, why) -> missing.add(new Missing(node.url(), name(node.url(), regions), why)));
         return new Survey<>(responses, missing);
     }
 
@@ -78,15 +83,6 @@ record Survey<T>(List<NodeResponse<T>> responses, List<Missing> missing) {
                 .orElse(url.toString());
     }
 
-    /** Prefers a rejection, because it is more informative than a connection failure. */
-    private static Failure worst(List<Failure> failures) {
-        Optional<Failure> rejection = failures.stream()
-                .filter(failure -> !(failure instanceof Unreachable))
-                .findFirst();
-        return rejection.orElseGet(() ->
-                Unreachable.all(failures.stream().map(Unreachable.class::cast).toList()));
-    }
-
     boolean isComplete() {
         return missing.isEmpty();
     }
@@ -95,25 +91,9 @@ record Survey<T>(List<NodeResponse<T>> responses, List<Missing> missing) {
         missing.forEach(one -> output.line(one.sentence()));
     }
 
-    List<Map<String, Object>> missingJson() {
-        return missing.stream().map(Survey::json).toList();
-    }
-
-    private static Map<String, Object> json(Missing one) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("url", one.node().url());
-        json.put("name", one.name());
-        json.put(
-                "reason",
-                one.why() instanceof Unreachable unreachable
-                        ? unreachable.reason()
-                        : one.why().getMessage());
-        return json;
-    }
-
     void failIfIncomplete() {
         if (!missing.isEmpty()) {
-            throw worst(missing.stream().map(Missing::why).toList());
+            throw Unreachable.all(missing.stream().map(Missing::why).toList());
         }
     }
 }

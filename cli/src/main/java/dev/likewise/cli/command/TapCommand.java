@@ -3,6 +3,7 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.base.UserOptions;
+import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
@@ -113,7 +114,7 @@ public abstract class TapCommand extends ClientCommand {
                 : post + " " + describe(tap, user);
         String disks = tap.durability() == Durability.REGION ? "two disks" : "one disk";
         output.result(
-                response.body().put("region", response.region()).put("node", response.node()),
+                NodeNames.withOrigin(response),
                 Text.printable(sentence + " (" + response.label() + ", on " + disks + ")"));
         return ExitCode.OK;
     }

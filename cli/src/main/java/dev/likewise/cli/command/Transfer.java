@@ -46,26 +46,21 @@ final class Transfer {
     static final class Tally {
         private static final int NAMED_MAX = 5;
 
-        private final long[] counts = new long[ImportOutcome.values().length];
+        private final Map<ImportOutcome, Long> counts = new EnumMap<>(ImportOutcome.class);
         private final Map<ImportOutcome, List<Long>> first = new EnumMap<>(ImportOutcome.class);
 
         private void add(List<ImportOutcome> outcomes, List<Dump.Entry> batch) {
             for (int i = 0; i < batch.size(); i++) {
                 ImportOutcome outcome = outcomes.get(i);
-                if (counts[index(outcome)]++ < NAMED_MAX) {
+                if (counts.merge(outcome, 1L, Long::sum) <= NAMED_MAX) {
                     first.computeIfAbsent(outcome, none -> new ArrayList<>())
                             .add(batch.get(i).number());
                 }
             }
         }
 
-        @SuppressWarnings("EnumOrdinal") // an index that is never stored
-        private static int index(ImportOutcome outcome) {
-            return outcome.ordinal();
-        }
-
         long count(ImportOutcome outcome) {
-            return counts[index(outcome)];
+            return counts.getOrDefault(outcome, 0L);
         }
 
         /** The numbers of the first five lines with an outcome. */
@@ -280,9 +275,7 @@ final class Transfer {
                 throw e.getCause() instanceof RuntimeException cause ? cause : e;
             } finally {
                 sender.shutdownNow();
-                if (output.progressWanted()) {
-                    output.progress("");
-                }
+                output.progress("");
             }
         }
 

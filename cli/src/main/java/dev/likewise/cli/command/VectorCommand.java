@@ -1,9 +1,9 @@
 package dev.likewise.cli.command;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.base.UserOptions;
-import dev.likewise.cli.command.Polling.WatchOptions;
 import dev.likewise.cli.command.VectorComparison.Agreement;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
@@ -19,12 +19,10 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -66,8 +64,18 @@ public final class VectorCommand extends ClientCommand {
             description = "With --compare, wait up to this time for the nodes to agree.")
     Duration atMost;
 
-    @Mixin
-    WatchOptions watch;
+    @Option(names = "--watch", description = "Show each change until Ctrl-C.")
+    boolean watch;
+
+    @Option(
+            names = "--every",
+            paramLabel = "TIME",
+            defaultValue = "1s",
+            description = "The poll interval of --watch (default: 1s).")
+    Duration every;
+
+    @Option(names = "--for", paramLabel = "TIME", description = "Stop watching after this time.")
+    Duration watchFor;
 
     @Mixin
     UrlOption urls;
@@ -84,7 +92,7 @@ public final class VectorCommand extends ClientCommand {
 
     @Override
     protected int run(Output output) {
-        rejectUnless(watch.isOn(), "without --watch", "--every", "--for");
+        rejectUnless(watch, "without --watch", "--every", "--for");
         rejectUnless(compare, "without --compare", "--wait");
         rejectUnless(!compare, "with --compare", "--watch");
         return compare ? compare(output) : show(output);
@@ -117,11 +125,14 @@ public final class VectorCommand extends ClientCommand {
         post = checkId("post", posts.get(0));
         List<NodeClient> nodes = urls.nodes(identity);
         Survey<PostVector> survey = query(nodes);
-        survey.missing().forEach(one -> unreachable.add(one.node().url()));
+        survey.missing().forEach(one -> unreachable.add(one.url()));
         print(survey, output);
-        AtomicReference<Survey<PostVector>> last = new AtomicReference<>(survey);
-        watch.repeat(shell.time(), () -> last.set(printIfChanged(nodes, last.get(), output)));
-        last.get().failIfIncomplete();
+        Polling watching = new Polling(shell.time(), watchFor == null ? Polling.FOREVER : watchFor);
+        while (watch && !watching.isOver()) {
+            shell.time().pause(every);
+            survey = printIfChanged(nodes, survey, output);
+        }
+        survey.failIfIncomplete();
         return ExitCode.OK;
     }
 
@@ -144,7 +155,7 @@ public final class VectorCommand extends ClientCommand {
         try {
             Survey<PostVector> survey = query(nodes);
             survey.responses().forEach(response -> unreachable.remove(response.url()));
-            survey.missing().forEach(one -> noteOnce(one.node().url(), one.why(), output));
+            survey.missing().forEach(one -> noteOnce(one.url(), one.why(), output));
             return survey;
         } catch (Failure e) {
             if (!e.isTemporary()) {
@@ -174,13 +185,15 @@ public final class VectorCommand extends ClientCommand {
 
     private void print(Survey<PostVector> survey, Output output) {
         List<NodeResponse<PostVector>> responses = survey.responses();
-        Agreement agreement =
-                Agreement.of(responses.stream().map(NodeResponse::value).toList());
+        boolean agree = Agreement.of(responses, vector -> vector).agree();
         if (output.isJson()) {
-            output.json(json(survey, agreement));
+            List<NodeVector> vectors = responses.stream()
+                    .map(one -> new NodeVector(one.url(), one.region(), one.node(), one.body()))
+                    .toList();
+            output.json(new Result(post, agree && survey.isComplete(), vectors, survey.missing()));
             return;
         }
-        if (watch.isOn()) {
+        if (watch) {
             output.beginFrame();
         }
         printMatrix(responses, output);
@@ -188,9 +201,7 @@ public final class VectorCommand extends ClientCommand {
         if (responses.size() > 1) {
             String all = survey.isComplete() ? "all " + responses.size() + " nodes agree" : "the others agree";
             String differ = survey.isComplete() ? "the nodes differ" : "the others differ";
-            output.verdict(
-                    agreement.holds() && survey.isComplete(),
-                    agreement.holds() ? all : differ + ": add --compare to see where");
+            output.verdict(agree && survey.isComplete(), agree ? all : differ + ": add --compare to see where");
         }
     }
 
@@ -198,11 +209,9 @@ public final class VectorCommand extends ClientCommand {
     private void printMatrix(List<NodeResponse<PostVector>> responses, Output output) {
         Set<String> regions = new TreeSet<>();
         responses.forEach(response -> regions.addAll(response.value().regions().keySet()));
-        List<String> headings = new ArrayList<>(List.of("SEEN BY"));
-        regions.forEach(region ->
-                headings.addAll(List.of("P(" + Text.printable(region) + ")", "N(" + Text.printable(region) + ")")));
-        headings.addAll(List.of("SUM", "COUNT"));
-        Table table = new Table(headings);
+        List<String> headings = new ArrayList<>();
+        regions.forEach(region -> headings.addAll(List.of("P(" + region + ")", "N(" + region + ")")));
+        Table table = new Table("SEEN BY", headings, "SUM", "COUNT");
         List<String> notes = new ArrayList<>(regions.isEmpty() ? List.of() : LEGEND);
         for (NodeResponse<PostVector> response : responses) {
             PostVector vector = response.value();
@@ -211,13 +220,12 @@ public final class VectorCommand extends ClientCommand {
                 notes.add(where + "count hidden");
                 continue;
             }
-            List<Object> row = new ArrayList<>(List.of(response.label()));
+            List<Long> entries = new ArrayList<>();
             for (String region : regions) {
                 RegionEntries total = vector.regions().getOrDefault(region, new RegionEntries(0, 0, Map.of()));
-                row.addAll(List.of(total.likes(), total.unlikes()));
+                entries.addAll(List.of(total.likes(), total.unlikes()));
             }
-            row.addAll(List.of(vector.raw(), vector.count()));
-            table.row(row);
+            table.row(response.label(), entries, vector.raw(), vector.count());
             if (vector.baseCount() != 0) {
                 notes.add(where + Text.count(vector.count(), "like") + ", with a base count of "
                         + Text.grouped(vector.baseCount()) + " (imported without users)");
@@ -229,21 +237,7 @@ public final class VectorCommand extends ClientCommand {
         notes.forEach(output::line);
     }
 
-    private Map<String, Object> json(Survey<PostVector> survey, Agreement agreement) {
-        List<Map<String, Object>> blocks = new ArrayList<>();
-        for (NodeResponse<PostVector> response : survey.responses()) {
-            Map<String, Object> block = new LinkedHashMap<>();
-            block.put("url", response.url());
-            block.put("region", response.region());
-            block.put("node", response.node());
-            block.put("vector", response.body());
-            blocks.add(block);
-        }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("post", post);
-        json.put("agree", agreement.holds() && survey.isComplete());
-        json.put("nodes", blocks);
-        json.put("unreachable", survey.missingJson());
-        return json;
-    }
+    private record NodeVector(URI url, String region, String node, JsonNode vector) {}
+
+    private record Result(String post, boolean agree, List<NodeVector> nodes, List<Survey.Missing> unreachable) {}
 }

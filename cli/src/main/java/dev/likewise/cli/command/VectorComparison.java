@@ -11,13 +11,12 @@ import dev.likewise.client.NodeClient.ReplicaEntry;
 import dev.likewise.client.NodeResponse;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * The result of {@code likewise vector --compare}.
@@ -34,26 +33,14 @@ record VectorComparison(Survey<List<PostVector>> survey, List<String> nodes, Map
         Map<String, Agreement> agreements = new LinkedHashMap<>();
         for (int i = 0; i < posts.size(); i++) {
             int post = i;
-            agreements.put(
-                    posts.get(post),
-                    Agreement.of(survey.responses().stream()
-                            .map(response -> response.value().get(post))
-                            .toList()));
+            agreements.put(posts.get(post), Agreement.of(survey.responses(), all -> all.get(post)));
         }
         return new VectorComparison(survey, NodeNames.labels(survey.responses()), agreements);
     }
 
     private static NodeResponse<List<PostVector>> vectors(NodeClient node, List<String> posts) {
-        List<PostVector> vectors = new ArrayList<>();
-        NodeResponse<PostVector> last = null;
-        for (String post : posts) {
-            last = node.vector(post);
-            vectors.add(last.value());
-        }
-        if (last == null) {
-            throw new IllegalArgumentException("posts: none (expected: at least one)");
-        }
-        return last.map(vector -> vectors);
+        List<NodeResponse<PostVector>> all = posts.stream().map(node::vector).toList();
+        return all.get(0).map(first -> all.stream().map(NodeResponse::value).toList());
     }
 
     boolean agree() {
@@ -70,12 +57,11 @@ record VectorComparison(Survey<List<PostVector>> survey, List<String> nodes, Map
     }
 
     private long differing() {
-        return posts.values().stream().filter(one -> !one.holds()).count();
+        return posts.values().stream().filter(one -> !one.agree()).count();
     }
 
     boolean missesOnly(Set<URI> seen) {
-        return survey.missing().stream()
-                .allMatch(one -> seen.contains(one.node().url()));
+        return survey.missing().stream().allMatch(one -> seen.contains(one.url()));
     }
 
     Map<String, Object> json(Duration waited) {
@@ -83,40 +69,16 @@ record VectorComparison(Survey<List<PostVector>> survey, List<String> nodes, Map
         json.put("agree", agree());
         json.put("waited_ms", waited.toMillis());
         json.put("nodes", nodes);
-        Map<String, Object> byPost = new LinkedHashMap<>();
-        posts.forEach((post, agreement) -> byPost.put(post, json(agreement)));
-        json.put("posts", byPost);
-        json.put("unreachable", survey.missingJson());
+        json.put("posts", posts);
+        json.put("unreachable", survey.missing());
         if (!objections().isEmpty()) {
             json.put("reasons", objections());
         }
         return json;
     }
 
-    private Map<String, Object> json(Agreement agreement) {
-        Map<String, Object> entries = new LinkedHashMap<>();
-        agreement
-                .differing()
-                .forEach(difference -> entries.put(difference.replica(), byNode(difference.counterEntries())));
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("agree", agreement.holds());
-        json.put("counts", byNode(agreement.counts()));
-        json.put("differing", entries);
-        return json;
-    }
-
-    private Map<String, Object> byNode(List<?> values) {
-        Map<String, Object> byNode = new LinkedHashMap<>();
-        for (int i = 0; i < nodes.size(); i++) {
-            byNode.put(nodes.get(i), values.get(i));
-        }
-        return byNode;
-    }
-
     void print(Output output) {
-        List<String> headings = new ArrayList<>(List.of("POST", "FIELD"));
-        headings.addAll(nodes);
-        Table table = new Table(headings);
+        Table table = new Table("POST", "FIELD", nodes);
         posts.forEach((post, agreement) -> addRows(table, post, agreement));
         output.table(table);
         survey.printMissing(output);
@@ -143,51 +105,47 @@ record VectorComparison(Survey<List<PostVector>> survey, List<String> nodes, Map
     }
 
     private static void addRows(Table table, String post, Agreement agreement) {
-        List<Object> row = new ArrayList<>(List.of(post, "count"));
-        row.addAll(agreement.counts());
-        table.row(row);
-        for (Agreement.Difference difference : agreement.differing()) {
-            List<Object> cells = new ArrayList<>(List.of(post, difference.replica()));
-            difference.counterEntries().forEach(entry -> cells.add("+" + entry.likes() + " −" + entry.unlikes()));
-            table.row(cells);
-        }
+        table.row(post, "count", agreement.counts().values());
+        agreement.differing().forEach((replica, entries) -> {
+            List<String> cells = entries.values().stream()
+                    .map(entry -> "+" + entry.likes() + " −" + entry.unlikes())
+                    .toList();
+            table.row(post, replica, cells);
+        });
     }
 
     /**
-     * A comparison of the vectors of one post on several nodes.
+     * A comparison of the vectors of one post. The maps by node are in the order of the nodes.
      *
      * @param counts the count that each node serves
-     * @param differing the counter entries on which the nodes disagree
+     * @param differing the counter entries on which the nodes disagree, by replica and then by node
      */
-    record Agreement(List<Long> counts, List<Difference> differing) {
-        /**
-         * A counter entry on which the nodes disagree.
-         *
-         * @param counterEntries one for each node, in the order of the nodes
-         */
-        record Difference(String replica, List<ReplicaEntry> counterEntries) {}
-
-        /** @param vectors one for each node */
-        static Agreement of(List<PostVector> vectors) {
-            Set<String> replicas = new TreeSet<>();
-            vectors.forEach(vector -> replicas.addAll(vector.counterEntries().keySet()));
-            List<Difference> differing = new ArrayList<>();
-            for (String replica : replicas) {
-                // A node may omit the entry of a replica that has counted nothing.
-                Difference difference = new Difference(
-                        replica,
-                        vectors.stream()
-                                .map(vector -> vector.counterEntries().getOrDefault(replica, new ReplicaEntry(0, 0)))
-                                .toList());
-                if (new HashSet<>(difference.counterEntries()).size() > 1) {
-                    differing.add(difference);
-                }
+    record Agreement(boolean agree, Map<String, Long> counts, Map<String, Map<String, ReplicaEntry>> differing) {
+        static <T> Agreement of(List<NodeResponse<T>> responses, Function<T, PostVector> vectorOf) {
+            List<String> nodes = NodeNames.labels(responses);
+            Map<String, Long> counts = new LinkedHashMap<>();
+            Map<String, Map<String, ReplicaEntry>> entries = new TreeMap<>();
+            for (int i = 0; i < nodes.size(); i++) {
+                String node = nodes.get(i);
+                PostVector vector = vectorOf.apply(responses.get(i).value());
+                counts.put(node, vector.count());
+                vector.counterEntries()
+                        .forEach((replica, entry) -> entries.computeIfAbsent(replica, first -> zeros(nodes))
+                                .put(node, entry));
             }
-            return new Agreement(vectors.stream().map(PostVector::count).toList(), differing);
+            entries.values().removeIf(Agreement::areEqual);
+            return new Agreement(entries.isEmpty() && areEqual(counts), counts, entries);
         }
 
-        boolean holds() {
-            return differing.isEmpty() && new HashSet<>(counts).size() <= 1;
+        /** A node may omit the entry of a replica that has counted nothing. */
+        private static Map<String, ReplicaEntry> zeros(List<String> nodes) {
+            Map<String, ReplicaEntry> zeros = new LinkedHashMap<>();
+            nodes.forEach(node -> zeros.put(node, new ReplicaEntry(0, 0)));
+            return zeros;
+        }
+
+        private static boolean areEqual(Map<String, ?> byNode) {
+            return Set.copyOf(byNode.values()).size() == 1;
         }
     }
 }

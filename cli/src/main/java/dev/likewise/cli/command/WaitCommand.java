@@ -1,5 +1,8 @@
 package dev.likewise.cli.command;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.client.DataCopy;
@@ -58,13 +61,14 @@ public final class WaitCommand extends ClientCommand {
             throw Failure.usage("cluster wait needs at least two nodes: specify --admin once for each");
         }
         Polling polling = new Polling(shell.time(), timeoutOr(TIMEOUT));
-        Comparison comparison = polling.until(Comparison::isEqual, () -> Comparison.of(digests(nodes)));
+        Comparison comparison =
+                polling.until(Comparison::converged, () -> Comparison.of(digests(nodes), polling.waited()));
         if (output.isJson()) {
-            output.json(comparison.json(polling.waited()));
+            output.json(comparison);
         } else {
-            comparison.print(output, polling.waited());
+            comparison.print(output);
         }
-        return comparison.isEqual() ? ExitCode.OK : ExitCode.NO;
+        return comparison.converged() ? ExitCode.OK : ExitCode.NO;
     }
 
     /** The digests of all shards, in the order of the nodes. */
@@ -75,125 +79,92 @@ public final class WaitCommand extends ClientCommand {
     }
 
     /**
-     * Compares the nodes, shard by shard.
+     * The result of comparing the nodes, shard by shard.
      *
      * @param nodes their replicas
      * @param shards how many shards the first node has
      * @param registers how many registers the first node has
+     * @param reasons see {@link DataCopy#objections}
      */
     private record Comparison(
-            List<String> nodes, int shards, long registers, List<Difference> differences, List<String> objections) {
-        /**
-         * One value that is not the same on all nodes.
-         *
-         * @param what {@code registers}, {@code counter entries}, or {@code shard count}
-         * @param values one for each node
-         */
-        private record Difference(int shard, String what, List<String> values) {}
-
-        static Comparison of(List<Digests> digests) {
-            List<List<ShardDigest>> nodes =
-                    digests.stream().map(Digests::shards).toList();
-            List<ShardDigest> first = nodes.get(0);
-            List<Difference> differences = new ArrayList<>();
-            compare(differences, 0, "shard count", nodes, shards -> "" + shards.size());
-            if (differences.isEmpty()) {
-                for (int i = 0; i < first.size(); i++) {
-                    int shard = i;
-                    compare(
-                            differences,
-                            shard,
-                            "registers",
-                            nodes,
-                            shards -> shards.get(shard).registersDigest());
-                    compare(
-                            differences,
-                            shard,
-                            "counter entries",
-                            nodes,
-                            shards -> shards.get(shard).counterEntriesDigest());
-                }
-            }
-            List<String> replicas = digests.stream().map(Digests::replica).toList();
+            boolean converged,
+            long waitedMs,
+            List<String> nodes,
+            int shards,
+            long registers,
+            List<Difference> differences,
+            @JsonInclude(NON_EMPTY) List<String> reasons) {
+        static Comparison of(List<Digests> digests, Duration waited) {
+            List<String> nodes = digests.stream().map(Digests::replica).toList();
             List<DataCopy> copies = digests.stream()
                     .map(node -> new DataCopy(node.clusterId(), node.joining()))
                     .toList();
-            return new Comparison(
-                    replicas,
-                    first.size(),
-                    first.stream().mapToLong(ShardDigest::registers).sum(),
-                    differences,
-                    DataCopy.objections(replicas, copies));
+            List<String> reasons = DataCopy.objections(nodes, copies);
+            List<Difference> differences = Difference.between(digests);
+            List<ShardDigest> shards = digests.get(0).shards();
+            long registers = shards.stream().mapToLong(ShardDigest::registers).sum();
+            boolean converged = differences.isEmpty() && reasons.isEmpty();
+            return new Comparison(converged, waited.toMillis(), nodes, shards.size(), registers, differences, reasons);
         }
 
-        private static void compare(
-                List<Difference> differences,
-                int shard,
-                String what,
-                List<List<ShardDigest>> nodes,
-                Function<List<ShardDigest>, String> value) {
-            List<String> values = nodes.stream().map(value).toList();
-            if (new HashSet<>(values).size() > 1) {
-                differences.add(new Difference(shard, what, values));
-            }
-        }
-
-        boolean isEqual() {
-            return differences.isEmpty() && objections.isEmpty();
-        }
-
-        Map<String, Object> json(Duration waited) {
-            List<Map<String, Object>> all = new ArrayList<>();
-            for (Difference difference : differences) {
-                Map<String, Object> values = new LinkedHashMap<>();
-                for (int i = 0; i < nodes.size(); i++) {
-                    values.put(nodes.get(i), difference.values().get(i));
-                }
-                Map<String, Object> one = new LinkedHashMap<>();
-                one.put("shard", difference.shard());
-                one.put("what", difference.what());
-                one.put("values", values);
-                all.add(one);
-            }
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("converged", isEqual());
-            json.put("waited_ms", waited.toMillis());
-            json.put("nodes", nodes);
-            json.put("shards", shards);
-            json.put("registers", registers);
-            json.put("differences", all);
-            if (!objections.isEmpty()) {
-                json.put("reasons", objections);
-            }
-            return json;
-        }
-
-        void print(Output output, Duration waited) {
-            String seconds = Text.seconds(waited);
-            if (isEqual()) {
+        void print(Output output) {
+            String seconds = Text.seconds(waitedMs / 1e3);
+            if (converged) {
                 output.verdict(
                         true,
                         nodes.size() + " nodes have converged: " + Text.count(shards, "shard") + ", "
                                 + Text.count(registers, "register") + " (after " + seconds + ")");
                 return;
             }
-            List<String> headings = new ArrayList<>(List.of("SHARD", "FIELD"));
-            headings.addAll(nodes);
-            Table table = new Table(headings);
-            for (Difference difference : differences) {
-                List<Object> row = new ArrayList<>(List.of("" + difference.shard(), difference.what()));
-                difference.values().forEach(value -> row.add(shortened(value)));
-                table.row(row);
-            }
             if (!differences.isEmpty()) {
+                Table table = new Table("SHARD", "FIELD", nodes);
+                differences.forEach(one -> table.row("" + one.shard(), one.what(), one.shortened()));
                 output.table(table);
             }
-            objections.forEach(objection -> output.line(Text.printable(objection)));
+            reasons.forEach(reason -> output.line(Text.printable(reason)));
             output.verdict(false, "not converged after " + seconds);
         }
+    }
 
-        private static String shortened(String digest) {
-            return digest.length() <= DIGEST_CHARS_SHOWN ? digest : digest.substring(0, DIGEST_CHARS_SHOWN) + "…";
+    /**
+     * One value that is not the same on all nodes.
+     *
+     * @param what {@code registers}, {@code counter entries}, or {@code shard count}
+     * @param values by replica, in the order of the nodes
+     */
+    private record Difference(int shard, String what, Map<String, String> values) {
+        static List<Difference> between(List<Digests> nodes) {
+            Difference count = new Difference(0, "shard count", new LinkedHashMap<>());
+            nodes.forEach(
+                    node -> count.values.put(node.replica(), "" + node.shards().size()));
+            if (count.exists()) {
+                return List.of(count);
+            }
+            List<Difference> all = new ArrayList<>();
+            for (int shard = 0; shard < nodes.get(0).shards().size(); shard++) {
+                all.add(of(shard, "registers", nodes, ShardDigest::registersDigest));
+                all.add(of(shard, "counter entries", nodes, ShardDigest::counterEntriesDigest));
+            }
+            return all.stream().filter(Difference::exists).toList();
+        }
+
+        private static Difference of(
+                int shard, String what, List<Digests> nodes, Function<ShardDigest, String> digest) {
+            Map<String, String> values = new LinkedHashMap<>();
+            nodes.forEach(node ->
+                    values.put(node.replica(), digest.apply(node.shards().get(shard))));
+            return new Difference(shard, what, values);
+        }
+
+        private boolean exists() {
+            return new HashSet<>(values.values()).size() > 1;
+        }
+
+        List<String> shortened() {
+            return values.values().stream()
+                    .map(text ->
+                            text.length() <= DIGEST_CHARS_SHOWN ? text : text.substring(0, DIGEST_CHARS_SHOWN) + "…")
+                    .toList();
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.likewise.cli.local;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.client.Connector;
 import dev.likewise.cli.local.LocalCluster.Hosts;
@@ -17,7 +19,6 @@ import dev.likewise.client.NodeClient;
 import dev.likewise.client.Tap;
 import dev.likewise.client.TapResult;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +56,7 @@ public final class DemoCommand extends BaseCommand {
             try (DemoPlay play = new DemoPlay(cluster.nodes(), output, shell.time(), start)) {
                 DemoVerdict verdict = play.play();
                 if (output.isJson()) {
-                    output.json(verdict.json());
+                    output.json(verdict);
                 } else {
                     verdict.print(output);
                 }
@@ -209,14 +210,15 @@ public final class DemoCommand extends BaseCommand {
         }
 
         private DemoVerdict verdict(Duration healTime) {
-            List<Long> wrongLikes = new ArrayList<>();
+            long wrong = 0;
             Set<String> likers = history.likers();
             for (NodeClient client : clients) {
-                wrongLikes.add(history.users().stream()
+                wrong += history.users().stream()
                         .filter(user -> likers.contains(user) != likes(client, user))
-                        .count());
+                        .count();
             }
-            return new DemoVerdict(counts(), wrongLikes, likers.size(), history.plain(), history.taps(), healTime);
+            return new DemoVerdict(
+                    history.taps(), likers.size(), counts(), wrong, history.plain(), healTime.toMillis());
         }
 
         @Override
@@ -278,51 +280,39 @@ public final class DemoCommand extends BaseCommand {
     /**
      * The result of the demo.
      *
-     * @param counts the final count of each region
-     * @param wrongLikes for each region, the number of users whose like is wrong there
-     * @param expected the count that follows from the history
-     * @param plain the count of a plain PN counter
      * @param taps the number of acknowledged taps
-     * @param healTime from the heal until all regions agreed
+     * @param expected the count that follows from the history
+     * @param regions the final count of each region
+     * @param wrongElements the number of users whose like is wrong, summed over the regions
+     * @param plainPnCounter the count of a plain PN counter
+     * @param healMs from the heal until all regions agreed
      */
+    @JsonPropertyOrder("correct")
     record DemoVerdict(
-            Map<String, Long> counts, List<Long> wrongLikes, long expected, long plain, long taps, Duration healTime) {
+            long taps, long expected, Map<String, Long> regions, long wrongElements, long plainPnCounter, long healMs) {
+        @JsonProperty
         boolean isCorrect() {
-            return counts.values().stream().allMatch(count -> count == expected)
-                    && wrongLikes.stream().allMatch(wrong -> wrong == 0);
-        }
-
-        Map<String, Object> json() {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("correct", isCorrect());
-            json.put("taps", taps);
-            json.put("expected", expected);
-            json.put("regions", counts);
-            json.put(
-                    "wrong_elements",
-                    wrongLikes.stream().mapToLong(Long::longValue).sum());
-            json.put("plain_pn_counter", plain);
-            json.put("heal_ms", healTime.toMillis());
-            return json;
+            return wrongElements == 0 && regions.values().stream().allMatch(count -> count == expected);
         }
 
         void print(Output output) {
             Table table = new Table("SOURCE", "LIKES", "");
             table.row(taps + " acknowledged taps", expected, "distinct likers");
-            counts.forEach(
+            regions.forEach(
                     (region, count) -> table.row("region " + region, count, count == expected ? "exact" : off(count)));
-            table.row("a plain PN-counter", plain, plain == expected ? "exact" : off(plain) + ", permanently");
+            String error = plainPnCounter == expected ? "exact" : off(plainPnCounter) + ", permanently";
+            table.row("a plain PN-counter", plainPnCounter, error);
             output.line("");
             output.table(table);
             output.line("");
-            long wrong = wrongLikes.stream().mapToLong(Long::longValue).sum();
+
             output.verdict(
                     isCorrect(),
                     isCorrect()
-                            ? "All regions converged to the exact count " + Text.seconds(healTime)
+                            ? "All regions converged to the exact count " + Text.seconds(healMs / 1e3)
                                     + " after the partition healed."
                             : "The regions do not match the acknowledged taps: see the counts above. The state is wrong for "
-                                    + Text.count(wrong, "user") + ".");
+                                    + Text.count(wrongElements, "user") + ".");
         }
 
         private String off(long count) {

@@ -1,5 +1,8 @@
 package dev.likewise.cli.local;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.local.LocalCluster.Hosts;
 import dev.likewise.cli.local.LocalCluster.LocalGateway;
@@ -197,7 +200,7 @@ public final class DevCommand extends BaseCommand {
                 shell.stop().onStop(trickle::close);
             }
             if (output.isJson()) {
-                output.json(json(nodes, cluster.gateways()));
+                output.json(new Ready(true, nodes, cluster.gateways()));
             } else if (cells == null) {
                 announce(nodes, output);
             } else {
@@ -218,11 +221,7 @@ public final class DevCommand extends BaseCommand {
             output.table(ports);
             output.line("");
         }
-        output.line("Console:        " + nodes.get(0).http() + "/");
-        output.line("Example page:   " + nodes.get(0).http() + "/example");
-        output.line("API reference:  " + nodes.get(0).http() + "/docs");
-        output.line("");
-        linesToLike(nodes.get(0).http()).forEach(output::line);
+        printFirstSteps(nodes.get(0).http(), output);
         linesToPartition(nodes).forEach(output::line);
         output.line("ready");
     }
@@ -239,17 +238,21 @@ public final class DevCommand extends BaseCommand {
         output.table(behind);
         output.line("");
         LocalGateway first = gateways.get(0);
-        output.line("Console:        " + first.http() + "/");
-        output.line("Example page:   " + first.http() + "/example");
-        output.line("API reference:  " + first.http() + "/docs");
-        output.line("");
-        linesToLike(first.http()).forEach(output::line);
+        printFirstSteps(first.http(), output);
         output.line(Shell.program() + " count " + POST + " --url "
                 + gateways.get(gateways.size() - 1).http());
         output.line(Shell.program() + " status --admin " + first.admin());
         output.line("");
         linesToSplit(cluster).forEach(output::line);
         output.line("ready");
+    }
+
+    private void printFirstSteps(String url, Output output) {
+        output.line("Console:        " + url + "/");
+        output.line("Example page:   " + url + "/example");
+        output.line("API reference:  " + url + "/docs");
+        output.line("");
+        linesToLike(url).forEach(output::line);
     }
 
     /** Returns the commands that move half of the first cell's users to a new cell. */
@@ -321,38 +324,8 @@ public final class DevCommand extends BaseCommand {
                 program + " vector " + POST + " --watch" + urls);
     }
 
-    private static Map<String, Object> json(List<LocalNode> nodes, List<LocalGateway> gateways) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("ready", true);
-        json.put("nodes", nodes.stream().map(DevCommand::json).toList());
-        if (!gateways.isEmpty()) {
-            json.put("gateways", gateways.stream().map(DevCommand::json).toList());
-        }
-        return json;
-    }
-
-    private static Map<String, Object> json(LocalGateway gateway) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("region", gateway.region());
-        json.put("http", gateway.http());
-        json.put("admin", gateway.admin());
-        gateway.redis().ifPresent(address -> json.put("redis", address));
-        return json;
-    }
-
-    private static Map<String, Object> json(LocalNode node) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("region", node.region());
-        json.put("node", node.name());
-        if (!node.cell().isEmpty()) {
-            json.put("cell", node.cell());
-        }
-        json.put("http", node.http());
-        json.put("admin", node.admin());
-        json.put("gossip", node.gossip());
-        node.redis().ifPresent(address -> json.put("redis", address));
-        return json;
-    }
+    @JsonInclude(NON_EMPTY)
+    private record Ready(boolean ready, List<LocalNode> nodes, List<LocalGateway> gateways) {}
 
     private void check() {
         if (regions.size() > REGIONS_MAX || new HashSet<>(regions).size() < regions.size()) {
@@ -417,7 +390,7 @@ public final class DevCommand extends BaseCommand {
         for (LocalNode from : nodes) {
             for (LocalNode to : nodes) {
                 if (from.cell().equals(to.cell()) && !from.region().equals(to.region())) {
-                    from.node()
+                    from.server()
                             .faults()
                             .orElseThrow()
                             .putLinkFault(to.name(), delay(oneWayMillis(from.region(), to.region())));

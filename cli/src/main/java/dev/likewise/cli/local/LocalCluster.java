@@ -1,5 +1,10 @@
 package dev.likewise.cli.local;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Time;
@@ -85,7 +90,7 @@ final class LocalCluster implements AutoCloseable {
                     start(cell, config(cell, region, number, hosts, ports));
                 }
             }
-            nodes().forEach(node -> NodeCommand.awaitReady(node.node(), time));
+            nodes().forEach(node -> NodeCommand.awaitReady(node.server(), time));
         }
         await(this::areConnected, "the nodes cannot connect to each other", time);
     }
@@ -266,11 +271,11 @@ final class LocalCluster implements AutoCloseable {
 
     private boolean areConnected() {
         return nodes().stream()
-                .allMatch(node -> node.node().view().peers().stream()
+                .allMatch(node -> node.server().view().peers().stream()
                                         .filter(PeerStatus::isUp)
                                         .count()
                                 >= nodes(node.cell()).size() - 1
-                        && hasItsSiblings(node.node()));
+                        && hasItsSiblings(node.server()));
     }
 
     /** Checks only the nodes of this process, because the map may also list nodes that were started by hand. */
@@ -309,7 +314,7 @@ final class LocalCluster implements AutoCloseable {
         if (!closed) {
             closed = true;
             gateways.forEach(local -> local.gateway().close());
-            nodes.forEach(node -> node.node().close());
+            nodes.forEach(node -> node.server().close());
             if (temporary != null) {
                 try {
                     Trees.remove(temporary);
@@ -321,20 +326,33 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * A node in this process.
+     * A node in this process, as {@code dev --json} lists it.
      *
      * @param cell empty without cells
      * @param http its URL for clients
      * @param admin its URL for operators
      */
-    record LocalNode(String cell, String region, String name, Node node, String http, String admin, String gossip) {
+    @JsonInclude(NON_EMPTY)
+    @JsonIgnoreProperties("server")
+    record LocalNode(
+            String cell,
+            String region,
+            @JsonProperty("node") String name,
+            Node server,
+            String http,
+            String admin,
+            String gossip) {
+        @JsonProperty
         Optional<String> redis() {
-            return node.redisAddress().map(NodeCommand::text);
+            return server.redisAddress().map(NodeCommand::text);
         }
     }
 
     /** A gateway in this process, and its URLs for clients and for operators. */
+    @JsonInclude(NON_EMPTY)
+    @JsonIgnoreProperties("gateway")
     record LocalGateway(String region, Gateway gateway, String http, String admin) {
+        @JsonProperty
         Optional<String> redis() {
             return gateway.redisAddress().map(NodeCommand::text);
         }

@@ -14,7 +14,6 @@ import dev.likewise.node.runtime.disk.QuarantinedStore.RecoveryReport;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -124,25 +123,11 @@ public final class SalvageCommand extends BaseCommand {
     private Map<String, Object> json(QuarantinedStore one) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("incarnation", one.incarnation());
-        json.put("replica", one.replica().map(Object::toString).orElse(null));
+        json.put("replica", one.replica());
         json.put("why", one.reason());
         json.put("bytes", one.bytes());
-        json.put("recovery", one.recovery().name().toLowerCase(Locale.ROOT));
-        json.put("report", one.report().map(SalvageCommand::json).orElse(null));
-        return json;
-    }
-
-    private static Map<String, Object> json(RecoveryReport report) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("file", report.file().toString());
-        json.put("by", report.by());
-        json.put("recovered", report.recovered());
-        json.put("superseded", report.superseded());
-        json.put("withheld", report.withheld());
-        json.put("unreplicated", report.unreplicated());
-        json.put("unverified_deltas", report.unverifiedDeltas());
-        json.put("skipped", report.skipped());
-        json.put("lost", report.lost());
+        json.put("recovery", one.recovery());
+        json.put("report", one.report());
         return json;
     }
 

@@ -11,9 +11,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -71,7 +69,8 @@ public final class TokenCommand extends BaseCommand {
                     Optional.ofNullable(audience),
                     Clock.systemUTC().instant(),
                     ttl);
-            show(token, token.signed(secretFile), output);
+            String signed = token.signed(secretFile);
+            output.result(new Result(signed, user, scopes, token.expiresAt().toString()), signed);
             return ExitCode.OK;
         } catch (IllegalArgumentException e) {
             throw Failure.usage(e.getMessage(), e);
@@ -80,16 +79,5 @@ public final class TokenCommand extends BaseCommand {
         }
     }
 
-    private static void show(DevelopmentToken token, String signed, Output output) {
-        if (!output.isJson()) {
-            output.line(signed);
-            return;
-        }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("token", signed);
-        json.put("user", token.user());
-        json.put("scopes", token.scopes());
-        json.put("expires_at", token.expiresAt().toString());
-        output.json(json);
-    }
+    private record Result(String token, String user, List<String> scopes, String expiresAt) {}
 }

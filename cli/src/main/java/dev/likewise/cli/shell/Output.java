@@ -126,17 +126,19 @@ public final class Output {
         }
     }
 
-    /** Draws over the current line of standard error; only where {@link #progressWanted}. */
+    /** Draws over the current line of standard error, if {@link #progressWanted}. */
     public void progress(String text) {
-        shell.err().print("\r\u001B[K" + text);
-        shell.err().flush();
+        if (progressWanted()) {
+            shell.err().print("\r\u001B[K" + text);
+            shell.err().flush();
+        }
     }
 
     /** An ANSI text style. */
     enum Paint {
         GOOD("32"),
         BAD("31"),
-        DIM("2"),
+
         BOLD("1");
 
         private final String code;

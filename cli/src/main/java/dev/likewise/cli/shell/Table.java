@@ -3,7 +3,9 @@ package dev.likewise.cli.shell;
 import dev.likewise.cli.shell.Output.Paint;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A table of text. Columns are two spaces apart, and numbers are aligned right. */
 public final class Table {
@@ -14,29 +16,28 @@ public final class Table {
     private final List<String> headings;
     private final List<List<String>> rows = new ArrayList<>();
 
-    public Table(String... headings) {
-        this(List.of(headings));
+    /** @param headings strings, or collections of them */
+    public Table(Object... headings) {
+        this.headings = flatten(headings);
     }
 
-    public Table(List<String> headings) {
-        this.headings = List.copyOf(headings);
-    }
-
-    /** Adds a row; control characters in cells are made harmless. */
+    /** Adds a row, in which a collection fills one column for each element. Control characters are made harmless. */
     public Table row(Object... cells) {
-        return row(List.of(cells));
+        List<String> row = flatten(cells);
+        if (row.size() != headings.size()) {
+            throw new IllegalArgumentException("row: " + row.size() + " cells (expected: " + headings.size() + ")");
+        }
+        rows.add(row);
+        return this;
     }
 
-    public Table row(List<?> cells) {
-        if (cells.size() != headings.size()) {
-            throw new IllegalArgumentException("row: " + cells.size() + " cells (expected: " + headings.size() + ")");
-        }
-        rows.add(cells.stream()
+    private static List<String> flatten(Object[] cells) {
+        return Stream.of(cells)
+                .<Object>flatMap(cell -> cell instanceof Collection<?> several ? several.stream() : Stream.of(cell))
                 .map(cell -> cell instanceof Long || cell instanceof Integer
                         ? Text.grouped(((Number) cell).longValue())
                         : Text.printable(cell.toString()))
-                .toList());
-        return this;
+                .toList();
     }
 
     public boolean isEmpty() {

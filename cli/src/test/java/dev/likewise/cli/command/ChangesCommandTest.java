@@ -1,6 +1,5 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.testkit.Slow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
@@ -9,6 +8,7 @@ import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.crdt.Ids;
+import dev.likewise.testkit.Slow;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;

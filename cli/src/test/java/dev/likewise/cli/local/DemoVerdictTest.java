@@ -2,9 +2,10 @@ package dev.likewise.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.likewise.cli.local.DemoCommand.DemoVerdict;
-import java.time.Duration;
-import java.util.List;
+import dev.likewise.cli.shell.CommandJson;
+import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -17,13 +18,14 @@ class DemoVerdictTest {
     }
 
     @Test
-    void jsonHasTheSameNamesWhateverTheVerdict() {
-        assertThat(verdict(71, 2).json().keySet())
+    void jsonHasTheSameNamesWhateverTheVerdict() throws IOException {
+        assertThat(new JsonMapper().readTree(CommandJson.text(verdict(71, 2))).fieldNames())
+                .toIterable()
                 .containsExactly(
                         "correct", "taps", "expected", "regions", "wrong_elements", "plain_pn_counter", "heal_ms");
     }
 
     private static DemoVerdict verdict(long count, long wrongMembers) {
-        return new DemoVerdict(Map.of("us", count), List.of(wrongMembers), 70, 90, 156, Duration.ofMillis(300));
+        return new DemoVerdict(156, 70, Map.of("us", count), wrongMembers, 90, 300);
     }
 }

@@ -110,7 +110,7 @@ class EraseCommandTest {
                                 .out())
                 .contains("\"state\":\"removed\"")
                 .doesNotContain("open", "unknown"));
-        await().until(() -> us.node().view().freshness().behind().isEmpty());
+        await().until(() -> us.server().view().freshness().behind().isEmpty());
     }
 
     @ParameterizedTest

@@ -28,7 +28,7 @@ class OperatorCommandsTest {
         try (LocalCluster cluster = new LocalCluster(dir, LenientSettings.NODE)) {
             cluster.start(List.of("us", "eu"), 1, Hosts.LOOPBACK, Ports.of(0, 2), Time.SYSTEM);
             LocalNode us = cluster.nodes().get(0);
-            String replica = us.node().view().self().toString();
+            String replica = us.server().view().self().toString();
 
             CommandRun status = await().until(
                             () -> CommandRun.of("status", "--admin", us.admin()),

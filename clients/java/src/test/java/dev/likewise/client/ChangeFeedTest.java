@@ -1,11 +1,11 @@
 package dev.likewise.client;
 
-import dev.likewise.testkit.Slow;
 import static dev.likewise.client.ScriptedNode.problem;
 import static dev.likewise.client.ScriptedNode.respond;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
 import java.util.List;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package dev.likewise.cli.consumer.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.http.HttpClient;
@@ -14,7 +14,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscribers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -96,15 +95,12 @@ final class Webhook implements Channel {
      */
     static List<SecretKeySpec> secrets(Path file) {
         try {
-            List<SecretKeySpec> secrets = Files.readAllLines(file).stream()
-                    .filter(line -> !line.isBlank())
+            List<SecretKeySpec> secrets = ClientCommand.readValues("--secret-file", file).stream()
                     .map(line -> secret(line.trim()))
                     .toList();
             if (!secrets.isEmpty()) {
                 return secrets;
             }
-        } catch (IOException e) {
-            throw Failure.unreadable("--secret-file", file, e);
         } catch (IllegalArgumentException e) {
             // The message below says what is expected.
         }

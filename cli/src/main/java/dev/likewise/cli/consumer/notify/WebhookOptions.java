@@ -2,15 +2,14 @@ package dev.likewise.cli.consumer.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.common.HttpUrl;
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -83,7 +82,7 @@ final class WebhookOptions {
                 HttpRequest.newBuilder(URI.create(given.toString().replaceFirst("://[^/?#]*@", "://")));
         headers.forEach(header -> add(request, "--webhook-header", header));
         if (headersFile != null) {
-            lines("--webhook-headers-file", headersFile)
+            ClientCommand.readValues("--webhook-headers-file", headersFile)
                     .forEach(header -> add(request, "--webhook-headers-file", header));
         }
         Optional.ofNullable(given.getUserInfo()).ifPresent(user -> request.header("Authorization", basic(user)));
@@ -129,7 +128,7 @@ final class WebhookOptions {
     }
 
     private String basicAuth() {
-        List<String> lines = lines("--webhook-basic-auth-file", basicAuthFile);
+        List<String> lines = ClientCommand.readValues("--webhook-basic-auth-file", basicAuthFile);
         if (lines.size() != 1 || !lines.get(0).contains(":")) {
             throw Failure.usage("--webhook-basic-auth-file: " + basicAuthFile
                     + " does not hold credentials (expected: one line, USER:PASSWORD)");
@@ -140,15 +139,5 @@ final class WebhookOptions {
     private static String basic(String credentials) {
         String pair = credentials.contains(":") ? credentials : credentials + ":";
         return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(UTF_8));
-    }
-
-    private static List<String> lines(String option, Path file) {
-        try {
-            return Files.readAllLines(file).stream()
-                    .filter(line -> !line.isBlank())
-                    .toList();
-        } catch (IOException e) {
-            throw Failure.unreadable(option, file, e);
-        }
     }
 }

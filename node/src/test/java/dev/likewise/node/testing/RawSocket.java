@@ -13,12 +13,15 @@ import java.util.stream.IntStream;
 /** A client of {@code /v1/live} that sends the given bytes, however malformed, and reads only on demand. */
 public final class RawSocket implements AutoCloseable {
     private static final byte[] MASK = {1, 2, 3, 4};
-    public static final String[] HANDSHAKE = {
-        "Upgrade: websocket",
-        "Connection: keep-alive, Upgrade",
-        "Sec-WebSocket-Version: 13",
-        "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ=="
-    };
+
+    public static String[] handshake() {
+        return new String[] {
+            "Upgrade: websocket",
+            "Connection: keep-alive, Upgrade",
+            "Sec-WebSocket-Version: 13",
+            "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ=="
+        };
+    }
 
     private final RawClient client;
 
@@ -55,7 +58,7 @@ public final class RawSocket implements AutoCloseable {
     }
 
     public static RawSocket to(RunningNode node, String query) {
-        RawClient client = node.raw().request("GET", "/v1/live" + query, HANDSHAKE);
+        RawClient client = node.raw().request("GET", "/v1/live" + query, handshake());
         RawClient.ReceivedResponse response = client.headResponse();
         assertThat(response.status()).isEqualTo(101);
         // RFC 6455, section 1.3.

@@ -23,7 +23,7 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
     private static final String USERS = "users";
     private static final String PROOFS = "proofs";
 
-    private record EraseBody(
+    record EraseBody(
             List<String> users, List<String> posts, boolean dryRun, Optional<Long> rangeFrom, Optional<Long> rangeTo) {
         EraseBody {
             JsonBody.requireAtMost(USERS, users, Erasures.REQUESTS_MAX);

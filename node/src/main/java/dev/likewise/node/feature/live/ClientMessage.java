@@ -2,7 +2,6 @@ package dev.likewise.node.feature.live;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonSubTypes.Type;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.http.server.JsonBody;
@@ -12,12 +11,12 @@ import java.util.Optional;
 /** A message that a client sends on a WebSocket. See {@code docs/live.schema.json}. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
-    @Type(name = "auth", value = ClientMessage.Authenticate.class),
-    @Type(name = "subscribe", value = ClientMessage.Subscribe.class),
-    @Type(name = "unsubscribe", value = ClientMessage.Unsubscribe.class),
-    @Type(name = "like", value = ClientMessage.LikePost.class),
-    @Type(name = "unlike", value = ClientMessage.UnlikePost.class),
-    @Type(name = "session", value = ClientMessage.ResumeSession.class)
+    @JsonSubTypes.Type(name = "auth", value = ClientMessage.Authenticate.class),
+    @JsonSubTypes.Type(name = "subscribe", value = ClientMessage.Subscribe.class),
+    @JsonSubTypes.Type(name = "unsubscribe", value = ClientMessage.Unsubscribe.class),
+    @JsonSubTypes.Type(name = "like", value = ClientMessage.LikePost.class),
+    @JsonSubTypes.Type(name = "unlike", value = ClientMessage.UnlikePost.class),
+    @JsonSubTypes.Type(name = "session", value = ClientMessage.ResumeSession.class)
 })
 sealed interface ClientMessage {
     record Authenticate(String token) implements ClientMessage {}

@@ -176,9 +176,9 @@ public class LiveAuthTest {
 
     private RawClient.ReceivedResponse handshake(String... more) {
         try (RawClient client = running.raw()) {
-            String[] lines = new String[RawSocket.HANDSHAKE.length + more.length];
-            System.arraycopy(RawSocket.HANDSHAKE, 0, lines, 0, RawSocket.HANDSHAKE.length);
-            System.arraycopy(more, 0, lines, RawSocket.HANDSHAKE.length, more.length);
+            String[] lines = new String[RawSocket.handshake().length + more.length];
+            System.arraycopy(RawSocket.handshake(), 0, lines, 0, RawSocket.handshake().length);
+            System.arraycopy(more, 0, lines, RawSocket.handshake().length, more.length);
             return client.request("GET", "/v1/live", lines).response();
         }
     }

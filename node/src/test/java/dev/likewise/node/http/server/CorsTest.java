@@ -136,14 +136,14 @@ public class CorsTest {
             RawClient.ReceivedResponse visitor = from(origin, running, "POST", "/v1/visitors");
             assertThat(visitor.status()).isEqualTo(201);
             assertThat(visitor.header("access-control-allow-origin")).isEqualTo(origin);
-            assertThat(from(origin, running, "GET", "/v1/live", RawSocket.HANDSHAKE)
+            assertThat(from(origin, running, "GET", "/v1/live", RawSocket.handshake())
                             .status())
                     .isEqualTo(101);
 
             String otherScheme = "x" + origin;
             assertThat(from(otherScheme, running, "POST", "/v1/visitors").status())
                     .isEqualTo(403);
-            assertThat(from(otherScheme, running, "GET", "/v1/live", RawSocket.HANDSHAKE)
+            assertThat(from(otherScheme, running, "GET", "/v1/live", RawSocket.handshake())
                             .status())
                     .isEqualTo(403);
         }

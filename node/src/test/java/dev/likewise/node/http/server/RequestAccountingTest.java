@@ -200,7 +200,7 @@ class RequestAccountingTest {
 
     @Test
     void throttledSocketDeliversEveryMessageInOrderBeforeItsEnd() {
-        assertThat(client.request("GET", "/socket", RawSocket.HANDSHAKE)
+        assertThat(client.request("GET", "/socket", RawSocket.handshake())
                         .headResponse()
                         .status())
                 .isEqualTo(101);

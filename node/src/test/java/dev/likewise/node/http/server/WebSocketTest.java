@@ -57,7 +57,7 @@ public class WebSocketTest {
 
     private static String[] handshakeBut(String field, String... instead) {
         return Stream.concat(
-                        Arrays.stream(RawSocket.HANDSHAKE).filter(line -> !line.startsWith(field + ":")),
+                        Arrays.stream(RawSocket.handshake()).filter(line -> !line.startsWith(field + ":")),
                         Arrays.stream(instead))
                 .toArray(String[]::new);
     }
@@ -93,7 +93,7 @@ public class WebSocketTest {
     @Test
     void http10ClientCannotUpgrade() {
         try (RawClient client = running.raw()) {
-            client.send("GET /v1/live HTTP/1.0\r\n" + String.join("\r\n", RawSocket.HANDSHAKE) + "\r\n\r\n");
+            client.send("GET /v1/live HTTP/1.0\r\n" + String.join("\r\n", RawSocket.handshake()) + "\r\n\r\n");
             assertThat(client.response().status()).isEqualTo(426);
         }
     }
@@ -147,8 +147,8 @@ public class WebSocketTest {
     @Test
     void bytesSentWithTheHandshakeAreNotLost() {
         byte[] frame = RawSocket.frame(TEXT, ascii("{\"type\":\"subscribe\",\"posts\":[\"p\"]}"));
-        String head =
-                "GET /v1/live HTTP/1.1\r\nHost: localhost\r\n" + String.join("\r\n", RawSocket.HANDSHAKE) + "\r\n\r\n";
+        String head = "GET /v1/live HTTP/1.1\r\nHost: localhost\r\n" + String.join("\r\n", RawSocket.handshake())
+                + "\r\n\r\n";
         try (RawClient client = running.raw()) {
             byte[] all = Arrays.copyOf(ascii(head), head.length() + frame.length);
             System.arraycopy(frame, 0, all, head.length(), frame.length);

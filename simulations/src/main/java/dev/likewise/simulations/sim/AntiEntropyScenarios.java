@@ -22,80 +22,49 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** Scenarios for anti-entropy. Under load, no two nodes ever have the same applied vector. */
-final class AntiEntropyScenarios {
+final class AntiEntropyScenarios extends Scenarios {
     private static final long INTERVAL_MILLIS = 1_000;
     private static final long WRITE_INTERVAL_MILLIS = 5;
     private static final int USERS = 20;
     private static final Subject POST = Subject.post(Cluster.POST);
 
-    static final List<Scenario> ALL = List.of(
-            Scenario.ofDisasters(
-                    "row-lost-under-load",
-                    "a disk silently loses a like; anti-entropy restores it while both regions keep writing",
-                    plan(2),
-                    AntiEntropyScenarios::lostRow),
-            Scenario.ofDisasters(
-                    "rows-lost-on-two-nodes",
-                    "two disks lose the same likes while the third is away; the count stays correct throughout",
-                    plan(3),
-                    AntiEntropyScenarios::lostOnTwoNodes),
-            Scenario.ofDisasters(
-                    "counters-damaged-under-load",
-                    "own, remote and retired counter entries are lost or altered; counts become exact again",
-                    plan(4),
-                    AntiEntropyScenarios::damagedCounters),
-            Scenario.ofDisasters(
-                    "long-pass-with-restarts",
-                    "a pass outlasts restarts and the age limit of tombstones; a lost unlike is still restored",
-                    plan(3, new PurgeSettings(1_100 * INTERVAL_MILLIS, 100, 500), 1),
-                    AntiEntropyScenarios::longPass),
-            new Scenario(
-                    "snapshot-verified-under-load",
-                    "both sides of a partition catch up by snapshot; anti-entropy rules out a fork under load",
-                    plan(4),
-                    AntiEntropyScenarios::verifiedSnapshot));
-
-    private AntiEntropyScenarios() {}
-
-    private static void lostRow(Cluster cluster) {
+    @Script("a disk silently loses a like; anti-entropy restores it while both regions keep writing")
+    void rowLostUnderLoad() {
+        startWithDisasters(plan(2));
         cluster.like(0, "lost");
         cluster.await("node 1 has the like", INTERVAL_MILLIS, () -> cluster.count(1) == 1);
         long warm = cluster.world.time.millis() + INTERVAL_MILLIS;
-        writeUntil(cluster, "the load has run for one interval", 2, () -> cluster.world.time.millis() >= warm);
+        writeUntil("the load has run for one interval", 2, () -> cluster.world.time.millis() >= warm);
 
         StoredRegister like = cluster.register(1, "lost");
-        replace(cluster, 1, "lost", StoredRegister.NONE);
+        replace(1, "lost", StoredRegister.NONE);
         writeUntil(
-                cluster,
                 "a lost register is restored within three anti-entropy intervals",
                 3,
                 () -> cluster.register(1, "lost").equals(like));
         cluster.converge();
     }
 
-    private static void replace(Cluster cluster, int node, String user, StoredRegister register) {
-        damage(
-                cluster,
-                node,
-                List.of(new RegisterWrite(Cluster.key(user), cluster.register(node, user), register)),
-                Map.of());
+    private void replace(int node, String user, StoredRegister register) {
+        damage(node, List.of(new RegisterWrite(Cluster.key(user), cluster.register(node, user), register)), Map.of());
     }
 
-    private static void damage(
-            Cluster cluster, int node, List<RegisterWrite> registers, Map<Subject, CounterWrite> counters) {
+    private void damage(int node, List<RegisterWrite> registers, Map<Subject, CounterWrite> counters) {
         Commit damage = new Commit(
                 0, registers, counters, List.of(), cluster.shard(node).state());
         cluster.world.node(node).store().commit(List.of(damage));
     }
 
-    private static void lostOnTwoNodes(Cluster cluster) {
+    @Script("two disks lose the same likes while the third is away; the count stays correct throughout")
+    void rowsLostOnTwoNodes() {
+        startWithDisasters(plan(3));
         List<String> users = List.of("a", "b", "c", "d", "e", "f", "g");
         users.forEach(user -> cluster.like(0, user));
         cluster.run(INTERVAL_MILLIS);
         cluster.isolate(2);
         cluster.disasterInvariants().damaged.put(POST, OptionalLong.of(users.size()));
         for (int node : List.of(0, 1)) {
-            users.forEach(user -> replace(cluster, node, user, StoredRegister.NONE));
+            users.forEach(user -> replace(node, user, StoredRegister.NONE));
         }
         cluster.run(10 * INTERVAL_MILLIS);
         cluster.healLinks();
@@ -106,7 +75,9 @@ final class AntiEntropyScenarios {
         cluster.converge();
     }
 
-    private static void damagedCounters(Cluster cluster) {
+    @Script("own, remote and retired counter entries are lost or altered; counts become exact again")
+    void countersDamagedUnderLoad() {
+        startWithDisasters(plan(4));
         List<ReplicaId> owners =
                 cluster.world.nodes.stream().map(node -> node.id).toList();
         cluster.world.nodes.forEach(node -> cluster.like(node.index, "of" + node.index));
@@ -131,7 +102,6 @@ final class AntiEntropyScenarios {
             }
             for (PnVector next : List.of(balanced, PnVector.EMPTY, fault.apply(row))) {
                 damage(
-                        cluster,
                         1,
                         List.of(),
                         Map.of(POST, new CounterWrite(cluster.shard(1).counterEntries(POST), next)));
@@ -150,7 +120,9 @@ final class AntiEntropyScenarios {
         cluster.converge();
     }
 
-    private static void longPass(Cluster cluster) {
+    @Script("a pass outlasts restarts and the age limit of tombstones; a lost unlike is still restored")
+    void longPassWithRestarts() {
+        startWithDisasters(plan(3, new PurgeSettings(1_100 * INTERVAL_MILLIS, 100, 500), 1));
         // These posts sort before the one with the damage, and fill 15 ranges.
         for (int like = 0; like < 1_500; like++) {
             cluster.simulation.workload.tap(RegisterKey.like("a" + like / 10, "u" + like % 10), true, 0, 0, true);
@@ -161,7 +133,7 @@ final class AntiEntropyScenarios {
         StoredRegister like = cluster.register(2, "gone");
         cluster.unlike(0, "gone");
         cluster.await("node 2 has the unlike", INTERVAL_MILLIS, () -> !cluster.likes(2, "gone"));
-        replace(cluster, 2, "gone", like);
+        replace(2, "gone", like);
         int restarts = 0;
         for (; !cluster.isPurgedEverywhere("gone"); restarts++) {
             cluster.require("a pass completes although the nodes keep restarting", restarts < 40);
@@ -179,7 +151,9 @@ final class AntiEntropyScenarios {
         cluster.converge();
     }
 
-    private static void verifiedSnapshot(Cluster cluster) {
+    @Script("both sides of a partition catch up by snapshot; anti-entropy rules out a fork under load")
+    void snapshotVerifiedUnderLoad() {
+        start(plan(4));
         cluster.like(0, "a");
         cluster.like(2, "b");
         cluster.run(INTERVAL_MILLIS);
@@ -195,13 +169,13 @@ final class AntiEntropyScenarios {
         BooleanSupplier proven = () -> cluster.world.nodes.stream()
                 .allMatch(node ->
                         cluster.shard(node.index).state().unproven().origins().isEmpty());
-        writeUntil(cluster, "a snapshot skips a part of a log", 5, () -> !proven.getAsBoolean());
-        writeUntil(cluster, "anti-entropy rules out a fork under load", 15, proven);
+        writeUntil("a snapshot skips a part of a log", 5, () -> !proven.getAsBoolean());
+        writeUntil("anti-entropy rules out a fork under load", 15, proven);
         cluster.converge();
     }
 
     /** Lets the same users tap in all regions at once, which also keeps corrections in flight. */
-    private static void writeUntil(Cluster cluster, String what, int intervals, BooleanSupplier condition) {
+    private void writeUntil(String what, int intervals, BooleanSupplier condition) {
         long deadline = cluster.world.time.millis() + intervals * INTERVAL_MILLIS;
         for (int round = 0; !condition.getAsBoolean(); round++) {
             cluster.require(what, cluster.world.time.millis() < deadline);

@@ -8,7 +8,6 @@ import dev.likewise.crdt.UserRange;
 import dev.likewise.replication.link.Standing.Conflict;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.simulations.sim.SimNode.DiskImage;
-import dev.likewise.simulations.sim.Simulation.Mode;
 import java.util.List;
 import java.util.Set;
 
@@ -16,95 +15,27 @@ import java.util.Set;
 final class CellRecoveryScenarios extends CellSteps {
     private static final int SLOW_DROP_LIKES = 4_000;
 
-    static final List<Scenario> ALL = List.of(
-            scenario(
-                    "first-like-before-the-map",
-                    "A like reaches the second cell of a new installation before the cell map does.",
-                    cluster -> new CellRecoveryScenarios(cluster).firstLike()),
-            scenario(
-                    "cell-restarts-empty",
-                    "A cell loses all disks and bootstraps again. Gateways reject it until it is restored.",
-                    cluster -> new CellRecoveryScenarios(cluster).restartsEmpty()),
-            scenario(
-                    "last-data-of-a-cell-is-quarantined",
-                    "One node of a cell restarts empty while the other one is re-bootstrapping, so neither has data.",
-                    cluster -> new CellRecoveryScenarios(cluster).allJoining()),
-            scenario(
-                    "peerless-node-meets-a-joining-member",
-                    "A node restarts empty without peers, and the first member to dial it has no data either.",
-                    cluster -> new CellRecoveryScenarios(cluster).peerlessMeetsJoiner()),
-            scenario(
-                    "cell-restored-from-before-its-split",
-                    "The new cell of a split is lost, and is recovered from an earlier backup of the old cell.",
-                    cluster -> new CellRecoveryScenarios(cluster).restoredFromBeforeSplit()),
-            scenario(
-                    "cell-restored-from-during-its-split",
-                    "The old cell is restored from a backup taken during its split, which the copy may not abort.",
-                    cluster -> new CellRecoveryScenarios(cluster).restoredFromDuringSplit()),
-            scenario(
-                    "cell-rolled-back-to-during-its-split",
-                    "The old cell's last disk is rolled back to during its split, and the operator aborts that split.",
-                    cluster -> new CellRecoveryScenarios(cluster).rolledBackToDuringSplit()),
-            scenario(
-                    "backup-joins-another-cell",
-                    "A backup of one cell is restored into another, which must not take over its users.",
-                    cluster -> new CellRecoveryScenarios(cluster).backupJoinsAnotherCell()),
-            scenario(
-                    "restore-test-beside-the-live-cell",
-                    "A backup is restored on a spare, which a gateway lists and the operator tries to recover.",
-                    cluster -> new CellRecoveryScenarios(cluster).restoreTest()),
-            scenario(
-                    "survivor-meets-the-recovered-cell",
-                    "A node of a lost cell returns after its recovery, and the operator follows each node's advice.",
-                    cluster -> new CellRecoveryScenarios(cluster).survivorReturns()),
-            scenario(
-                    "gateway-restarts-beside-an-outdated-cell",
-                    "Gateways restart while the new cell of a split is down, and the old one is from before the split.",
-                    cluster -> new CellRecoveryScenarios(cluster).restartBesideOutdatedCell()),
-            scenario(
-                    "outdated-cell-accepts-likes",
-                    "Gateways that know only a cell from before its split send it a like, which its recovery must save.",
-                    cluster -> new CellRecoveryScenarios(cluster).outdatedCellAcceptsLikes()),
-            new Scenario(
-                    "two-cells-split-into-one-name",
-                    "Two cells split into the same name, and learn of each other only afterward.",
-                    PLAN,
-                    Mode.CELLS,
-                    0,
-                    cluster -> new CellRecoveryScenarios(cluster).splitIntoOneName()),
-            scenario(
-                    "backup-joins-a-cell-recovered-by-import",
-                    "A lost cell is recovered from the archive, and a backup with a later like joins it meanwhile.",
-                    cluster -> new CellRecoveryScenarios(cluster).backupAfterImport()),
-            scenario(
-                    "recovery-with-a-second-member",
-                    "Both nodes of a lost cell bootstrap again, and the operator recovers one of them.",
-                    cluster -> new CellRecoveryScenarios(cluster).recoveryWithSecondMember()));
-
-    private CellRecoveryScenarios(Cluster cluster) {
-        super(cluster);
-    }
-
-    private void firstLike() {
+    @Script("A like reaches the second cell of a new installation before the cell map does.")
+    void firstLikeBeforeTheMap() {
+        startCells(PLAN);
         cells.gateways.forEach(each -> each.propagationMillis = 500);
         cells.install(List.of("a", "b"));
-        cluster.await("a gateway has the map", WAIT_MILLIS, () -> gateway.map().isComplete());
+        await("a gateway has the map", () -> gateway.map().isComplete());
         cells.installed();
         cluster.require("cell b has no map yet", state("b").isNone());
 
         gateway.tap(likeOf(gateway.map().rangeOf("b")), true);
 
-        cluster.await("the gateway serves all cells", WAIT_MILLIS, gateway::isHealthy);
+        await("the gateway serves all cells", gateway::isHealthy);
+        cluster.converge();
     }
 
-    private void restartsEmpty() {
-        simulation.install(List.of("a", "b"));
+    @Script("A cell loses all disks and bootstraps again. Gateways reject it until it is restored.")
+    void cellRestartsEmpty() {
+        install("a", "b");
 
         cells.machinesOf("b").forEach(node -> cells.startEmpty(node, "b", cells.machinesOf("b"), StartMode.BOOTSTRAP));
-        cluster.await(
-                "the empty cell is ready",
-                WAIT_MILLIS,
-                () -> first("b").process().cell.isReady());
+        await("the empty cell is ready", () -> first("b").process().cell.isReady());
         cluster.run(2_000);
 
         cluster.require(
@@ -116,10 +47,12 @@ final class CellRecoveryScenarios extends CellSteps {
                         .get(0));
         recover("b");
         awaitQuietCount();
+        cluster.converge();
     }
 
-    private void allJoining() {
-        simulation.install(List.of("a"));
+    @Script("One node of a cell restarts empty while the other one is re-bootstrapping, so neither has data.")
+    void lastDataOfACellIsQuarantined() {
+        install("a");
         List<SimNode> nodes = cells.machinesOf("a");
         ReplicaId lost = first("a").id;
         stall(nodes.get(1), first("a"));
@@ -134,10 +67,12 @@ final class CellRecoveryScenarios extends CellSteps {
         cluster.require(
                 "the cell does not start empty",
                 nodes.stream().noneMatch(node -> node.process().cell.isReady()));
+        cluster.converge();
     }
 
-    private void peerlessMeetsJoiner() {
-        simulation.install(List.of("a"));
+    @Script("A node restarts empty without peers, and the first member to dial it has no data either.")
+    void peerlessNodeMeetsAJoiningMember() {
+        install("a");
         SimNode peerless = cells.machinesOf("a").get(1);
         SimNode guest = cells.spare(0).orElseThrow();
         cluster.partition(first("a").index, peerless.index);
@@ -150,28 +85,33 @@ final class CellRecoveryScenarios extends CellSteps {
         cluster.require(
                 "the empty node does not become the cell",
                 CellOperator.stateOf(peerless).isNone());
+        cluster.converge();
     }
 
-    private void restoredFromBeforeSplit() {
-        simulation.install(List.of("a"));
+    @Script("The new cell of a split is lost, and is recovered from an earlier backup of the old cell.")
+    void cellRestoredFromBeforeItsSplit() {
+        install("a");
         DiskImage backup = cells.backUp(first("a"));
         split("a", "b");
 
         restore("b", backup);
-        cluster.await(
-                "the node learns of the split", WAIT_MILLIS, () -> state("b").hasMissedCutover());
-        cluster.await("the gateway reports the outage", WAIT_MILLIS, () -> !gateway.isHealthy());
+        await("the node learns of the split", () -> state("b").hasMissedCutover());
+        await("the gateway reports the outage", () -> !gateway.isHealthy());
         cluster.require("the node accepts the recovery", cells.recover(first("b")));
         awaitQuietCount();
+        cluster.converge();
     }
 
-    private void backupJoinsAnotherCell() {
-        simulation.install(List.of("a", "b"));
+    @Script("A backup of one cell is restored into another, which must not take over its users.")
+    void backupJoinsAnotherCell() {
+        install("a", "b");
         cells.restore(first("a"), cells.backUp(first("b")), "a", false);
+        cluster.converge();
     }
 
-    private void restoreTest() {
-        simulation.install(List.of("a"));
+    @Script("A backup is restored on a spare, which a gateway lists and the operator tries to recover.")
+    void restoreTestBesideTheLiveCell() {
+        install("a");
         SimNode spare = cells.spare(0).orElseThrow();
         cells.restore(spare, cells.backUp(first("a")), "a", true);
         CellMap before = gateway.map();
@@ -188,10 +128,12 @@ final class CellRecoveryScenarios extends CellSteps {
         cluster.require(
                 "the copy does not lead a gateway to the live cell",
                 !tester.map().isComplete());
+        cluster.converge();
     }
 
-    private void survivorReturns() {
-        simulation.install(List.of("a"));
+    @Script("A node of a lost cell returns after its recovery, and the operator follows each node's advice.")
+    void survivorMeetsTheRecoveredCell() {
+        install("a");
         SimNode recovered = first("a");
         SimNode survivor = cells.machinesOf("a").get(1);
         DiskImage backup = cells.backUp(recovered);
@@ -207,14 +149,15 @@ final class CellRecoveryScenarios extends CellSteps {
                     .filter(Conflict::shouldJoin)
                     .forEach(conflict -> node.process().join(conflict.cluster(), false));
         }
-        cluster.await(
+        await(
                 "both nodes are in the cluster that the map names",
-                WAIT_MILLIS,
                 () -> recovered.cluster().equals(owner) && survivor.cluster().equals(owner));
+        cluster.converge();
     }
 
-    private void restartBesideOutdatedCell() {
-        simulation.install(List.of("a"));
+    @Script("Gateways restart while the new cell of a split is down, and the old one is from before the split.")
+    void gatewayRestartsBesideAnOutdatedCell() {
+        install("a");
         DiskImage copy = cells.backUp(first("a"));
         split("a", "b");
         cells.configureGateways("b");
@@ -231,24 +174,28 @@ final class CellRecoveryScenarios extends CellSteps {
         showToGateways();
         recover("a");
         awaitQuietCount();
+        cluster.converge();
     }
 
-    private void outdatedCellAcceptsLikes() {
-        simulation.install(List.of("a"));
+    @Script("Gateways that know only a cell from before its split send it a like, which its recovery must save.")
+    void outdatedCellAcceptsLikes() {
+        install("a");
         DiskImage copy = cells.backUp(first("a"));
         split("a", "b");
         rollBack("a", copy);
         cells.gateways.forEach(SimGateway::restart);
-        cluster.await("the gateway uses the outdated map", WAIT_MILLIS, gateway::isHealthy);
+        await("the gateway uses the outdated map", gateway::isHealthy);
         tapAndAwait(likeOf(state("b").held()));
         cells.configureGateways("b");
         recover("a");
         awaitQuietCount();
+        cluster.converge();
     }
 
     /** The operator's repairs go by the names of cells, so this scenario checks the convergence itself. */
-    private void splitIntoOneName() {
-        simulation.install(List.of("a", "b"));
+    @Script("Two cells split into the same name, and learn of each other only afterward.")
+    void twoCellsSplitIntoOneName() {
+        install("a", "b");
         hideFromGateways(cluster.world.nodes);
         split("b", "c");
         List<SimNode> upper = cells.machinesOf("c");
@@ -266,17 +213,19 @@ final class CellRecoveryScenarios extends CellSteps {
         }
     }
 
-    private void restoredFromDuringSplit() {
+    @Script("The old cell is restored from a backup taken during its split, which the copy may not abort.")
+    void cellRestoredFromDuringItsSplit() {
         restore("a", backUpDuringSplit());
         cluster.run(3_000);
         cluster.require("the copy rejects the abort", !cells.abort(first("a")));
         showToGateways();
         recover("a");
         awaitQuietCount();
+        cluster.converge();
     }
 
     private DiskImage backUpDuringSplit() {
-        simulation.install(List.of("a"));
+        install("a");
         beginStalledSplit("a", "b");
         DiskImage backup = cells.backUp(first("a"));
         cluster.healLinks();
@@ -286,21 +235,23 @@ final class CellRecoveryScenarios extends CellSteps {
         return backup;
     }
 
-    private void rolledBackToDuringSplit() {
+    @Script("The old cell's last disk is rolled back to during its split, and the operator aborts that split.")
+    void cellRolledBackToDuringItsSplit() {
         rollBack("a", backUpDuringSplit());
-        cluster.await("the node accepts the abort", WAIT_MILLIS, () -> cells.abort(first("a")));
-        cluster.await("the node has aborted", WAIT_MILLIS, () -> !state("a").isSplitting());
+        await("the node accepts the abort", () -> cells.abort(first("a")));
+        await("the node has aborted", () -> !state("a").isSplitting());
         showToGateways();
-        cluster.await(
-                "the node learns of the cutover", WAIT_MILLIS, () -> state("a").hasMissedCutover());
+        await("the node learns of the cutover", () -> state("a").hasMissedCutover());
 
         cluster.require("cell b keeps its users", !gateway.map().rangeOf("b").isEmpty());
         cluster.require("the node accepts the recovery", cells.recover(first("a")));
         awaitQuietCount();
+        cluster.converge();
     }
 
-    private void backupAfterImport() {
-        simulation.install(List.of("a", "b"));
+    @Script("A lost cell is recovered from the archive, and a backup with a later like joins it meanwhile.")
+    void backupJoinsACellRecoveredByImport() {
+        install("a", "b");
         Set<RegisterKey> archive = CellInvariants.likesIn(first("b").store());
         // The other cell's likes keep the recovered node dropping until the backup has joined.
         likesOf(state("a").held()).limit(SLOW_DROP_LIKES).forEach(archive::add);
@@ -312,15 +263,12 @@ final class CellRecoveryScenarios extends CellSteps {
         cells.startEmpty(first("b"), "b", List.of(), StartMode.BOOTSTRAP);
         cluster.run(2_000);
         cells.importLikes(first("b"), archive);
-        cluster.await(
-                "the import ends",
-                WAIT_MILLIS,
-                () -> first("b").process().cell.count(later.subject()) == SLOW_DROP_LIKES);
+        await("the import ends", () -> first("b").process().cell.count(later.subject()) == SLOW_DROP_LIKES);
         cluster.require("the node accepts the recovery", cells.recover(first("b")));
 
         cells.restore(second, backup, "b", false);
 
-        cluster.await("the backup contributes its like", WAIT_MILLIS, () -> {
+        await("the backup contributes its like", () -> {
             cluster.require(
                     "the other cell's users are never counted",
                     gateway.count(later.subject()).orElse(0) <= 1);
@@ -328,15 +276,18 @@ final class CellRecoveryScenarios extends CellSteps {
                     && !state("b").isSplitting();
         });
         awaitQuietCount();
+        cluster.converge();
     }
 
-    private void recoveryWithSecondMember() {
-        simulation.install(List.of("a", "b"));
+    @Script("Both nodes of a lost cell bootstrap again, and the operator recovers one of them.")
+    void recoveryWithASecondMember() {
+        install("a", "b");
         List<SimNode> nodes = cells.machinesOf("b");
         nodes.forEach(node -> cells.startEmpty(node, "b", nodes, StartMode.BOOTSTRAP));
         cluster.run(3_000);
 
         recover("b");
         awaitSplitAt("the recovery ends on both nodes", nodes);
+        cluster.converge();
     }
 }

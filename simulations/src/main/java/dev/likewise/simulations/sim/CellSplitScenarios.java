@@ -19,68 +19,11 @@ import java.util.stream.IntStream;
 final class CellSplitScenarios extends CellSteps {
     private static final int SLOW_DROP_LIKES = 4_000;
 
-    static final List<Scenario> ALL = List.of(
-            scenario(
-                    "new-nodes-copy-a-damaged-member",
-                    "Both nodes of a new cell copy a member that has lost a register of one of their users.",
-                    PLAN.with(USUAL),
-                    cluster -> new CellSplitScenarios(cluster).damagedDonor()),
-            scenario(
-                    "write-in-flight-at-cutover",
-                    "A gateway's write for the new cell's user reaches the old cell after the cutover.",
-                    cluster -> new CellSplitScenarios(cluster).writeInFlight()),
-            scenario(
-                    "shard-stalled-during-a-split",
-                    "One shard of the old cell cannot deliver its last writes, while the links stay up.",
-                    cluster -> new CellSplitScenarios(cluster).shardStalled()),
-            scenario(
-                    "moved-likes-relayed-after-the-drop",
-                    "A member receives the other half's last likes from its own half, after it has dropped that half.",
-                    cluster -> new CellSplitScenarios(cluster).relayedAfterDrop()),
-            scenario(
-                    "member-drops-late",
-                    "One member is down while the others drop, and then needs a long time for its own registers.",
-                    cluster -> new CellSplitScenarios(cluster).memberDropsLate()),
-            scenario(
-                    "third-cell-joins-during-a-split",
-                    "The nodes for the next split start too early, and wait without holding up the current one.",
-                    cluster -> new CellSplitScenarios(cluster).guestDuringSplit()),
-            scenario(
-                    "live-node-retired-during-a-split",
-                    "A partitioned node with the only copy of a like is retired to hurry a split.",
-                    cluster -> new CellSplitScenarios(cluster).liveNodeRetired()),
-            scenario(
-                    "keyed-retry-while-its-region-is-down",
-                    "A like is retried after an unlike, while only a region without its idempotency record is up.",
-                    cluster -> new CellSplitScenarios(cluster).keyedRetry()),
-            scenario(
-                    "keyed-retry-at-an-uninformed-new-node",
-                    "A like is retried during a split, and one new node has not heard of the one in the key region.",
-                    cluster -> new CellSplitScenarios(cluster).keyedRetryDuringSplit()),
-            scenario(
-                    "keyed-tap-while-a-region-is-added",
-                    "The first node of a gateway's region is joining and then crashes, while keyed likes arrive.",
-                    cluster -> new CellSplitScenarios(cluster).keyedTapWhileJoining()),
-            scenario(
-                    "erasure-during-a-partitioned-split",
-                    "A post is erased during a split, while the first member of each half is unreachable.",
-                    cluster -> new CellSplitScenarios(cluster).erasureDuringSplit()),
-            scenario(
-                    "erasure-with-ranges-from-before-a-split",
-                    "A cell splits while the command that erases a post waits at its prompt.",
-                    cluster -> new CellSplitScenarios(cluster).erasureWithOldRanges()),
-            scenario(
-                    "erasure-sent-to-the-former-cell",
-                    "A back end still sends all erasures to the cell from which some users have moved.",
-                    cluster -> new CellSplitScenarios(cluster).erasureAtFormerCell()));
-
-    private CellSplitScenarios(Cluster cluster) {
-        super(cluster);
-    }
-
     // ---- the last writes before a cutover ----
 
-    private void damagedDonor() {
+    @Script("Both nodes of a new cell copy a member that has lost a register of one of their users.")
+    void newNodesCopyADamagedMember() {
+        startCells(PLAN.with(USUAL));
         simulation.install(List.of("a"));
         RegisterKey like = likeOf(UserRange.ALL.halfWith(UserRange.ALL.middle()));
         SimNode intact = cells.machinesOf("a").get(1);
@@ -101,19 +44,23 @@ final class CellSplitScenarios extends CellSteps {
         cluster.require(
                 "the new cell has the like",
                 cells.machinesOf("b").stream().allMatch(node -> cells.invariants.has(node.store(), like)));
+        cluster.converge();
     }
 
-    private void writeInFlight() {
-        simulation.install(List.of("a"));
+    @Script("A gateway's write for the new cell's user reaches the old cell after the cutover.")
+    void writeInFlightAtCutover() {
+        install("a");
         RegisterKey like = likeOf(UserRange.ALL.halfWith(UserRange.ALL.middle()));
         split("a", "b");
 
         cells.invariants.write(first("a").process(), like, true);
         cluster.run(1_000);
+        cluster.converge();
     }
 
-    private void shardStalled() {
-        simulation.install(List.of("a"));
+    @Script("One shard of the old cell cannot deliver its last writes, while the links stay up.")
+    void shardStalledDuringASplit() {
+        install("a");
         RegisterKey like = likeOf(UserRange.ALL.halfWith(UserRange.ALL.middle()));
         join("a", "b");
         for (SimNode to : cluster.world.nodes) {
@@ -125,10 +72,12 @@ final class CellSplitScenarios extends CellSteps {
         cluster.run(5_000);
 
         cluster.require("the split waits", state("a").receiver().isPresent());
+        cluster.converge();
     }
 
-    private void liveNodeRetired() {
-        simulation.install(List.of("a"));
+    @Script("A partitioned node with the only copy of a like is retired to hurry a split.")
+    void liveNodeRetiredDuringASplit() {
+        install("a");
         RegisterKey like = likeOf(UserRange.ALL.halfWith(UserRange.ALL.middle()));
         join("a", "b");
         SimNode retired = cells.machinesOf("a").get(1);
@@ -136,30 +85,30 @@ final class CellSplitScenarios extends CellSteps {
         writeAt(retired, like);
 
         begin("a", "b");
-        cluster.await(
+        await(
                 "a gateway tells the node of the split",
-                WAIT_MILLIS,
                 () -> CellOperator.stateOf(retired).isSplitting());
         cells.retire(first("a"), retired.id);
-        cluster.await(
+        await(
                 "the node learns of the cutover",
-                WAIT_MILLIS,
                 () -> CellOperator.stateOf(retired).receiver().isEmpty());
         cluster.run(1_000);
 
         cluster.require(
                 "the node keeps the like",
                 CellInvariants.likesIn(retired.store()).contains(like));
+        cluster.converge();
     }
 
-    private void relayedAfterDrop() {
-        simulation.install(List.of("a"));
+    @Script("A member receives the other half's last likes from its own half, after it has dropped that half.")
+    void movedLikesRelayedAfterTheDrop() {
+        install("a");
         join("a", "b");
         Iterator<RegisterKey> likes =
                 likesOf(UserRange.ALL.halfWith(UserRange.ALL.middle())).iterator();
         stall(first("b"), first("a"));
         begin("a", "b");
-        cluster.await("the node cuts over", WAIT_MILLIS, () -> {
+        await("the node cuts over", () -> {
             cells.invariants.write(first("b").process(), likes.next(), true);
             return state("a").isDropping();
         });
@@ -169,20 +118,19 @@ final class CellSplitScenarios extends CellSteps {
         cluster.healLinks();
 
         awaitSplit("a", "b");
+        cluster.converge();
     }
 
-    private void memberDropsLate() {
-        simulation.install(List.of("a"));
+    @Script("One member is down while the others drop, and then needs a long time for its own registers.")
+    void memberDropsLate() {
+        install("a");
         join("a", "b");
         IntStream.range(0, SLOW_DROP_LIKES)
                 .forEach(
                         user -> cells.invariants.write(first("b").process(), RegisterKey.like("p0", "u" + user), true));
         SimNode late = cells.machinesOf("a").get(1);
         begin("a", "b");
-        cluster.await(
-                "the node cuts over",
-                WAIT_MILLIS,
-                () -> CellOperator.stateOf(late).isDropping());
+        await("the node cuts over", () -> CellOperator.stateOf(late).isDropping());
 
         late.crash();
         cluster.run(10_000);
@@ -191,10 +139,12 @@ final class CellSplitScenarios extends CellSteps {
         awaitSplit("a", "b");
         // A comparison yields to the drop, so one that began during it would end only now.
         cluster.run(10_000);
+        cluster.converge();
     }
 
-    private void guestDuringSplit() {
-        simulation.install(List.of("a"));
+    @Script("The nodes for the next split start too early, and wait without holding up the current one.")
+    void thirdCellJoinsDuringASplit() {
+        install("a");
         beginStalledSplit("a", "b");
 
         cells.join("c", "b");
@@ -203,12 +153,14 @@ final class CellSplitScenarios extends CellSteps {
         cluster.healLinks();
 
         awaitSplit("a", "b");
+        cluster.converge();
     }
 
     // ---- idempotency keys ----
 
-    private void keyedRetry() {
-        simulation.install(List.of("a"));
+    @Script("A like is retried after an unlike, while only a region without its idempotency record is up.")
+    void keyedRetryWhileItsRegionIsDown() {
+        install("a");
         SimNode local = cells.machinesOf("a").get(1);
         TapRequest like = likeAndUnlikeAt(local, likeOf(UserRange.ALL));
 
@@ -219,10 +171,12 @@ final class CellSplitScenarios extends CellSteps {
 
         cluster.require("the region replays the like when it returns", cluster.counter(Counter.REPLAYS) == 1);
         cluster.require("the unlike stands", gateway.count(like.key().subject()).equals(OptionalLong.of(0)));
+        cluster.converge();
     }
 
-    private void keyedRetryDuringSplit() {
-        simulation.install(List.of("a"));
+    @Script("A like is retried during a split, and one new node has not heard of the one in the key region.")
+    void keyedRetryAtAnUninformedNewNode() {
+        install("a");
         TapRequest like = likeAndUnlikeAt(first("a"), likeOf(UserRange.ALL.halfWith(UserRange.ALL.middle())));
         cells.join("b", "a");
         SimNode local = first("b");
@@ -235,9 +189,8 @@ final class CellSplitScenarios extends CellSteps {
 
         hideFromGateways(List.of(local));
         begin("a", "b");
-        cluster.await(
+        await(
                 "a gateway tells the node of the split",
-                WAIT_MILLIS,
                 () -> CellOperator.stateOf(remote).isSplitting());
         cluster.require(
                 "the node knows no other member of its cell",
@@ -245,10 +198,12 @@ final class CellSplitScenarios extends CellSteps {
         retry(like);
 
         cluster.require("the unlike stands", gateway.count(like.key().subject()).equals(OptionalLong.of(0)));
+        cluster.converge();
     }
 
-    private void keyedTapWhileJoining() {
-        simulation.install(List.of("a"));
+    @Script("The first node of a gateway's region is joining and then crashes, while keyed likes arrive.")
+    void keyedTapWhileARegionIsAdded() {
+        install("a");
         SimNode old = first("a");
         SimNode added = cells.machinesOf("a").get(1);
         cells.lose(added);
@@ -257,10 +212,7 @@ final class CellSplitScenarios extends CellSteps {
         gateway.region = added.id.region();
         stall(old, added);
         cells.startEmpty(added, "a", List.of(old), StartMode.JOINING);
-        cluster.await(
-                "the node becomes a member",
-                WAIT_MILLIS,
-                () -> old.store().members().isActive(added.id));
+        await("the node becomes a member", () -> old.store().members().isActive(added.id));
         cluster.run(2_000);
 
         retry(like);
@@ -268,6 +220,7 @@ final class CellSplitScenarios extends CellSteps {
         retry(like);
 
         cluster.require("the old region replays the like both times", cluster.counter(Counter.REPLAYS) == 2);
+        cluster.converge();
     }
 
     /** Puts the gateway in a node's region, and returns a keyed like that the node has executed before an unlike. */
@@ -275,7 +228,7 @@ final class CellSplitScenarios extends CellSteps {
         gateway.region = node.id.region();
         TapRequest like = SimGateway.keyedLike(key, "k");
         cells.invariants.write(node.process(), like);
-        cluster.await("the like is acknowledged", WAIT_MILLIS, () -> cells.invariants.isPromised(key));
+        await("the like is acknowledged", () -> cells.invariants.isPromised(key));
         cells.invariants.write(node.process(), key, false);
         cluster.run(500);
         return like;
@@ -290,7 +243,8 @@ final class CellSplitScenarios extends CellSteps {
 
     // ---- erasures ----
 
-    private void erasureDuringSplit() {
+    @Script("A post is erased during a split, while the first member of each half is unreachable.")
+    void erasureDuringAPartitionedSplit() {
         installWithLikesToErase();
         join("a", "b");
         List<SimNode> unreachable = List.of(first("a"), first("b"));
@@ -309,9 +263,11 @@ final class CellSplitScenarios extends CellSteps {
         cluster.require(
                 "the split is still running",
                 gateway.map().cells().size() == 2 && cluster.counter(Counter.CUTOVERS) == 0);
+        cluster.converge();
     }
 
-    private void erasureWithOldRanges() {
+    @Script("A cell splits while the command that erases a post waits at its prompt.")
+    void erasureWithRangesFromBeforeASplit() {
         installWithLikesToErase();
         CellMap before = gateway.map();
         split("a", "b");
@@ -322,9 +278,11 @@ final class CellSplitScenarios extends CellSteps {
 
         simulation.erasures.requestEverywhere(CellErasures.OF_POST, gateway.map(), this::first);
         awaitErasedPost();
+        cluster.converge();
     }
 
-    private void erasureAtFormerCell() {
+    @Script("A back end still sends all erasures to the cell from which some users have moved.")
+    void erasureSentToTheFormerCell() {
         installWithLikesToErase();
         split("a", "b");
 
@@ -335,17 +293,17 @@ final class CellSplitScenarios extends CellSteps {
         cluster.require(
                 "the cell accepts no erasure, because even its own users have followers in the other one",
                 cluster.counter(Counter.ERASURES) == 0);
+        cluster.converge();
     }
 
     private void installWithLikesToErase() {
-        simulation.install(List.of("a"));
+        install("a");
         CellErasures.LIKES.forEach(like -> writeAt(first("a"), like));
     }
 
     private void awaitErasedPost() {
-        cluster.await(
+        await(
                 "both halves remove the likes",
-                WAIT_MILLIS,
                 () -> gateway.count(CellErasures.POST).equals(OptionalLong.of(0)));
     }
 }

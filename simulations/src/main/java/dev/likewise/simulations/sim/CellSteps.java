@@ -9,13 +9,13 @@ import dev.likewise.simulations.sim.SimNode.DiskImage;
 import dev.likewise.simulations.sim.Simulation.Mode;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The steps from which scenarios with cells are built. Each cell has a node in two regions. */
-abstract class CellSteps {
-    static final long WAIT_MILLIS = 30_000;
+abstract class CellSteps extends Scenarios {
+    private static final long WAIT_MILLIS = 30_000;
     static final ReplicaSettings USUAL = Plan.faultFree(1).replicas();
     private static final ReplicaSettings ONE_ROW_AT_A_TIME = new ReplicaSettings(
             USUAL.maxClockDriftMicros(),
@@ -34,27 +34,27 @@ abstract class CellSteps {
             .with(new ShardPlacement(2, 2))
             .with(ONE_ROW_AT_A_TIME);
 
-    final Cluster cluster;
-    final CellSimulation simulation;
-    final CellOperator cells;
-    final SimGateway gateway;
+    CellSimulation simulation;
+    CellOperator cells;
+    SimGateway gateway;
 
-    CellSteps(Cluster cluster) {
-        this.cluster = cluster;
+    /** Starts the gateways, and machines without any cell. */
+    void startCells(Plan plan) {
+        startDisconnected(plan, Mode.CELLS);
         simulation = (CellSimulation) cluster.simulation;
         cells = simulation.cells;
         gateway = cells.gateways.get(0);
     }
 
-    static Scenario scenario(String name, String description, Consumer<Cluster> play) {
-        return scenario(name, description, PLAN, play);
+    /** Starts an installation with these cells and the usual plan. */
+    void install(String... names) {
+        startCells(PLAN);
+        simulation.install(List.of(names));
     }
 
-    static Scenario scenario(String name, String description, Plan plan, Consumer<Cluster> play) {
-        return new Scenario(name, description, plan, Mode.CELLS, 0, cluster -> {
-            play.accept(cluster);
-            cluster.converge();
-        });
+    @Override
+    void await(String what, BooleanSupplier condition) {
+        cluster.await(what, WAIT_MILLIS, condition);
     }
 
     SimNode first(String cell) {
@@ -77,7 +77,7 @@ abstract class CellSteps {
 
     void writeAt(SimNode node, RegisterKey like) {
         cells.invariants.write(node.process(), like, true);
-        cluster.await("the like is acknowledged", WAIT_MILLIS, () -> cells.invariants.isPromised(like));
+        await("the like is acknowledged", () -> cells.invariants.isPromised(like));
     }
 
     void join(String host, String cell) {
@@ -86,7 +86,7 @@ abstract class CellSteps {
     }
 
     void begin(String from, String into) {
-        cluster.await("the split begins", WAIT_MILLIS, () -> cells.begin(first(from), into));
+        await("the split begins", () -> cells.begin(first(from), into));
     }
 
     /** Begins a split that cannot cut over until the links are healed. */
@@ -94,7 +94,7 @@ abstract class CellSteps {
         join(from, into);
         cluster.isolate(cells.machinesOf(from).get(1).index);
         begin(from, into);
-        cluster.await("the new cell has users", WAIT_MILLIS, () -> state(into).isSplitting());
+        await("the new cell has users", () -> state(into).isSplitting());
     }
 
     void split(String from, String into) {
@@ -112,9 +112,8 @@ abstract class CellSteps {
     }
 
     void awaitSplitAt(String expectation, List<SimNode> nodes) {
-        cluster.await(
+        await(
                 expectation,
-                WAIT_MILLIS,
                 () -> nodes.stream()
                         .allMatch(node -> CellOperator.stateOf(node).name().equals(node.cell)
                                 && !CellOperator.stateOf(node).isSplitting()));
@@ -139,15 +138,12 @@ abstract class CellSteps {
     }
 
     void recover(String cell) {
-        cluster.await(
-                "the node accepts the recovery",
-                WAIT_MILLIS,
-                () -> first(cell).process() != null && cells.recover(first(cell)));
+        await("the node accepts the recovery", () -> first(cell).process() != null && cells.recover(first(cell)));
     }
 
     void tapAndAwait(RegisterKey like) {
         gateway.tap(like, true);
-        cluster.await("the like is acknowledged", WAIT_MILLIS, () -> cells.invariants.isPromised(like));
+        await("the like is acknowledged", () -> cells.invariants.isPromised(like));
     }
 
     /** Stops the messages of all shards in one direction, while the link stays up. */
@@ -166,9 +162,8 @@ abstract class CellSteps {
     }
 
     void awaitQuietCount() {
-        cluster.await(
+        await(
                 "the gateway counts every like again",
-                WAIT_MILLIS,
                 () -> gateway.count(CellInvariants.QUIET).equals(OptionalLong.of(CellSimulation.QUIET_LIKES)));
     }
 }

@@ -13,172 +13,138 @@ import java.util.List;
 import java.util.Optional;
 
 /** The scenarios about comments and reactions. */
-final class CommentScenarios {
-    private static final long LIMIT_MILLIS = 20_000;
+final class CommentScenarios extends Scenarios {
     private static final HybridTimestamp CREATED_AT = HybridTimestamp.ofMicros(Timeline.Clock.START_MICROS);
     private static final RegisterKey COMMENT = new RegisterKey(Subject.comments(Cluster.POST), "c1");
     private static final RegisterKey REPLY = new RegisterKey(Subject.replies("c1"), "c2");
 
-    static final List<Scenario> ALL = List.of(
-            new Scenario(
-                    "deletion-and-reply-during-a-partition",
-                    "a comment is deleted in one region, and later replied to, edited and approved in the others",
-                    Plan.faultFree(3),
-                    CommentScenarios::deletedAndRepliedTo),
-            new Scenario(
-                    "verdict-on-an-edited-comment",
-                    "a moderator approves a text that its author has edited, in the same region and across a partition",
-                    Plan.faultFree(2),
-                    CommentScenarios::verdictOnEditedComment),
-            new Scenario(
-                    "approval-against-a-verdict",
-                    "a moderator restricts a comment; the post's author approves it across a partition, and again later",
-                    Plan.faultFree(2),
-                    CommentScenarios::approvalAgainstVerdict),
-            new Scenario(
-                    "reaction-changed-during-a-partition",
-                    "a user changes one reaction in two regions that are partitioned from each other",
-                    Plan.faultFree(2),
-                    CommentScenarios::reactionChanged),
-            new Scenario(
-                    "retry-of-a-purged-comment",
-                    "the tombstone of a comment is settled and purged; then the request that added the comment is retried",
-                    Scenarios.purged(2),
-                    CommentScenarios::retryAfterPurge),
-            new Scenario(
-                    "late-deletion",
-                    "a deletion arrives late, after a newer edit from another region",
-                    Plan.faultFree(2),
-                    CommentScenarios::lateDeletion),
-            Scenario.ofDisasters(
-                    "deletion-on-a-retired-disk",
-                    "only a retired replica has a deletion, and the others have a newer edit; the node re-bootstraps",
-                    Plan.faultFree(3),
-                    CommentScenarios::recoveredDeletion),
-            Scenario.ofDisasters(
-                    "edit-on-a-disk-from-before-the-purge",
-                    "an old disk accepts an edit of a purged comment, which must not reappear",
-                    Scenarios.purged(3),
-                    CommentScenarios::editOnOldDisk));
-
-    private CommentScenarios() {}
-
-    private static void deletedAndRepliedTo(Cluster cluster) {
-        act(cluster, 0, Verb.ADD, COMMENT);
-        requireCounts(cluster, COMMENT.subject(), CommentStatus.VISIBLE.kind(), 1);
+    @Script("a comment is deleted in one region, and later replied to, edited and approved in the others")
+    void deletionAndReplyDuringAPartition() {
+        start(Plan.faultFree(3));
+        act(0, Verb.ADD, COMMENT);
+        requireCounts(COMMENT.subject(), CommentStatus.VISIBLE.kind(), 1);
         cluster.isolate(0);
-        act(cluster, 0, Verb.DELETE, COMMENT);
-        act(cluster, 1, Verb.ADD, REPLY);
-        act(cluster, 1, Verb.EDIT, COMMENT);
-        act(
-                cluster,
-                2,
-                Verb.MODERATE,
-                CommentStatus.VISIBLE,
-                operation(Verb.EDIT).text());
+        act(0, Verb.DELETE, COMMENT);
+        act(1, Verb.ADD, REPLY);
+        act(1, Verb.EDIT, COMMENT);
+        act(2, Verb.MODERATE, CommentStatus.VISIBLE, operation(Verb.EDIT).text());
         cluster.require("all five changes were written", cluster.counter(Counter.COMMENT_CHANGES) == 5);
         cluster.converge();
-        requireDeleted(cluster);
-        requireCounts(cluster, REPLY.subject(), CommentStatus.VISIBLE.kind(), 1);
+        requireDeleted();
+        requireCounts(REPLY.subject(), CommentStatus.VISIBLE.kind(), 1);
     }
 
-    private static void verdictOnEditedComment(Cluster cluster) {
-        act(cluster, 0, Verb.ADD, CommentStatus.VISIBLE, "harmless");
+    @Script("a moderator approves a text that its author has edited, in the same region and across a partition")
+    void verdictOnAnEditedComment() {
+        start(Plan.faultFree(2));
+        act(0, Verb.ADD, CommentStatus.VISIBLE, "harmless");
         cluster.partition(0, 1);
-        act(cluster, 0, Verb.EDIT, CommentStatus.FILTERED, "spam");
-        act(cluster, 0, Verb.MODERATE, CommentStatus.VISIBLE, "harmless");
-        act(cluster, 1, Verb.MODERATE, CommentStatus.VISIBLE, "harmless");
+        act(0, Verb.EDIT, CommentStatus.FILTERED, "spam");
+        act(0, Verb.MODERATE, CommentStatus.VISIBLE, "harmless");
+        act(1, Verb.MODERATE, CommentStatus.VISIBLE, "harmless");
         cluster.converge();
-        requireComment(cluster, CommentStatus.VISIBLE, "harmless");
+        requireComment(CommentStatus.VISIBLE, "harmless");
     }
 
-    private static void approvalAgainstVerdict(Cluster cluster) {
-        act(cluster, 0, Verb.ADD, CommentStatus.RESTRICTED, "rude");
+    @Script("a moderator restricts a comment; the post's author approves it across a partition, and again later")
+    void approvalAgainstAVerdict() {
+        start(Plan.faultFree(2));
+        act(0, Verb.ADD, CommentStatus.RESTRICTED, "rude");
         cluster.partition(0, 1);
-        act(cluster, 0, Verb.MODERATE, CommentStatus.RESTRICTED, "rude");
-        act(cluster, 1, Verb.APPROVE, CommentStatus.VISIBLE, "rude");
+        act(0, Verb.MODERATE, CommentStatus.RESTRICTED, "rude");
+        act(1, Verb.APPROVE, CommentStatus.VISIBLE, "rude");
         cluster.require("the verdict and the approval were written", cluster.counter(Counter.COMMENT_CHANGES) == 3);
         cluster.converge();
-        act(cluster, 1, Verb.APPROVE, CommentStatus.VISIBLE, "rude");
+        act(1, Verb.APPROVE, CommentStatus.VISIBLE, "rude");
         cluster.converge();
-        requireComment(cluster, CommentStatus.RESTRICTED, "rude");
+        requireComment(CommentStatus.RESTRICTED, "rude");
     }
 
-    private static void reactionChanged(Cluster cluster) {
+    @Script("a user changes one reaction in two regions that are partitioned from each other")
+    void reactionChangedDuringAPartition() {
+        start(Plan.faultFree(2));
         Subject post = Subject.post(Cluster.POST);
-        react(cluster, 0, 1);
+        react(0, 1);
         cluster.partition(0, 1);
-        react(cluster, 0, 2);
-        react(cluster, 1, 3);
+        react(0, 2);
+        react(1, 3);
         cluster.requireCounts(1);
         cluster.converge();
         cluster.requireCounts(1);
-        requireCounts(cluster, post, 1, 0);
-        requireCounts(cluster, post, 2, 0);
-        requireCounts(cluster, post, 3, 1);
+        requireCounts(post, 1, 0);
+        requireCounts(post, 2, 0);
+        requireCounts(post, 3, 1);
     }
 
-    private static void retryAfterPurge(Cluster cluster) {
-        act(cluster, 0, Verb.ADD, COMMENT);
-        act(cluster, 1, Verb.REMOVE, COMMENT);
-        cluster.await("both nodes purge the tombstone", LIMIT_MILLIS, () -> cluster.counter(Counter.PURGES) == 2);
+    @Script("the tombstone of a comment is settled and purged; then the request that added the comment is retried")
+    void retryOfAPurgedComment() {
+        start(purged(2));
+        act(0, Verb.ADD, COMMENT);
+        act(1, Verb.REMOVE, COMMENT);
+        await("both nodes purge the tombstone", () -> cluster.counter(Counter.PURGES) == 2);
         cluster.require("one node has settled it", cluster.counter(Counter.SETTLED) == 1);
-        act(cluster, 0, Verb.ADD, COMMENT);
+        act(0, Verb.ADD, COMMENT);
         cluster.converge();
-        requireCounts(cluster, COMMENT.subject(), CommentStatus.VISIBLE.kind(), 0);
+        requireCounts(COMMENT.subject(), CommentStatus.VISIBLE.kind(), 0);
     }
 
-    private static void lateDeletion(Cluster cluster) {
-        act(cluster, 0, Verb.ADD, COMMENT);
-        act(cluster, 1, Verb.EDIT, COMMENT);
+    @Script("a deletion arrives late, after a newer edit from another region")
+    void lateDeletion() {
+        start(Plan.faultFree(2));
+        act(0, Verb.ADD, COMMENT);
+        act(1, Verb.EDIT, COMMENT);
         cluster.simulation.workload.tap(COMMENT, true, operation(Verb.DELETE), 0, 700_000, false);
         cluster.converge();
-        requireDeleted(cluster);
+        requireDeleted();
     }
 
-    private static void recoveredDeletion(Cluster cluster) {
-        act(cluster, 0, Verb.ADD, COMMENT);
+    @Script("only a retired replica has a deletion, and the others have a newer edit; the node re-bootstraps")
+    void deletionOnARetiredDisk() {
+        startWithDisasters(Plan.faultFree(3));
+        act(0, Verb.ADD, COMMENT);
         cluster.isolate(2);
-        act(cluster, 2, Verb.DELETE, COMMENT);
-        act(cluster, 1, Verb.EDIT, COMMENT);
+        act(2, Verb.DELETE, COMMENT);
+        act(1, Verb.EDIT, COMMENT);
         cluster.retire(0, cluster.world.node(2).id);
         cluster.run(2_000);
         cluster.converge();
         cluster.require("the deletion was recovered", cluster.counter(Counter.RECOVERED) == 1);
-        requireDeleted(cluster);
+        requireDeleted();
     }
 
-    private static void editOnOldDisk(Cluster cluster) {
-        act(cluster, 0, Verb.ADD, COMMENT);
+    @Script("an old disk accepts an edit of a purged comment, which must not reappear")
+    void editOnADiskFromBeforeThePurge() {
+        startWithDisasters(purged(3));
+        act(0, Verb.ADD, COMMENT);
         MemoryNodeStore disk = cluster.copyOfDisk(2);
-        act(cluster, 0, Verb.REMOVE, COMMENT);
-        cluster.await("all nodes purge the tombstone", LIMIT_MILLIS, () -> cluster.counter(Counter.PURGES) == 3);
+        act(0, Verb.REMOVE, COMMENT);
+        await("all nodes purge the tombstone", () -> cluster.counter(Counter.PURGES) == 3);
         cluster.isolate(2);
         cluster.rollBack(2, disk);
-        act(cluster, 2, Verb.EDIT, COMMENT);
+        act(2, Verb.EDIT, COMMENT);
         cluster.healLinks();
         cluster.run(5_000);
         cluster.require("the node has re-bootstrapped", cluster.counter(Counter.REBOOTSTRAPS) == 1);
         cluster.converge();
-        requireCounts(cluster, COMMENT.subject(), CommentStatus.VISIBLE.kind(), 0);
+        requireCounts(COMMENT.subject(), CommentStatus.VISIBLE.kind(), 0);
     }
 
     private static Operation operation(Verb verb) {
         return new Operation(verb, CommentStatus.VISIBLE.kind(), "text of " + verb, CREATED_AT);
     }
 
-    private static void act(Cluster cluster, int node, Verb verb, RegisterKey key) {
+    private void act(int node, Verb verb, RegisterKey key) {
         cluster.simulation.workload.tap(key, verb != Verb.REMOVE, operation(verb), node, 0, false);
         cluster.run(500);
     }
 
-    private static void act(Cluster cluster, int node, Verb verb, CommentStatus status, String text) {
+    private void act(int node, Verb verb, CommentStatus status, String text) {
         cluster.simulation.workload.tap(
                 COMMENT, true, new Operation(verb, status.kind(), text, CREATED_AT), node, 0, false);
         cluster.run(500);
     }
 
-    private static void requireComment(Cluster cluster, CommentStatus status, String text) {
+    private void requireComment(CommentStatus status, String text) {
         for (SimNode node : cluster.world.nodes) {
             Comment held = Comment.in(cluster.shard(node.index)
                             .registers(List.of(COMMENT))
@@ -191,12 +157,12 @@ final class CommentScenarios {
         }
     }
 
-    private static void react(Cluster cluster, int node, int kind) {
+    private void react(int node, int kind) {
         cluster.simulation.workload.tap(Cluster.key("ann"), true, Operation.reaction(kind), node, 0, true);
         cluster.run(500);
     }
 
-    private static void requireDeleted(Cluster cluster) {
+    private void requireDeleted() {
         for (SimNode node : cluster.world.nodes) {
             LwwRegister held =
                     cluster.shard(node.index).registers(List.of(COMMENT)).get(0).register();
@@ -205,10 +171,10 @@ final class CommentScenarios {
                     Comment.in(held).equals(Optional.of(Comment.DELETED))
                             && held.body().size() == 0);
         }
-        requireCounts(cluster, COMMENT.subject(), CommentStatus.VISIBLE.kind(), 0);
+        requireCounts(COMMENT.subject(), CommentStatus.VISIBLE.kind(), 0);
     }
 
-    private static void requireCounts(Cluster cluster, Subject subject, int kind, long expected) {
+    private void requireCounts(Subject subject, int kind, long expected) {
         for (SimNode node : cluster.world.nodes) {
             long count = cluster.shard(node.index).counterEntries(subject).raw(kind);
             cluster.require(

@@ -16,70 +16,35 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
  * Scenarios in which one shard lags behind the others during an erasure, so that the request, the removals and the
  * proof reach the members in different orders. {@link ErasureInvariants} checks that no data remains.
  */
-final class ErasureScenarios {
+final class ErasureScenarios extends Scenarios {
     private static final long REPLICATION_MILLIS = 300;
 
     /** Many times longer than an erasure takes if nothing holds it up. */
     private static final long WAIT_MILLIS = 10_000;
 
+    private static final Plan PLAN = Plan.faultFree(3).with(new ShardPlacement(16, 1));
+
     static final Erasure USER = new Erasure(Erasure.Kind.USER, "ann");
     private static final Erasure POST = new Erasure(Erasure.Kind.POST, "p");
 
-    static final List<Scenario> ALL = List.of(
-            scenario(
-                    "erasure-loses-its-removals",
-                    "a node erases a post, and loses its disk when only the request has replicated",
-                    ErasureScenarios::losesRemovals),
-            scenario(
-                    "erasure-loses-a-deletion",
-                    "a node erases a user, and loses its disk when all but the deletion of a comment has replicated",
-                    ErasureScenarios::losesDeletion),
-            scenario(
-                    "erasure-lacks-a-retired-log",
-                    "a user is erased at a node that lacks a like of a retired replica, which another member has",
-                    ErasureScenarios::lacksRetiredLog),
-            scenario(
-                    "copies-during-an-erasure",
-                    "a region that lacks the deletion of an erased user's reply responds to it and reports it",
-                    ErasureScenarios::copies),
-            scenario(
-                    "report-before-a-remote-erasure",
-                    "a partitioned region gets a second report of a comment, just before another one erases its author",
-                    ErasureScenarios::reportBeforeErasure),
-            scenario(
-                    "erasure-loses-a-reply",
-                    "a node erases a post, and loses its disk when all but the removal of a reply has replicated",
-                    ErasureScenarios::losesReply),
-            scenario(
-                    "follows-during-a-partition",
-                    "users follow and unfollow on both sides of a partition; then a user with followers and follows is erased",
-                    ErasureScenarios::follows),
-            scenario(
-                    "import-during-an-erasure",
-                    "an old dump is imported before the request arrives, while it is open, and after it is complete",
-                    ErasureScenarios::imports));
-
-    private ErasureScenarios() {}
-
-    private static Scenario scenario(String name, String description, Consumer<Cluster> play) {
-        return Scenario.ofDisasters(name, description, Plan.faultFree(3).with(new ShardPlacement(16, 1)), play);
-    }
-
-    private static void losesRemovals(Cluster cluster) {
+    @Script("a node erases a post, and loses its disk when only the request has replicated")
+    void erasureLosesItsRemovals() {
+        startWithDisasters(PLAN);
         RegisterKey like = RegisterKey.like(POST.id(), "bob");
         new FeatureWorkload(cluster.world).like(cluster.world.node(0), POST.id(), "bob");
         cluster.run(REPLICATION_MILLIS);
-        eraseAndLoseWorker(cluster, POST, like);
+        eraseAndLoseWorker(POST, like);
     }
 
-    private static void follows(Cluster cluster) {
+    @Script("users follow and unfollow on both sides of a partition; then a user with followers and follows is erased")
+    void followsDuringAPartition() {
+        startWithDisasters(PLAN);
         FeatureWorkload users = new FeatureWorkload(cluster.world);
         Subject ofAnn = new Subject(FeatureWorkload.FOLLOWS, USER.id());
         Subject ofBob = new Subject(FeatureWorkload.FOLLOWS, "bob");
@@ -95,17 +60,17 @@ final class ErasureScenarios {
         cluster.run(REPLICATION_MILLIS);
         cluster.healLinks();
         cluster.run(WAIT_MILLIS);
-        requireFollowers(cluster, ofAnn, List.of("bob"));
-        requireFollowers(cluster, ofBob, List.of(USER.id(), "cy"));
+        requireFollowers(ofAnn, List.of("bob"));
+        requireFollowers(ofBob, List.of(USER.id(), "cy"));
         cluster.world.node(2).process().eraser.request(USER);
         cluster.run(REPLICATION_MILLIS);
-        complete(cluster, USER);
-        requireFollowers(cluster, ofAnn, List.of());
-        requireFollowers(cluster, ofBob, List.of("cy"));
+        complete(USER);
+        requireFollowers(ofAnn, List.of());
+        requireFollowers(ofBob, List.of("cy"));
     }
 
     /** Checks the count and both lists at every node. Each of the followers follows nobody else. */
-    private static void requireFollowers(Cluster cluster, Subject followed, List<String> followers) {
+    private void requireFollowers(Subject followed, List<String> followers) {
         for (int node = 0; node < cluster.world.plan.nodes(); node++) {
             Reads reads = cluster.world.node(node).process().reads();
             cluster.require(
@@ -128,89 +93,97 @@ final class ErasureScenarios {
         }
     }
 
-    private static void losesDeletion(Cluster cluster) {
+    @Script("a node erases a user, and loses its disk when all but the deletion of a comment has replicated")
+    void erasureLosesADeletion() {
+        startWithDisasters(PLAN);
         RegisterKey comment =
                 new FeatureWorkload(cluster.world).comment(cluster.world.node(0), Cluster.POST, USER.id(), VISIBLE);
         cluster.run(REPLICATION_MILLIS);
-        eraseAndLoseWorker(cluster, USER, comment);
+        eraseAndLoseWorker(USER, comment);
     }
 
     /** Erases at node 0, whose changes to one key's shard reach no other node, and then destroys that node. */
-    private static void eraseAndLoseWorker(Cluster cluster, Erasure erasure, RegisterKey stalled) {
-        cluster.require("node 1 has the data", registerAt(cluster, 1, stalled).present());
-        stall(cluster, 0, 1, erasure, stalled);
-        stall(cluster, 0, 2, erasure, stalled);
-        eraseAndExpectToWait(cluster, 0, erasure, 1, 2);
+    private void eraseAndLoseWorker(Erasure erasure, RegisterKey stalled) {
+        cluster.require("node 1 has the data", registerAt(1, stalled).present());
+        stall(0, 1, erasure, stalled);
+        stall(0, 2, erasure, stalled);
+        eraseAndExpectToWait(0, erasure, 1, 2);
         ReplicaId lost = cluster.world.node(0).id;
         cluster.lose(0);
         cluster.retire(1, lost);
-        complete(cluster, erasure);
+        complete(erasure);
     }
 
-    private static void lacksRetiredLog(Cluster cluster) {
+    @Script("a user is erased at a node that lacks a like of a retired replica, which another member has")
+    void erasureLacksARetiredLog() {
+        startWithDisasters(PLAN);
         ReplicaId lost = cluster.world.node(0).id;
         cluster.partition(0, 2);
-        stall(cluster, 1, 2, USER, RegisterKey.like(Cluster.POST, USER.id()));
+        stall(1, 2, USER, RegisterKey.like(Cluster.POST, USER.id()));
         new FeatureWorkload(cluster.world).like(cluster.world.node(0), Cluster.POST, USER.id());
         cluster.run(REPLICATION_MILLIS);
         cluster.lose(0);
         cluster.retire(1, lost);
-        eraseAndExpectToWait(cluster, 2, USER, 1);
-        complete(cluster, USER);
+        eraseAndExpectToWait(2, USER, 1);
+        complete(USER);
         cluster.requireMemberCounts(0);
     }
 
-    private static void copies(Cluster cluster) {
+    @Script("a region that lacks the deletion of an erased user's reply responds to it and reports it")
+    void copiesDuringAnErasure() {
+        startWithDisasters(PLAN);
         FeatureWorkload users = new FeatureWorkload(cluster.world);
-        RegisterKey reply = replyOfUser(cluster, users);
-        stall(cluster, 0, 1, USER, reply);
-        stall(cluster, 2, 1, USER, reply);
-        eraseAndExpectToWait(cluster, 0, USER, 1);
+        RegisterKey reply = replyOfUser(users);
+        stall(0, 1, USER, reply);
+        stall(2, 1, USER, reply);
+        eraseAndExpectToWait(0, USER, 1);
         RegisterKey response =
                 users.reply(cluster.world.node(1), reply, "cy", VISIBLE).orElseThrow();
         users.report(cluster.world.node(1), reply, "cy");
         cluster.run(REPLICATION_MILLIS);
-        cluster.require(
-                "the response mentions the user",
-                DiscussionScenarios.mentionAt(cluster, 1, response).isPresent());
-        complete(cluster, USER);
-        cluster.require(
-                "the response remains", commentAt(cluster, 1, response).author().equals("cy"));
+        cluster.require("the response mentions the user", mentionAt(1, response).isPresent());
+        complete(USER);
+        cluster.require("the response remains", commentAt(1, response).author().equals("cy"));
     }
 
-    private static void reportBeforeErasure(Cluster cluster) {
+    @Script("a partitioned region gets a second report of a comment, just before another one erases its author")
+    void reportBeforeARemoteErasure() {
+        startWithDisasters(PLAN);
         FeatureWorkload users = new FeatureWorkload(cluster.world);
-        RegisterKey reply = replyOfUser(cluster, users);
+        RegisterKey reply = replyOfUser(users);
         users.report(cluster.world.node(0), reply, "bob");
         cluster.run(REPLICATION_MILLIS);
         cluster.isolate(2);
         users.report(cluster.world.node(2), reply, "cy");
         cluster.run(REPLICATION_MILLIS);
         RegisterKey report = new RegisterKey(Subject.reports(reply.element()), "cy");
-        cluster.require("node 2 has the report", registerAt(cluster, 2, report).present());
-        eraseAndExpectToWait(cluster, 0, USER, 2);
-        complete(cluster, USER);
-        cluster.require("the report is removed", !registerAt(cluster, 2, report).present());
+        cluster.require("node 2 has the report", registerAt(2, report).present());
+        eraseAndExpectToWait(0, USER, 2);
+        complete(USER);
+        cluster.require("the report is removed", !registerAt(2, report).present());
     }
 
-    private static void losesReply(Cluster cluster) {
-        RegisterKey reply = replyOfUser(cluster, new FeatureWorkload(cluster.world));
+    @Script("a node erases a post, and loses its disk when all but the removal of a reply has replicated")
+    void erasureLosesAReply() {
+        startWithDisasters(PLAN);
+        RegisterKey reply = replyOfUser(new FeatureWorkload(cluster.world));
         requireOwnShard(
-                cluster,
                 reply,
                 new RegisterKey(Subject.comments(Cluster.POST), reply.subject().id()));
-        eraseAndLoseWorker(cluster, new Erasure(Erasure.Kind.POST, Cluster.POST), reply);
+        eraseAndLoseWorker(new Erasure(Erasure.Kind.POST, Cluster.POST), reply);
     }
 
-    private static void imports(Cluster cluster) {
+    @Script("an old dump is imported before the request arrives, while it is open, and after it is complete")
+    void importDuringAnErasure() {
+        startWithDisasters(PLAN);
         FeatureWorkload users = new FeatureWorkload(cluster.world);
         cluster.isolate(2);
-        eraseAndExpectToWait(cluster, 0, USER, 2);
+        eraseAndExpectToWait(0, USER, 2);
         users.importDump(cluster.world.node(1), "open", USER.id());
         users.importDump(cluster.world.node(2), Cluster.POST, USER.id());
         cluster.run(REPLICATION_MILLIS);
         cluster.require("node 2 accepts the import", cluster.count(2) == 1);
-        complete(cluster, USER);
+        complete(USER);
         users.importDump(cluster.world.node(2), Cluster.POST, USER.id());
         users.importDump(cluster.world.node(2), Cluster.POST, "bob");
         cluster.run(REPLICATION_MILLIS);
@@ -218,7 +191,7 @@ final class ErasureScenarios {
         cluster.requireCounts(1);
     }
 
-    private static RegisterKey replyOfUser(Cluster cluster, FeatureWorkload users) {
+    private RegisterKey replyOfUser(FeatureWorkload users) {
         RegisterKey top = users.comment(cluster.world.node(0), Cluster.POST, "bob", VISIBLE);
         cluster.run(REPLICATION_MILLIS);
         RegisterKey reply =
@@ -228,18 +201,18 @@ final class ErasureScenarios {
     }
 
     /** Stalls the shard of a key in one direction. The request and the proof must be in other shards. */
-    private static void stall(Cluster cluster, int from, int to, Erasure erasure, RegisterKey key) {
-        requireOwnShard(cluster, key, erasure.requestKey());
-        requireOwnShard(cluster, key, Erasure.proofKey(erasure.proof()));
+    private void stall(int from, int to, Erasure erasure, RegisterKey key) {
+        requireOwnShard(key, erasure.requestKey());
+        requireOwnShard(key, Erasure.proofKey(erasure.proof()));
         cluster.world.network.partitions.stall(from, to, cluster.world.shardOf(key));
     }
 
-    private static void requireOwnShard(Cluster cluster, RegisterKey key, RegisterKey other) {
+    private void requireOwnShard(RegisterKey key, RegisterKey other) {
         cluster.require(
                 key + " is not in the shard of " + other, cluster.world.shardOf(key) != cluster.world.shardOf(other));
     }
 
-    private static void eraseAndExpectToWait(Cluster cluster, int worker, Erasure erasure, int... members) {
+    private void eraseAndExpectToWait(int worker, Erasure erasure, int... members) {
         SimEraser eraser = cluster.world.node(worker).process().eraser;
         eraser.request(erasure);
         cluster.run(WAIT_MILLIS);
@@ -251,17 +224,17 @@ final class ErasureScenarios {
                         .collect(Collectors.toSet())));
     }
 
-    private static void complete(Cluster cluster, Erasure erasure) {
+    private void complete(Erasure erasure) {
         cluster.healLinks();
         cluster.await("the erasure completes", WAIT_MILLIS, () -> cluster.world.erasures.isCompleted(erasure));
         cluster.converge();
     }
 
-    private static Comment commentAt(Cluster cluster, int node, RegisterKey key) {
-        return Comment.in(registerAt(cluster, node, key)).orElseThrow();
+    private Comment commentAt(int node, RegisterKey key) {
+        return Comment.in(registerAt(node, key)).orElseThrow();
     }
 
-    private static LwwRegister registerAt(Cluster cluster, int node, RegisterKey key) {
+    private LwwRegister registerAt(int node, RegisterKey key) {
         return cluster.world
                 .node(node)
                 .process()

@@ -12,86 +12,48 @@ import java.util.List;
  * Scenarios in which change feed consumers have read writes of a disk that is then lost or rolled back. No peer can
  * detect the rollback of writes that it never had, so the consumers' cursors are the only evidence.
  */
-final class FeedScenarios {
+final class FeedScenarios extends Scenarios {
     private static final long WAIT_MILLIS = 10_000;
 
-    static final List<Scenario> ALL = List.of(
-            Scenario.ofDisasters(
-                    "consumer-leaves-rolled-back-node",
-                    "consumers read a like that a rollback erases, and continue at a node that never had it",
-                    Plan.faultFree(2),
-                    FeedScenarios::consumerLeaves),
-            Scenario.ofDisasters(
-                    "export-includes-rolled-back-write",
-                    "a like is written during an export, which includes it, and is then erased by a rollback",
-                    Plan.faultFree(2),
-                    FeedScenarios::exportIncludesLostWrite),
-            Scenario.ofDisasters(
-                    "rolled-back-log-trimmed-at-cursor",
-                    "after a rollback, another delta takes the place of the one at a consumer's cursor and is trimmed",
-                    trimming(2),
-                    FeedScenarios::trimmedAtCursor),
-            Scenario.ofDisasters(
-                    "rolled-back-log-trimmed-during-export",
-                    "an export includes a like that a rollback erases, and the log is trimmed before the next page",
-                    trimming(3),
-                    FeedScenarios::trimmedDuringExport),
-            Scenario.ofDisasters(
-                    "export-behind-a-retired-log",
-                    "a node learns of a retirement before it has the retired log, and consumers ask it for an export",
-                    Plan.faultFree(3),
-                    cluster -> exportBehindRetiredLog(cluster, false)),
-            Scenario.ofDisasters(
-                    "export-behind-a-closed-log",
-                    "consumers export after a retirement, and then move to a node that lacks part of the retired log",
-                    Plan.faultFree(3),
-                    cluster -> exportBehindRetiredLog(cluster, true)),
-            Scenario.ofDisasters(
-                    "export-before-a-retirement-is-known",
-                    "a node retires a replica whose writes still reach a third node, and is asked for an export",
-                    Plan.faultFree(3),
-                    FeedScenarios::exportBeforeRetirementIsKnown),
-            Scenario.ofDisasters(
-                    "consumer-meets-another-cluster",
-                    "consumers reach a restored copy and a staging cluster, during an export and after it",
-                    Plan.faultFree(2),
-                    FeedScenarios::anotherCluster));
-
-    private FeedScenarios() {}
-
-    private static void consumerLeaves(Cluster cluster) {
-        MemoryNodeStore disk = isolateWithOneLike(cluster);
-        like(cluster, "erased");
+    @Script("consumers read a like that a rollback erases, and continue at a node that never had it")
+    void consumerLeavesRolledBackNode() {
+        startWithDisasters(Plan.faultFree(2));
+        MemoryNodeStore disk = isolateWithOneLike();
+        like("erased");
         cluster.simulation.mirrors.forEach(FeedMirror::catchUp);
-        rollBack(cluster, disk);
+        rollBack(disk);
         cluster.simulation.mirrors.forEach(mirror -> mirror.moveTo(cluster.world.node(1)));
         cluster.converge();
         cluster.requireCounts(1);
     }
 
-    private static void exportIncludesLostWrite(Cluster cluster) {
-        MemoryNodeStore disk = isolateWithOneLike(cluster);
+    @Script("a like is written during an export, which includes it, and is then erased by a rollback")
+    void exportIncludesRolledBackWrite() {
+        startWithDisasters(Plan.faultFree(2));
+        MemoryNodeStore disk = isolateWithOneLike();
         cluster.simulation.mirrors.forEach(mirror -> mirror.read(1));
-        like(cluster, "z-sorts-last");
+        like("z-sorts-last");
         cluster.simulation.mirrors.forEach(FeedMirror::finishExport);
-        rollBack(cluster, disk);
+        rollBack(disk);
         cluster.converge();
         cluster.requireCounts(1);
     }
 
-    private static void trimmedAtCursor(Cluster cluster) {
-        MemoryNodeStore disk = isolateWithOneLike(cluster);
-        like(cluster, "erased");
+    @Script("after a rollback, another delta takes the place of the one at a consumer's cursor and is trimmed")
+    void rolledBackLogTrimmedAtCursor() {
+        startWithDisasters(trimming(2));
+        MemoryNodeStore disk = isolateWithOneLike();
+        like("erased");
         cluster.simulation.mirrors.forEach(FeedMirror::catchUp);
-        rollBack(cluster, disk);
-        like(cluster, "replacement");
+        rollBack(disk);
+        like("replacement");
         SimNode origin = cluster.world.node(0);
         cluster.await(
                 "the delta at the cursor is trimmed",
                 WAIT_MILLIS,
                 () -> cluster.shard(0).deltas(origin.id, 1, 1).isEmpty());
         cluster.isolate(0);
-        like(cluster, "next");
+        like("next");
         cluster.require(
                 "the delta after the cursor is stored",
                 cluster.shard(0).logExtent(origin.id).firstSeq() == 3);
@@ -100,17 +62,19 @@ final class FeedScenarios {
         cluster.requireCounts(3);
     }
 
-    private static void trimmedDuringExport(Cluster cluster) {
-        MemoryNodeStore disk = isolateWithOneLike(cluster);
+    @Script("an export includes a like that a rollback erases, and the log is trimmed before the next page")
+    void rolledBackLogTrimmedDuringExport() {
+        startWithDisasters(trimming(3));
+        MemoryNodeStore disk = isolateWithOneLike();
         List<FeedMirror> mirrors = cluster.simulation.mirrors;
         mirrors.forEach(mirror -> mirror.read(1));
-        like(cluster, "z-sorts-last");
+        like("z-sorts-last");
         mirrors.forEach(mirror -> mirror.read(1));
-        rollBack(cluster, disk);
+        rollBack(disk);
         // Node 1 keeps the new deltas because it does not learn that node 2 has them, so it can serve the changes.
         cluster.partition(1, 2);
-        like(cluster, "a");
-        like(cluster, "b");
+        like("a");
+        like("b");
         ReplicaId origin = cluster.world.node(0).id;
         cluster.await(
                 "node 0 trims its log",
@@ -125,13 +89,25 @@ final class FeedScenarios {
         cluster.requireCounts(3);
     }
 
-    private static void exportBehindRetiredLog(Cluster cluster, boolean exportsAfterRetirement) {
+    @Script("a node learns of a retirement before it has the retired log, and consumers ask it for an export")
+    void exportBehindARetiredLog() {
+        startWithDisasters(Plan.faultFree(3));
+        exportBehindRetiredLog(false);
+    }
+
+    @Script("consumers export after a retirement, and then move to a node that lacks part of the retired log")
+    void exportBehindAClosedLog() {
+        startWithDisasters(Plan.faultFree(3));
+        exportBehindRetiredLog(true);
+    }
+
+    private void exportBehindRetiredLog(boolean exportsAfterRetirement) {
         List<FeedMirror> mirrors = cluster.simulation.mirrors;
         ReplicaId lost = cluster.world.node(0).id;
-        like(cluster, "everywhere");
+        like("everywhere");
         cluster.partition(0, 2);
         cluster.world.network.partitions.stall(1, 2, 0);
-        like(cluster, "late");
+        like("late");
         mirrors.forEach(FeedMirror::catchUp);
         cluster.lose(0);
         cluster.retire(1, lost);
@@ -148,11 +124,13 @@ final class FeedScenarios {
         cluster.requireMemberCounts(2);
     }
 
-    private static void exportBeforeRetirementIsKnown(Cluster cluster) {
+    @Script("a node retires a replica whose writes still reach a third node, and is asked for an export")
+    void exportBeforeARetirementIsKnown() {
+        startWithDisasters(Plan.faultFree(3));
         List<FeedMirror> mirrors = cluster.simulation.mirrors;
         cluster.isolate(2);
         cluster.retire(2, cluster.world.node(0).id);
-        like(cluster, "late");
+        like("late");
         cluster.run(200);
         cluster.require("node 1 has the like", cluster.likes(1, "late"));
         mirrors.forEach(FeedMirror::catchUp);
@@ -163,13 +141,15 @@ final class FeedScenarios {
         cluster.requireCounts(1);
     }
 
-    private static void anotherCluster(Cluster cluster) {
+    @Script("consumers reach a restored copy and a staging cluster, during an export and after it")
+    void consumerMeetsAnotherCluster() {
+        startWithDisasters(Plan.faultFree(2));
         List<FeedMirror> mirrors = cluster.simulation.mirrors;
         SimNode own = cluster.world.node(0);
-        like(cluster, "in-the-backup");
+        like("in-the-backup");
         cluster.world.disasters.strangers.restoredCopy(own, cluster.backUp(0));
         cluster.world.disasters.strangers.staging(own);
-        like(cluster, "later");
+        like("later");
         cluster.run(WAIT_MILLIS);
         mirrors.forEach(mirror -> mirror.read(1));
 
@@ -185,21 +165,20 @@ final class FeedScenarios {
     }
 
     /** Replicates one like, then partitions node 0 and returns a copy of its disk. */
-    private static MemoryNodeStore isolateWithOneLike(Cluster cluster) {
-        like(cluster, "kept");
+    private MemoryNodeStore isolateWithOneLike() {
+        like("kept");
         cluster.await("node 1 has the like", WAIT_MILLIS, () -> cluster.count(1) == 1);
         cluster.isolate(0);
         return cluster.copyOfDisk(0);
     }
 
-    private static void like(Cluster cluster, String user) {
+    private void like(String user) {
         cluster.like(0, user);
         cluster.run(100);
-        cluster.require(
-                "node 0 has the like", cluster.register(0, user).register().present());
+        cluster.require("node 0 has the like", cluster.likes(0, user));
     }
 
-    private static void rollBack(Cluster cluster, MemoryNodeStore disk) {
+    private void rollBack(MemoryNodeStore disk) {
         cluster.rollBack(0, disk);
         // Frames that the old process sent must expire, or they would reveal the rollback.
         cluster.run(WAIT_MILLIS);
@@ -209,6 +188,6 @@ final class FeedScenarios {
     /** Returns a plan that trims a delta as soon as all members are known to have it. */
     private static Plan trimming(int nodes) {
         RetentionSettings retention = new RetentionSettings(1 << 20, 60_000, 0, 0, 50);
-        return Scenarios.with(Plan.faultFree(nodes), retention, PurgeSettings.STANDARD, SnapshotSettings.STANDARD);
+        return with(Plan.faultFree(nodes), retention, PurgeSettings.STANDARD, SnapshotSettings.STANDARD);
     }
 }

@@ -10,91 +10,30 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /** Scenarios in which a cluster meets a stranger or an older copy of itself, or could give up its last copy. */
-final class IdentityScenarios {
-    private static final long LIMIT_MILLIS = 20_000;
+final class IdentityScenarios extends Scenarios {
 
-    static final List<Scenario> ALL = List.of(
-            Scenario.ofDisasters(
-                    "staging-node-dials-production",
-                    "a second cluster with the same names, which has purged too, is given production's peers",
-                    Scenarios.purged(2),
-                    cluster -> beside(cluster, (strangers, backup) -> strangers.staging(cluster.world.node(0)))),
-            Scenario.ofDisasters(
-                    "restored-copy-beside-production",
-                    "a backup is restored as the only member, with production's settings",
-                    Scenarios.purged(2),
-                    cluster -> beside(
-                            cluster, (strangers, backup) -> strangers.restoredCopy(cluster.world.node(0), backup))),
-            Scenario.ofDisasters(
-                    "replacement-of-a-running-node",
-                    "a backup is restored in order to join, although its node is running",
-                    Scenarios.purged(2),
-                    cluster -> beside(
-                            cluster, (strangers, backup) -> strangers.replacement(cluster.world.node(0), backup))),
-            Scenario.ofDisasters(
-                    "stranger-dials-an-empty-node",
-                    "a restored copy reaches a node that has lost its disk before its own cluster does",
-                    Scenarios.purged(2),
-                    IdentityScenarios::strangerDialsEmptyNode),
-            Scenario.ofDisasters(
-                    "peerless-node-restarts-elsewhere",
-                    "a node restarts empty, without peers, and at an address that no member knows",
-                    Scenarios.purged(2),
-                    IdentityScenarios::peerlessElsewhere),
-            Scenario.ofDisasters(
-                    "peerless-node-loses-its-donor",
-                    "the member that has found a node after its disk loss is lost too, before it offers a snapshot",
-                    Scenarios.purged(3),
-                    IdentityScenarios::peerlessLosesDonor),
-            Scenario.ofDisasters(
-                    "region-reinstalled-during-a-partition",
-                    "two siblings that list only each other start a new cluster, and purge",
-                    Scenarios.purged(3).with(Plan.Regions.of(2)),
-                    IdentityScenarios::reinstalledRegion),
-            Scenario.ofDisasters(
-                    "regions-retire-each-other",
-                    "both sides of a partition retire the other, and purge an unlike of their own",
-                    Scenarios.purged(2),
-                    IdentityScenarios::mutualRetirement),
-            Scenario.ofDisasters(
-                    "older-copy-retires-the-others",
-                    "a node is rolled back to before an unlike and an erasure, and retires its peer",
-                    Scenarios.trimmedAndPurged(2, 100),
-                    IdentityScenarios::olderCopy),
-            Scenario.ofDisasters(
-                    "all-nodes-distrust-their-disks",
-                    "every member retires itself at the same moment",
-                    Scenarios.purged(3),
-                    IdentityScenarios::allRetire),
-            Scenario.ofDisasters(
-                    "joining-node-retires-its-donor",
-                    "an operator retires the only complete member through a node that is still joining",
-                    Scenarios.purged(2),
-                    IdentityScenarios::joinerRetiresDonor));
-
-    private IdentityScenarios() {}
-
-    static void likeEverywhere(Cluster cluster, String... users) {
-        List.of(users).forEach(user -> cluster.like(0, user));
-        cluster.await(
-                "all nodes have the likes",
-                LIMIT_MILLIS,
-                () -> cluster.counts().stream().allMatch(count -> count == users.length));
+    @Script("a second cluster with the same names, which has purged too, is given production's peers")
+    void stagingNodeDialsProduction() {
+        startWithDisasters(purged(2));
+        beside((strangers, backup) -> strangers.staging(cluster.world.node(0)));
     }
 
-    static void unlikeAndPurge(Cluster cluster, int node, String user) {
-        cluster.unlike(node, user);
-        cluster.run(100);
-        cluster.await(
-                "the unlike is purged",
-                LIMIT_MILLIS,
-                () -> cluster.register(node, user).isNone());
+    @Script("a backup is restored as the only member, with production's settings")
+    void restoredCopyBesideProduction() {
+        startWithDisasters(purged(2));
+        beside((strangers, backup) -> strangers.restoredCopy(cluster.world.node(0), backup));
     }
 
-    private static void beside(Cluster cluster, BiFunction<Strangers, SimNode.DiskImage, SimNode> start) {
-        likeEverywhere(cluster, "stays", "x");
+    @Script("a backup is restored in order to join, although its node is running")
+    void replacementOfARunningNode() {
+        startWithDisasters(purged(2));
+        beside((strangers, backup) -> strangers.replacement(cluster.world.node(0), backup));
+    }
+
+    private void beside(BiFunction<Strangers, SimNode.DiskImage, SimNode> start) {
+        likeEverywhere("stays", "x");
         SimNode.DiskImage backup = cluster.backUp(0);
-        unlikeAndPurge(cluster, 0, "x");
+        unlikeAndPurge(0, "x");
         MemberTable before = cluster.world.node(1).process().members();
         SimNode stranger = start.apply(cluster.world.disasters.strangers, backup);
         cluster.run(LIMIT_MILLIS);
@@ -112,23 +51,27 @@ final class IdentityScenarios {
         cluster.requireCounts(1);
     }
 
-    private static void strangerDialsEmptyNode(Cluster cluster) {
-        likeEverywhere(cluster, "x");
+    @Script("a restored copy reaches a node that has lost its disk before its own cluster does")
+    void strangerDialsAnEmptyNode() {
+        startWithDisasters(purged(2));
+        likeEverywhere("x");
         cluster.world.disasters.strangers.restoredCopy(cluster.world.node(0), cluster.backUp(0));
         cluster.crash(0);
         cluster.restartEmpty(1, StartMode.JOINING);
         cluster.run(LIMIT_MILLIS);
-        convergeUnattended(cluster, 1);
+        convergeUnattended(1);
     }
 
-    private static void peerlessElsewhere(Cluster cluster) {
+    @Script("a node restarts empty, without peers, and at an address that no member knows")
+    void peerlessNodeRestartsElsewhere() {
+        startWithDisasters(purged(2));
         cluster.world.node(1).peers = List.of();
         for (SimNode node : cluster.world.nodes) {
             node.stop();
             node.moves++;
             node.boot();
         }
-        likeEverywhere(cluster, "x");
+        likeEverywhere("x");
         cluster.world.node(0).moves++;
         cluster.restartEmpty(0, StartMode.INITIALIZED);
         cluster.like(0, "alone");
@@ -138,24 +81,25 @@ final class IdentityScenarios {
         cluster.requireCounts(2);
     }
 
-    private static void peerlessLosesDonor(Cluster cluster) {
-        likeEverywhere(cluster, "x");
+    @Script("the member that has found a node after its disk loss is lost too, before it offers a snapshot")
+    void peerlessNodeLosesItsDonor() {
+        startWithDisasters(purged(3));
+        likeEverywhere("x");
         SimNode node = cluster.world.node(0);
         cluster.isolate(2);
         cluster.retire(2, node.id);
         cluster.restartEmpty(0, StartMode.INITIALIZED);
         cluster.like(0, "alone");
-        cluster.await(
-                "the node retires itself",
-                LIMIT_MILLIS,
-                () -> node.process().members().isRetired(node.id));
+        await("the node retires itself", () -> node.process().members().isRetired(node.id));
         cluster.lose(1);
         cluster.retire(2, cluster.world.node(1).id);
-        convergeUnattended(cluster, 2);
+        convergeUnattended(2);
     }
 
-    private static void reinstalledRegion(Cluster cluster) {
-        likeEverywhere(cluster, "a", "b");
+    @Script("two siblings that list only each other start a new cluster, and purge")
+    void regionReinstalledDuringAPartition() {
+        startWithDisasters(purged(3).with(Plan.Regions.of(2)));
+        likeEverywhere("a", "b");
         ReplicaId survivor = cluster.world.node(1).id;
         cluster.isolate(1);
         List.of(0, 2).forEach(cluster::lose);
@@ -165,30 +109,33 @@ final class IdentityScenarios {
         }
         cluster.run(LIMIT_MILLIS);
         cluster.like(0, "new");
-        unlikeAndPurge(cluster, 0, "x");
+        unlikeAndPurge(0, "x");
         cluster.converge();
         cluster.require("the survivor keeps its store", cluster.world.node(1).id.equals(survivor));
         cluster.requireCounts(3);
     }
 
-    private static void mutualRetirement(Cluster cluster) {
-        likeEverywhere(cluster, "stays", "x0", "x1");
+    @Script("both sides of a partition retire the other, and purge an unlike of their own")
+    void regionsRetireEachOther() {
+        startWithDisasters(purged(2));
+        likeEverywhere("stays", "x0", "x1");
         new FeatureWorkload(cluster.world).like(cluster.world.node(1), "other", ErasureScenarios.USER.id());
         cluster.isolate(0);
         for (int node : List.of(0, 1)) {
             cluster.retire(node, cluster.world.node(1 - node).id);
-            unlikeAndPurge(cluster, node, "x" + node);
+            unlikeAndPurge(node, "x" + node);
         }
         // Node 0 has never had the like that it erases, and is the one that joins.
         cluster.world.node(0).process().eraser.request(ErasureScenarios.USER);
-        cluster.await(
-                "the erasure completes", LIMIT_MILLIS, () -> cluster.world.erasures.isCompleted(ErasureScenarios.USER));
+        await("the erasure completes", () -> cluster.world.erasures.isCompleted(ErasureScenarios.USER));
         List.of(0, 1).forEach(node -> cluster.like(node, "new" + node));
         cluster.converge();
         cluster.requireCounts(3);
     }
 
-    private static void olderCopy(Cluster cluster) {
+    @Script("a node is rolled back to before an unlike and an erasure, and retires its peer")
+    void olderCopyRetiresTheOthers() {
+        startWithDisasters(trimmedAndPurged(2, 100));
         Erasure erasure = ErasureScenarios.USER;
         new FeatureWorkload(cluster.world).like(cluster.world.node(1), "other", erasure.id());
         // Node 0 writes nothing, so its own log does not reveal the rollback.
@@ -196,8 +143,8 @@ final class IdentityScenarios {
         cluster.run(2_000);
         SimNode.DiskImage disk = cluster.backUp(0);
         cluster.world.node(1).process().eraser.request(erasure);
-        cluster.await("the erasure completes", LIMIT_MILLIS, () -> cluster.world.erasures.isCompleted(erasure));
-        unlikeAndPurge(cluster, 1, "x");
+        await("the erasure completes", () -> cluster.world.erasures.isCompleted(erasure));
+        unlikeAndPurge(1, "x");
         cluster.run(2_000);
         cluster.isolate(0);
         cluster.rollBack(0, disk.store());
@@ -206,8 +153,10 @@ final class IdentityScenarios {
         cluster.requireCounts(1);
     }
 
-    private static void allRetire(Cluster cluster) {
-        likeEverywhere(cluster, "x");
+    @Script("every member retires itself at the same moment")
+    void allNodesDistrustTheirDisks() {
+        startWithDisasters(purged(3));
+        likeEverywhere("x");
         for (SimNode node : cluster.world.nodes) {
             cluster.isolate(node.index);
             cluster.like(node.index, "only at " + node.index);
@@ -215,26 +164,21 @@ final class IdentityScenarios {
             cluster.world.dismissed.add(node.id);
             node.process().gossip.retireSelf(node.clock.now(), "its disk is suspect");
         }
-        convergeUnattended(cluster, 4);
+        convergeUnattended(4);
     }
 
-    private static void joinerRetiresDonor(Cluster cluster) {
-        likeEverywhere(cluster, "x");
+    @Script("an operator retires the only complete member through a node that is still joining")
+    void joiningNodeRetiresItsDonor() {
+        startWithDisasters(purged(2));
+        likeEverywhere("x");
         ReplicaId donor = cluster.world.node(0).id;
         cluster.world.network.partitions.stall(0, 1, 0);
         cluster.restartEmpty(1, StartMode.JOINING);
-        cluster.await(
+        await(
                 "the new node knows its donor",
-                LIMIT_MILLIS,
                 () -> cluster.world.node(1).process().members().isActive(donor));
         cluster.retire(1, donor);
-        convergeUnattended(cluster, 1);
+        convergeUnattended(1);
         cluster.require("the donor is still a member", cluster.world.node(0).id.equals(donor));
-    }
-
-    static void convergeUnattended(Cluster cluster, long count) {
-        cluster.converge();
-        cluster.require("no operator is needed", cluster.counter(Counter.INTERVENTIONS) == 0);
-        cluster.requireMemberCounts(count);
     }
 }

@@ -6,15 +6,16 @@ import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Homes;
 import dev.likewise.replication.replica.Replica.StartMode;
+import dev.likewise.replication.wire.Message;
 import dev.likewise.simulations.sim.Counters.Counter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The scenarios about regions of several nodes. Their users send idempotency keys, but no sessions. */
-final class RegionScenarios {
-    private static final long LIMIT_MILLIS = 20_000;
+final class RegionScenarios extends Scenarios {
 
     /** Nodes 0 and 2 share a region, and node 1 is in another region. */
     private static final Plan PAIR = Plan.faultFree(3).with(Plan.Regions.of(2));
@@ -25,69 +26,12 @@ final class RegionScenarios {
     /** Users whose taps mostly arrive late. */
     private static final Plan.Work LATE = new Plan.Work(300, 40, 4, 55, 80, 0, 50, 0, 0, 3, 0, Plan.WriteMix.NONE);
 
-    static final List<Scenario> ALL = List.of(
-            new Scenario(
-                    "regions-without-faults",
-                    "users tap at all nodes of their regions at once; each user has one home, and nothing is corrected",
-                    Plan.faultFree(5)
-                            .with(Plan.Regions.of(2))
-                            .with(new ShardPlacement(2, 2))
-                            .with(BURSTS, 3_000),
-                    RegionScenarios::withoutFaults),
-            new Scenario(
-                    "retry-after-the-home-died",
-                    "after a like and an unlike the home crashes; a retry of the like with its key has no effect",
-                    PAIR,
-                    RegionScenarios::retry),
-            new Scenario(
-                    "home-resumes-late",
-                    "a home pauses with a pending like; its sibling accepts the like and an unlike; the home resumes",
-                    PAIR,
-                    RegionScenarios::homeResumesLate),
-            new Scenario(
-                    "failover-from-a-home-that-is-ahead",
-                    "a home whose clock is ahead accepts a like, but cannot respond; the unlike at its sibling wins",
-                    PAIR,
-                    cluster -> unacknowledged(cluster, 0)),
-            new Scenario(
-                    "failover-while-a-region-is-ahead",
-                    "a home follows another region's clock and accepts a like, but cannot respond; the unlike wins",
-                    PAIR,
-                    cluster -> unacknowledged(cluster, 1)),
-            new Scenario(
-                    "home-is-slow-once",
-                    "a request reaches its home too late, but the home stays in sync; it soon serves as a home again",
-                    PAIR,
-                    RegionScenarios::slowOnce),
-            new Scenario(
-                    "two-homes-hang",
-                    "two of three nodes hang; a request fails over until the entry node executes it",
-                    Plan.faultFree(3).with(Plan.Regions.of(1)),
-                    RegionScenarios::twoHang),
-            new Scenario(
-                    "homes-disagree",
-                    "partitioned siblings both count the same user; one of them corrects its count",
-                    PAIR,
-                    RegionScenarios::disagree),
-            new Scenario(
-                    "batches-across-skewed-siblings",
-                    "taps with equal ages reach siblings whose clocks differ, also during a partition; the later one wins",
-                    PAIR.with(LATE, 9_000),
-                    RegionScenarios::batches),
-            Scenario.ofDisasters(
-                    "disk-lost-right-after-the-response",
-                    "in an isolated region a home responds and loses its disk; it rejoins empty under the same name",
-                    PAIR,
-                    RegionScenarios::diskLost),
-            Scenario.ofDisasters(
-                    "sibling-has-another-branch",
-                    "a rolled-back node writes a delta; its sibling has another delta with the same number",
-                    PAIR,
-                    RegionScenarios::otherBranch));
-
-    private RegionScenarios() {}
-
-    private static void withoutFaults(Cluster cluster) {
+    @Script("users tap at all nodes of their regions at once; each user has one home, and nothing is corrected")
+    void regionsWithoutFaults() {
+        start(Plan.faultFree(5)
+                .with(Plan.Regions.of(2))
+                .with(new ShardPlacement(2, 2))
+                .with(BURSTS, 3_000));
         cluster.world.regionInvariants.expectNoFaults();
         cluster.simulation.workload.start();
         cluster.run(cluster.world.plan.faultPhaseMillis());
@@ -97,78 +41,102 @@ final class RegionScenarios {
         cluster.require("nothing is corrected", cluster.counter(Counter.CORRECTIONS) == 0);
     }
 
-    private static void retry(Cluster cluster) {
-        String user = userOf(cluster, 0);
-        Attempt like = response(cluster, send(cluster, 0, user, true));
-        response(cluster, send(cluster, 2, user, false));
+    @Script("after a like and an unlike the home crashes; a retry of the like with its key has no effect")
+    void retryAfterTheHomeDied() {
+        start(PAIR);
+        String user = userOf(0);
+        Attempt like = response(send(0, user, true));
+        response(send(2, user, false));
         cluster.crash(0);
-        Attempt again = response(cluster, cluster.simulation.workload.repeat(like.request, 2));
+        Attempt again = response(cluster.simulation.workload.repeat(like.request, 2));
         cluster.require("the retry gets the original response", again.outcome().equals(like.outcome()));
         cluster.converge();
         cluster.requireCounts(0);
     }
 
-    private static void homeResumesLate(Cluster cluster) {
-        String user = userOf(cluster, 0);
+    @Script("a home pauses with a pending like; its sibling accepts the like and an unlike; the home resumes")
+    void homeResumesLate() {
+        start(PAIR);
+        String user = userOf(0);
         cluster.world.node(0).process().pause(800_000);
-        Attempt like = response(cluster, send(cluster, 2, user, true));
+        Attempt like = response(send(2, user, true));
         cluster.require("the like fails over", like.fence().isFailover());
-        response(cluster, send(cluster, 2, user, false));
+        response(send(2, user, false));
         cluster.require("the unlike does not wait for the unresponsive home", cluster.counter(Counter.FAILOVERS) == 1);
         cluster.converge();
         cluster.requireCounts(0);
     }
 
+    @Script("a home whose clock is ahead accepts a like, but cannot respond; the unlike at its sibling wins")
+    void failoverFromAHomeThatIsAhead() {
+        start(PAIR);
+        unacknowledged(0);
+    }
+
+    @Script("a home follows another region's clock and accepts a like, but cannot respond; the unlike wins")
+    void failoverWhileARegionIsAhead() {
+        start(PAIR);
+        unacknowledged(1);
+    }
+
     /** Node 2 receives neither the home node's response nor any stamp from the clock that is ahead. */
-    private static void unacknowledged(Cluster cluster, int ahead) {
+    private void unacknowledged(int ahead) {
         cluster.partition(1, 2);
         cluster.world.node(ahead).clock.setSkew(400_000);
         cluster.run(3_000);
-        String user = userOf(cluster, 0);
+        String user = userOf(0);
         cluster.world.network.partitions.block(0, 2);
         cluster.unlike(1, "ann");
         cluster.run(50);
-        Request like = response(cluster, send(cluster, 2, user, true)).request;
+        Request like = response(send(2, user, true)).request;
         cluster.require(
                 "both siblings write the like",
                 like.attempts.stream().filter(Attempt::isWritten).count() == 2);
-        response(cluster, send(cluster, 2, user, false));
+        response(send(2, user, false));
         cluster.converge();
         cluster.requireCounts(0);
     }
 
-    private static void slowOnce(Cluster cluster) {
+    @Script("a request reaches its home too late, but the home stays in sync; it soon serves as a home again")
+    void homeIsSlowOnce() {
+        start(PAIR);
         cluster.world.network.partitions.slow(2, 0, 170_000);
-        Attempt like = response(cluster, send(cluster, 2, userOf(cluster, 0), true));
+        Attempt like = response(send(2, userOf(0), true));
         cluster.require("the like fails over", like.fence().isFailover());
         cluster.require("the response reports region", like.durability() == Durability.REGION);
         cluster.converge();
         cluster.requireCounts(1);
     }
 
-    private static void twoHang(Cluster cluster) {
-        String user = userOf(cluster, 0, 1);
+    @Script("two of three nodes hang; a request fails over until the entry node executes it")
+    void twoHomesHang() {
+        start(Plan.faultFree(3).with(Plan.Regions.of(1)));
+        String user = userOf(0, 1);
         cluster.world.node(0).process().pause(800_000);
         cluster.world.node(1).process().pause(800_000);
-        Attempt like = response(cluster, send(cluster, 2, user, true));
+        Attempt like = response(send(2, user, true));
         cluster.require("the like fails over twice", cluster.counter(Counter.FAILOVERS) == 2);
         cluster.require("the response reports node", like.durability() == Durability.NODE);
         cluster.converge();
         cluster.requireCounts(1);
     }
 
-    private static void disagree(Cluster cluster) {
+    @Script("partitioned siblings both count the same user; one of them corrects its count")
+    void homesDisagree() {
+        start(PAIR);
         cluster.partition(0, 2);
         cluster.run(2 * cluster.world.plan.links().timeoutMillis());
-        for (Request like : List.of(send(cluster, 0, "ann", true), send(cluster, 2, "ann", true))) {
-            cluster.require("the response reports node", response(cluster, like).durability() == Durability.NODE);
+        for (Request like : List.of(send(0, "ann", true), send(2, "ann", true))) {
+            cluster.require("the response reports node", response(like).durability() == Durability.NODE);
         }
         cluster.converge();
         cluster.require("one like is corrected", cluster.counter(Counter.CORRECTIONS) == 1);
         cluster.requireCounts(1);
     }
 
-    private static void batches(Cluster cluster) {
+    @Script("taps with equal ages reach siblings whose clocks differ, also during a partition; the later one wins")
+    void batchesAcrossSkewedSiblings() {
+        start(PAIR.with(LATE, 9_000));
         cluster.simulation.workload.startWithBatches();
         cluster.run(1_500);
         cluster.world.node(0).process().pause(800_000);
@@ -180,10 +148,12 @@ final class RegionScenarios {
         cluster.require("many taps have a successor", cluster.counter(Counter.TAPS) > LATE.taps() * 4L / 3);
     }
 
-    private static void diskLost(Cluster cluster) {
+    @Script("in an isolated region a home responds and loses its disk; it rejoins empty under the same name")
+    void diskLostRightAfterTheResponse() {
+        startWithDisasters(PAIR);
         cluster.isolate(1);
         cluster.world.network.partitions.slow(0, 2, 100_000);
-        Attempt like = response(cluster, send(cluster, 0, userOf(cluster, 0), true));
+        Attempt like = response(send(0, userOf(0), true));
         cluster.isolate(0);
         cluster.lose(0);
         cluster.require("the response reports region", like.durability() == Durability.REGION);
@@ -196,13 +166,15 @@ final class RegionScenarios {
     /**
      * Retries continuously, so that one retry is acknowledged after the link is up and before the node is quarantined.
      */
-    private static void otherBranch(Cluster cluster) {
+    @Script("a rolled-back node writes a delta; its sibling has another delta with the same number")
+    void siblingHasAnotherBranch() {
+        startWithDisasters(PAIR);
         MemoryNodeStore empty = cluster.copyOfDisk(0);
-        response(cluster, send(cluster, 0, userOf(cluster, 0), true));
+        response(send(0, userOf(0), true));
         cluster.isolate(0);
         cluster.rollBack(0, empty);
         cluster.run(2 * cluster.world.plan.links().timeoutMillis());
-        Request like = response(cluster, send(cluster, 0, "ann", true)).request;
+        Request like = response(send(0, "ann", true)).request;
         cluster.heal(0, 2);
         long until = cluster.world.time.millis() + LIMIT_MILLIS;
         while (cluster.counter(Counter.REBOOTSTRAPS) == 0) {
@@ -215,8 +187,29 @@ final class RegionScenarios {
         cluster.requireCounts(2);
     }
 
+    /** Node 1 is the origin. Node 0 is the bridgehead of node 2. */
+    @Script("a delta crosses once to a region of two nodes; the bridgehead is paused, and its sibling takes over")
+    void bridgeheadIsPaused() {
+        start(Plan.faultFree(3).with(Plan.Regions.of(2)));
+        List<ReplicaId> receivers = new ArrayList<>();
+        cluster.world.invariants.observe((node, outcome) -> outcome.sends().stream()
+                .filter(send -> node.index == 1 && send.message() instanceof Message.Deltas)
+                .forEach(send -> receivers.add(send.to())));
+        long graceMillis = cluster.world.plan.replicas().relayGraceMillis();
+        cluster.like(1, "ann");
+        cluster.await("a bridgehead relays deltas immediately", graceMillis / 2, () -> cluster.count(2) == 1);
+        cluster.require("a delta crosses to a region once", receivers.equals(List.of(cluster.world.node(0).id)));
+        cluster.run(graceMillis);
+        cluster.world.node(0).process().pause(2_000_000);
+        cluster.like(1, "bob");
+        cluster.await(
+                "a stuck bridgehead is replaced before its link ends", 2 * graceMillis, () -> cluster.count(2) == 2);
+        cluster.converge();
+        cluster.requireCounts(2);
+    }
+
     /** Returns a user whose preference list of home nodes begins with these nodes. */
-    private static String userOf(Cluster cluster, int... nodes) {
+    private String userOf(int... nodes) {
         Homes homes = cluster.world.node(nodes[0]).process().simRegion.homes();
         List<ReplicaId> order = IntStream.of(nodes)
                 .mapToObj(node -> cluster.world.node(node).id)
@@ -230,12 +223,12 @@ final class RegionScenarios {
                 .orElseThrow();
     }
 
-    private static Request send(Cluster cluster, int node, String user, boolean present) {
+    private Request send(int node, String user, boolean present) {
         return cluster.simulation.workload.tap(Cluster.key(user), present, node, 0, false);
     }
 
-    private static Attempt response(Cluster cluster, Request request) {
-        cluster.await("the request gets a response", LIMIT_MILLIS, () -> request.response() != null);
+    private Attempt response(Request request) {
+        await("the request gets a response", () -> request.response() != null);
         return request.response();
     }
 }

@@ -210,9 +210,9 @@ public final class SimCommand implements Callable<Integer> {
 
     private List<Scenario> chosenScenarios() {
         if (scenario.equals("all")) {
-            return Scenarios.ALL;
+            return Scenario.ALL;
         }
-        return List.of(Scenarios.named(scenario)
+        return List.of(Scenario.named(scenario)
                 .orElseThrow(() -> usageError("--scenario: " + scenario + " (expected: all, or one of --scenarios)")));
     }
 

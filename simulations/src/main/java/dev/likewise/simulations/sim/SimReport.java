@@ -245,7 +245,7 @@ final class SimReport {
 
     void listScenarios() {
         Map<String, String> descriptions = new LinkedHashMap<>();
-        for (Scenario scenario : Scenarios.ALL) {
+        for (Scenario scenario : Scenario.ALL) {
             descriptions.put(scenario.name(), scenario.description());
             line(String.format(Locale.ROOT, "%-44s %s", scenario.name(), scenario.description()));
         }
@@ -259,7 +259,7 @@ final class SimReport {
         List<Map<String, Object>> results = new ArrayList<>();
         int failed = 0;
         for (Scenario scenario : scenarios) {
-            Optional<InvariantViolation> violation = scenario.run(mutation, new Counters());
+            Optional<InvariantViolation> violation = scenario.run(mutation);
             String command = command("--scenario " + scenario.name(), mutation);
             if (violation.isPresent()) {
                 failed++;

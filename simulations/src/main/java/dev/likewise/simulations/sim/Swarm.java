@@ -76,11 +76,9 @@ final class Swarm {
 
     /** Returns where a mutation is detected and by which invariant, or empty if it survives. */
     static Optional<String> detection(Mutation mutation) {
-        Optional<Scenario> scenario = Scenarios.named(mutation.detector().scenario());
+        Optional<Scenario> scenario = Scenario.named(mutation.detector().scenario());
         return scenario.isPresent()
-                ? scenario.get()
-                        .run(mutation, new Counters())
-                        .map(violation -> scenario.get().name() + ": " + violation.invariant())
+                ? scenario.get().run(mutation).map(violation -> scenario.get().name() + ": " + violation.invariant())
                 : firstDetection(mutation)
                         .map(failure -> "seed " + failure.seed() + ": "
                                 + failure.violation().invariant());

@@ -14,8 +14,8 @@ class ScenarioTest {
     @ParameterizedTest
     @MethodSource("names")
     void scenarioPasses(String name) {
-        Scenario scenario = Scenarios.named(name).orElseThrow();
-        Optional<InvariantViolation> broken = scenario.run(Mutation.NONE, new Counters());
+        Scenario scenario = Scenario.named(name).orElseThrow();
+        Optional<InvariantViolation> broken = scenario.run(Mutation.NONE);
         assertThat(broken)
                 .as(() -> broken.map(invariant -> invariant.invariant() + ": " + invariant.getMessage())
                                 .orElse("")
@@ -24,7 +24,7 @@ class ScenarioTest {
     }
 
     static Stream<String> names() {
-        return Scenarios.ALL.stream().map(Scenario::name);
+        return Scenario.ALL.stream().map(Scenario::name);
     }
 
     @Test

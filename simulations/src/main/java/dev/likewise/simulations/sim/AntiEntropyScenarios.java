@@ -62,7 +62,7 @@ final class AntiEntropyScenarios extends Scenarios {
         users.forEach(user -> cluster.like(0, user));
         cluster.run(INTERVAL_MILLIS);
         cluster.isolate(2);
-        cluster.disasterInvariants().damaged.put(POST, OptionalLong.of(users.size()));
+        cluster.world.disasters.invariants.damaged.put(POST, OptionalLong.of(users.size()));
         for (int node : List.of(0, 1)) {
             users.forEach(user -> replace(node, user, StoredRegister.NONE));
         }
@@ -85,7 +85,7 @@ final class AntiEntropyScenarios extends Scenarios {
         cluster.lose(3);
         cluster.retire(0, owners.get(3));
         cluster.run(INTERVAL_MILLIS);
-        cluster.disasterInvariants().damaged.put(POST, OptionalLong.empty());
+        cluster.world.disasters.invariants.damaged.put(POST, OptionalLong.empty());
         List<UnaryOperator<PnVector>> faults = new ArrayList<>(List.of(row -> PnVector.EMPTY));
         for (ReplicaId owner : owners) {
             faults.add(row -> row.with(owner, row.counterEntry(owner).plus(10_000)));

@@ -91,11 +91,7 @@ final class CellInvariants implements World.Checker {
     }
 
     boolean has(NodeStore store, RegisterKey key) {
-        return store.shard(world.shardOf(key))
-                .registers(List.of(key))
-                .get(0)
-                .register()
-                .present();
+        return store.shard(world.shardOf(key)).register(key).register().present();
     }
 
     private Stream<SimNode> machines() {
@@ -299,11 +295,7 @@ final class CellInvariants implements World.Checker {
     }
 
     private boolean hasWritten(SimNode node, RegisterKey key) {
-        LwwRegister register = node.store()
-                .shard(world.shardOf(key))
-                .registers(List.of(key))
-                .get(0)
-                .register();
+        LwwRegister register = node.register(key);
         return register.present() && register.stamp().replica().equals(node.id);
     }
 

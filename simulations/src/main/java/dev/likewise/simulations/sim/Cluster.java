@@ -124,7 +124,7 @@ final class Cluster {
     void rollBack(int node, MemoryNodeStore disk) {
         SimNode rolled = world.node(node);
         rolled.crash(rolled.store().unsynced(), true);
-        disasterInvariants().destroy(() -> rolled.replaceStore(disk.copy()));
+        world.disasters.invariants.destroy(() -> rolled.replaceStore(disk.copy()));
         rolled.boot();
     }
 
@@ -136,7 +136,7 @@ final class Cluster {
     void restore(int node, SimNode.DiskImage backup) {
         SimNode restored = world.node(node);
         restored.crash(restored.store().unsynced(), true);
-        disasterInvariants().destroy(() -> restored.restore(backup, restored.cluster()));
+        world.disasters.invariants.destroy(() -> restored.restore(backup, restored.cluster()));
         restored.boot();
     }
 
@@ -148,7 +148,7 @@ final class Cluster {
 
     /** Destroys a machine with its disk. */
     void lose(int node) {
-        disasterInvariants().destroy(world.node(node)::destroy);
+        world.disasters.invariants.destroy(world.node(node)::destroy);
     }
 
     /** Restarts a node with an empty disk; see {@link SimNode#provision}. */
@@ -163,17 +163,13 @@ final class Cluster {
         world.node(at).process().retire(replica);
     }
 
-    DisasterInvariants disasterInvariants() {
-        return (DisasterInvariants) world.checker;
-    }
-
     /** Shard 0, which holds the whole post if there is only one shard. */
     ShardReader shard(int node) {
         return world.node(node).store().shard(0);
     }
 
     StoredRegister register(int node, String user) {
-        return shard(node).registers(List.of(key(user))).get(0);
+        return shard(node).register(key(user));
     }
 
     boolean likes(int node, String user) {

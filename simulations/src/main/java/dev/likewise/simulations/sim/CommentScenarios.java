@@ -9,7 +9,6 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.simulations.sim.Counters.Counter;
 import dev.likewise.simulations.sim.Operation.Verb;
-import java.util.List;
 import java.util.Optional;
 
 /** The scenarios about comments and reactions. */
@@ -146,11 +145,7 @@ final class CommentScenarios extends Scenarios {
 
     private void requireComment(CommentStatus status, String text) {
         for (SimNode node : cluster.world.nodes) {
-            Comment held = Comment.in(cluster.shard(node.index)
-                            .registers(List.of(COMMENT))
-                            .get(0)
-                            .register())
-                    .orElseThrow();
+            Comment held = Comment.in(node.register(COMMENT)).orElseThrow();
             cluster.require(
                     "the comment is " + status.label() + " and has the moderated text",
                     held.status() == status && held.text().equals(text));
@@ -164,8 +159,7 @@ final class CommentScenarios extends Scenarios {
 
     private void requireDeleted() {
         for (SimNode node : cluster.world.nodes) {
-            LwwRegister held =
-                    cluster.shard(node.index).registers(List.of(COMMENT)).get(0).register();
+            LwwRegister held = node.register(COMMENT);
             cluster.require(
                     "only a deletion marker remains",
                     Comment.in(held).equals(Optional.of(Comment.DELETED))

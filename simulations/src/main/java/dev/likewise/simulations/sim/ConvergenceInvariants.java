@@ -195,7 +195,7 @@ final class ConvergenceInvariants {
         Workload.winners(workload.attempts().stream()
                         .filter(attempt -> attempt.state() == Attempt.State.RESPONDED || inLogs.contains(attempt)))
                 .forEach((key, winner) -> {
-                    LwwRegister held = held(key);
+                    LwwRegister held = world.node(0).register(key);
                     LwwRegister expected = winner.result().register();
                     // An unlike may have been settled or purged.
                     if (!held.equals(expected) && !(isSettledTombstone(held) && !expected.present())) {
@@ -213,7 +213,7 @@ final class ConvergenceInvariants {
             return;
         }
         workload.lastSessionTaps().forEach((key, lastTap) -> {
-            LwwRegister held = held(key);
+            LwwRegister held = world.node(0).register(key);
             if (held.present() != lastTap.present()
                     || (lastTap.operation().verb() == Operation.Verb.REACT
                             && held.kind() != lastTap.operation().kind())) {
@@ -224,11 +224,6 @@ final class ConvergenceInvariants {
                         key + " is " + EventTrace.register(held) + ", last tap: " + lastTap);
             }
         });
-    }
-
-    private LwwRegister held(RegisterKey key) {
-        ShardReader store = world.node(0).store().shard(world.shardOf(key));
-        return store.registers(List.of(key)).get(0).register();
     }
 
     private boolean clocksAgree() {

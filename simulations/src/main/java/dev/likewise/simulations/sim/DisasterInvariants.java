@@ -19,7 +19,6 @@ import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.Commit.RegisterWrite;
-import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.DeltaReader;
@@ -431,8 +430,7 @@ final class DisasterInvariants implements World.Checker {
                 Workload.winners(workload.attempts().stream().filter(safe).filter(attempt -> !isWithheld(attempt)));
         KindInvariants.requireDeleted(world, node, workload.attempts().stream().filter(safe));
         last.forEach((key, winner) -> {
-            ShardReader store = node.store().shard(world.shardOf(key));
-            LwwRegister held = store.registers(List.of(key)).get(0).register();
+            LwwRegister held = node.register(key);
             boolean explained = hasSameValue(held, winner)
                     || (!winner.result().register().present() && isRedatedDeletion(key, held))
                     || (!held.present()

@@ -2,9 +2,7 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.LinkDriver.Successor;
-import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.replica.Replica.StartMode;
-import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -82,9 +80,9 @@ final class Disasters {
     }
 
     final Strangers strangers;
+    final DisasterInvariants invariants;
     private final World world;
     private final Plan plan;
-    private final DisasterInvariants invariants;
     private final SeededRandom random;
 
     /** For each node, copies of its disk. */
@@ -459,14 +457,6 @@ final class Disasters {
                 }
             }
         });
-    }
-
-    void recovered(SimNode node, LostWrites.LostWrite tap, WriteResult result) {
-        invariants.recovered(node, tap, result);
-    }
-
-    void withheld(SimNode node, LostWrites.LostWrite tap) {
-        invariants.withheld(node, tap);
     }
 
     /** Describes the state for a failure report. */

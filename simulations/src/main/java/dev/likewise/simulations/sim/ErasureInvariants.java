@@ -61,7 +61,7 @@ final class ErasureInvariants {
     /** Whether a machine has had a request, or has the proof because it has joined since. */
     boolean knows(SimNode node, Erasure erasure) {
         return known.getOrDefault(node, Set.of()).contains(erasure)
-                || register(node, Erasure.proofKey(erasure.proof())).present();
+                || node.register(Erasure.proofKey(erasure.proof())).present();
     }
 
     // ---- at all times ----
@@ -71,7 +71,7 @@ final class ErasureInvariants {
         membersAtPass.put(node, node.process().members());
         for (PendingWrite write : writes) {
             RegisterKey key = write.key();
-            LwwRegister held = register(node, key);
+            LwwRegister held = node.register(key);
             if (!write.present()) {
                 removedByErasers.add(key);
             }
@@ -122,7 +122,7 @@ final class ErasureInvariants {
                 if (membersAtPass
                                 .getOrDefault(worker, worker.process().members())
                                 .isActive(node.id)
-                        && !register(node, Erasure.proofKey(erasure.proof())).present()) {
+                        && !node.register(Erasure.proofKey(erasure.proof())).present()) {
                     throw new InvariantViolation(
                             "when an erasure completes, every member has its proof",
                             node,
@@ -138,7 +138,7 @@ final class ErasureInvariants {
     /** Whether a node has a request that is not completed. */
     boolean isOpenAt(SimNode node) {
         return requested.stream()
-                .anyMatch(erasure -> register(node, erasure.requestKey()).present());
+                .anyMatch(erasure -> node.register(erasure.requestKey()).present());
     }
 
     void checkConverged(SimNode node) {
@@ -149,7 +149,7 @@ final class ErasureInvariants {
 
     private void requireNoData(String invariant, SimNode node, Erasure erasure) {
         HybridTimestamp provenAt =
-                register(node, Erasure.proofKey(erasure.proof())).stamp().time();
+                node.register(Erasure.proofKey(erasure.proof())).stamp().time();
         for (int shard = 0; shard < world.shards(); shard++) {
             node.store().shard(shard).forEachRegister((key, stored) -> {
                 LwwRegister held = stored.register();
@@ -232,11 +232,7 @@ final class ErasureInvariants {
         return !removedByErasers.contains(key)
                 && world.nodes.stream()
                         .filter(node -> !node.isAbsent() && !disasters.isSuspect(node))
-                        .noneMatch(node -> register(node, key).present());
-    }
-
-    private LwwRegister register(SimNode node, RegisterKey key) {
-        return node.store().shard(world.shardOf(key)).register(key).register();
+                        .noneMatch(node -> node.register(key).present());
     }
 
     private static String describe(RegisterKey key, LwwRegister register) {

@@ -3,7 +3,6 @@ package dev.likewise.simulations.sim;
 import static dev.likewise.crdt.Comment.CommentStatus.VISIBLE;
 
 import dev.likewise.crdt.Comment;
-import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
@@ -104,7 +103,8 @@ final class ErasureScenarios extends Scenarios {
 
     /** Erases at node 0, whose changes to one key's shard reach no other node, and then destroys that node. */
     private void eraseAndLoseWorker(Erasure erasure, RegisterKey stalled) {
-        cluster.require("node 1 has the data", registerAt(1, stalled).present());
+        cluster.require(
+                "node 1 has the data", cluster.world.node(1).register(stalled).present());
         stall(0, 1, erasure, stalled);
         stall(0, 2, erasure, stalled);
         eraseAndExpectToWait(0, erasure, 1, 2);
@@ -143,7 +143,12 @@ final class ErasureScenarios extends Scenarios {
         cluster.run(REPLICATION_MILLIS);
         cluster.require("the response mentions the user", mentionAt(1, response).isPresent());
         complete(USER);
-        cluster.require("the response remains", commentAt(1, response).author().equals("cy"));
+        cluster.require(
+                "the response remains",
+                Comment.in(cluster.world.node(1).register(response))
+                        .orElseThrow()
+                        .author()
+                        .equals("cy"));
     }
 
     @Script("a partitioned region gets a second report of a comment, just before another one erases its author")
@@ -157,10 +162,12 @@ final class ErasureScenarios extends Scenarios {
         users.report(cluster.world.node(2), reply, "cy");
         cluster.run(REPLICATION_MILLIS);
         RegisterKey report = new RegisterKey(Subject.reports(reply.element()), "cy");
-        cluster.require("node 2 has the report", registerAt(2, report).present());
+        cluster.require(
+                "node 2 has the report", cluster.world.node(2).register(report).present());
         eraseAndExpectToWait(0, USER, 2);
         complete(USER);
-        cluster.require("the report is removed", !registerAt(2, report).present());
+        cluster.require(
+                "the report is removed", !cluster.world.node(2).register(report).present());
     }
 
     @Script("a node erases a post, and loses its disk when all but the removal of a reply has replicated")
@@ -228,19 +235,5 @@ final class ErasureScenarios extends Scenarios {
         cluster.healLinks();
         cluster.await("the erasure completes", WAIT_MILLIS, () -> cluster.world.erasures.isCompleted(erasure));
         cluster.converge();
-    }
-
-    private Comment commentAt(int node, RegisterKey key) {
-        return Comment.in(registerAt(node, key)).orElseThrow();
-    }
-
-    private LwwRegister registerAt(int node, RegisterKey key) {
-        return cluster.world
-                .node(node)
-                .process()
-                .reads()
-                .registers(List.of(key))
-                .get(0)
-                .register();
     }
 }

@@ -115,9 +115,7 @@ final class FeedPageChecker {
 
     /** The feed may omit a present register that has since lost to a tombstone. */
     private boolean mayBeOmitted(RegisterChange write) {
-        ShardReader store = node.store().shard(write.position().shard());
-        return write.register().present()
-                && !store.registers(List.of(write.key())).get(0).register().present();
+        return write.register().present() && !node.register(write.key()).present();
     }
 
     /** Whether the node has trimmed the next delta of some log, or has received a snapshot in its place. */

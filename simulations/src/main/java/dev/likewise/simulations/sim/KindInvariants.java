@@ -75,7 +75,7 @@ final class KindInvariants {
         safe.filter(attempt -> attempt.isWritten() && attempt.operation().isFinal())
                 .forEach(attempt -> {
                     int shard = world.shardOf(attempt.key());
-                    LwwRegister held = held(world, node, attempt.key());
+                    LwwRegister held = node.register(attempt.key());
                     if (Operation.isAlive(held)) {
                         throw new InvariantViolation(
                                 STAYS_DELETED, node, shard, EventTrace.register(held) + " after " + attempt);
@@ -97,7 +97,7 @@ final class KindInvariants {
             if (verdict.isWritten()
                     && verdict.state() == Attempt.State.RESPONDED
                     && verdict.operation().verb() == Operation.Verb.MODERATE) {
-                LwwRegister held = held(world, node, verdict.key());
+                LwwRegister held = node.register(verdict.key());
                 if (Operation.isAlive(held) && !descendsFromVerdict(held, writers.get(verdict.key()))) {
                     throw new InvariantViolation(
                             "a verdict wins over every edit and approval that has not seen a verdict",
@@ -115,14 +115,6 @@ final class KindInvariants {
             writer = writers.get(writer.result().before());
         }
         return writer != null;
-    }
-
-    private static LwwRegister held(World world, SimNode node, RegisterKey key) {
-        return node.store()
-                .shard(world.shardOf(key))
-                .registers(List.of(key))
-                .get(0)
-                .register();
     }
 
     /**

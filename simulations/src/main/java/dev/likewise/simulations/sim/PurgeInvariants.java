@@ -279,8 +279,7 @@ final class PurgeInvariants {
             if (purge.node() != node.index || purge.shard() != shard) {
                 return false;
             }
-            Stamp stored =
-                    store.registers(List.of(purge.key())).get(0).register().stamp();
+            Stamp stored = store.register(purge.key()).register().stamp();
             boolean deltaLost = store.state().applied().seq(purge.stamp().replica()) < purge.carried();
             if (deltaLost || stored.equals(purge.stamp())) {
                 NavigableMap<Stamp, TreeSet<Integer>> tombstones =

@@ -291,12 +291,7 @@ final class RegionInvariants {
                     home.equals(Optional.of(response.executor)),
                     "without faults each node sends a user to the home that executed the user's tap",
                     request);
-            Stamp held = node.store()
-                    .shard(world.shardOf(response.key()))
-                    .registers(List.of(response.key()))
-                    .get(0)
-                    .register()
-                    .stamp();
+            Stamp held = node.register(response.key()).stamp();
             require(
                     !response.outcome().version().isAfter(held),
                     "without faults each node of the region has an acknowledged tap",

@@ -12,7 +12,6 @@ import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -46,7 +45,7 @@ final class RowInvariants {
             }
         }
         for (RegisterKey key : unwritten) {
-            LwwRegister now = store.registers(List.of(key)).get(0).register();
+            LwwRegister now = store.register(key).register();
             // A snapshot may already have delivered a later tap.
             if (!held.isMerging() || !now.equals(held.mergedRows().register(key).register())) {
                 throw new InvariantViolation(

@@ -2,7 +2,9 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
+import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.cells.CellIdentity;
@@ -103,6 +105,11 @@ final class SimNode {
 
     MemoryNodeStore store() {
         return store;
+    }
+
+    /** Returns a register as the store has it, whether or not it is durable. */
+    LwwRegister register(RegisterKey key) {
+        return store.shard(world.shardOf(key)).register(key).register();
     }
 
     /** The running process; null if none runs. */

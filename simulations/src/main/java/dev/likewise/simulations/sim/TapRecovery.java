@@ -82,7 +82,7 @@ final class TapRecovery {
         world.trace.log(
                 node.index, () -> "withholds " + EventTrace.key(tap.key()) + " " + EventTrace.register(tap.register()));
         world.counters.add(Counter.WITHHELD_UNREPLICATED, tap.finding() == LostWrites.Finding.UNREPLICATED ? 1 : 0);
-        world.disasters.withheld(node, tap);
+        world.disasters.invariants.withheld(node, tap);
     }
 
     void responded(LostWrites.LostWrite tap, WriteResult result) {
@@ -96,7 +96,7 @@ final class TapRecovery {
                     node.index,
                     () -> "recovers " + EventTrace.key(tap.key()) + " " + EventTrace.register(tap.register()) + " -> "
                             + EventTrace.words(result.kind()) + ": " + EventTrace.register(result.register()));
-            world.disasters.recovered(node, tap, result);
+            world.disasters.invariants.recovered(node, tap, result);
         }
         ended();
     }

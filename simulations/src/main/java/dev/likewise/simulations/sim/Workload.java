@@ -176,12 +176,7 @@ final class Workload {
      * node.
      */
     private String textAt(int node, RegisterKey key) {
-        LwwRegister held = world.node(node)
-                .store()
-                .shard(world.shardOf(key))
-                .registers(List.of(key))
-                .get(0)
-                .register();
+        LwwRegister held = world.node(node).register(key);
         return Comment.undeleted(held).map(Comment::text).orElse("");
     }
 

@@ -1,10 +1,11 @@
 package dev.likewise.simulations.bench;
 
+import static dev.likewise.simulations.bench.Server.HOST;
+
 import dev.likewise.simulations.process.ChildProcess;
 import dev.likewise.simulations.process.Command;
 import dev.likewise.simulations.process.NodeProcess;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A PostgreSQL with synchronous commits. One prepared statement changes a like's row and the post's count. */
-final class Postgres implements Server {
+final class Postgres {
     static final String LIKE = """
             WITH added AS (INSERT INTO likes VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING post)
             INSERT INTO counts SELECT post, 1 FROM added
@@ -36,12 +37,15 @@ final class Postgres implements Server {
 
     private final boolean root = System.getProperty("user.name").equals("root");
     private final int port = NodeProcess.freePort(HOST);
-    private final Path programs = programs().orElseThrow();
-    private final ChildProcess process;
-    private final String version;
+    private final Path programs;
 
-    Postgres(Testbed testbed, int connectionsMax) throws IOException {
-        Path home = testbed.directory(name());
+    Postgres() throws IOException {
+        programs = programs().orElseThrow();
+    }
+
+    Server start(Testbed testbed, int connectionsMax) throws IOException {
+        String name = BenchOptions.POSTGRES;
+        Path home = testbed.directory(name);
         Path data = home.resolve("data");
         if (root) {
             Command.run("chmod", "o+x", home.getParent().toString());
@@ -57,11 +61,14 @@ final class Postgres implements Server {
                 max_connections = %s
                 shared_buffers = 256MB
                 """.formatted(HOST, port, connectionsMax));
-        process =
+        ChildProcess process =
                 testbed.own(() -> ChildProcess.start(home.resolve("log"), command("postgres", "-D", data.toString())));
         process.awaitText("ready to accept connections");
         query(TABLES);
-        version = query("SHOW server_version").strip();
+        String version = query("SHOW server_version").strip();
+        String description = "PostgreSQL " + version + ", synchronous_commit on, shared_buffers 256MB";
+        return new Server.SinglePort(
+                name, description, Protocol.SQL, port, Map.of(name, process.pid()), this::hasCorrectCounts);
     }
 
     /** Returns the directory of the server's programs. Debian keeps them off the path, in one directory per version. */
@@ -101,33 +108,7 @@ final class Postgres implements Server {
         }
     }
 
-    @Override
-    public String name() {
-        return "postgres";
-    }
-
-    @Override
-    public String description() {
-        return "PostgreSQL " + version + ", synchronous_commit on, shared_buffers 256MB";
-    }
-
-    @Override
-    public Protocol taps() {
-        return Protocol.SQL;
-    }
-
-    @Override
-    public List<InetSocketAddress> addresses(Protocol protocol) {
-        return List.of(Server.address(port));
-    }
-
-    @Override
-    public Map<String, Long> pids() {
-        return Map.of(name(), process.pid());
-    }
-
-    @Override
-    public boolean hasCorrectCounts(Traffic traffic) throws IOException {
+    private boolean hasCorrectCounts(Traffic traffic) throws IOException {
         String counts = query(COUNTS.replace("POSTS", String.join(",", traffic.posts())));
         return traffic.matches(counts.lines().map(Long::valueOf).toList());
     }

@@ -1,10 +1,11 @@
 package dev.likewise.simulations.bench;
 
+import static dev.likewise.simulations.bench.Server.HOST;
+
 import dev.likewise.simulations.process.ChildProcess;
 import dev.likewise.simulations.process.Command;
 import dev.likewise.simulations.process.NodeProcess;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  * Redis, or Kvrocks, which implements Redis's commands on RocksDB. Both sync their log before each reply. A post is a set
  * of users, and the scripts also keep a separate count.
  */
-final class Redis implements Server {
+final class Redis {
     private static final String LIKE = "local count = 'count:' .. KEYS[1] "
             + "if redis.call('SISMEMBER', KEYS[1], ARGV[1]) == 1 then return tonumber(redis.call('GET', count)) end "
             + "redis.call('SADD', KEYS[1], ARGV[1]) return redis.call('INCR', count)";
@@ -26,39 +27,36 @@ final class Redis implements Server {
             "local counts = {} for i, key in ipairs(KEYS) do counts[i] = redis.call('SCARD', key) end return counts";
 
     private final int port = NodeProcess.freePort(HOST);
-    private final String name;
-    private final ChildProcess process;
-    private final String description;
-    private final Protocol taps;
 
-    private Redis(Testbed testbed, String name, String program, List<String> settings) throws IOException {
-        this.name = name;
+    private Redis() {}
+
+    private Server start(Testbed testbed, String name, String program, List<String> settings) throws IOException {
         Path home = testbed.directory(name);
         String version = Command.run(program, "--version").replaceAll("(?s) (sha=|\\(commit).*", "");
-        description = version.strip() + ", " + String.join(", ", settings);
+        String description = version.strip() + ", " + String.join(", ", settings);
         List<String> lines = new ArrayList<>(List.of("bind " + HOST, "port " + port, "dir \"" + home + "\""));
         lines.addAll(settings);
         Path file = Files.write(home.resolve(name + ".conf"), lines);
         List<String> command = name.equals(BenchOptions.REDIS)
                 ? List.of(program, file.toString())
                 : List.of(program, "--config", file.toString(), "--log-dir", "stdout");
-        process = testbed.own(() -> ChildProcess.start(home.resolve("log"), command));
+        ChildProcess process = testbed.own(() -> ChildProcess.start(home.resolve("log"), command));
         process.awaitText("Ready to accept connections");
-        taps = Protocol.evalsha(call(List.of("SCRIPT", "LOAD", LIKE)), call(List.of("SCRIPT", "LOAD", UNLIKE)));
+        Protocol taps =
+                Protocol.evalsha(call(List.of("SCRIPT", "LOAD", LIKE)), call(List.of("SCRIPT", "LOAD", UNLIKE)));
+        return new Server.SinglePort(
+                name, description, taps, port, Map.of(name, process.pid()), this::hasCorrectCounts);
     }
 
-    static Redis redis(Testbed testbed) throws IOException {
-        return new Redis(
-                testbed,
-                BenchOptions.REDIS,
-                "redis-server",
-                List.of("appendonly yes", "appendfsync always", "save \"\""));
+    static Server redis(Testbed testbed) throws IOException {
+        List<String> settings = List.of("appendonly yes", "appendfsync always", "save \"\"");
+        return new Redis().start(testbed, BenchOptions.REDIS, "redis-server", settings);
     }
 
     /** A worker of Kvrocks blocks while it syncs, so only the commands of different workers can share a sync. */
-    static Redis kvrocks(Testbed testbed) throws IOException {
-        return new Redis(
-                testbed, BenchOptions.KVROCKS, "kvrocks", List.of("rocksdb.write_options.sync yes", "workers 16"));
+    static Server kvrocks(Testbed testbed) throws IOException {
+        List<String> settings = List.of("rocksdb.write_options.sync yes", "workers 16");
+        return new Redis().start(testbed, BenchOptions.KVROCKS, "kvrocks", settings);
     }
 
     /** Returns whether a server's program and the client are on the path. */
@@ -72,33 +70,7 @@ final class Redis implements Server {
                 .strip();
     }
 
-    @Override
-    public String name() {
-        return name;
-    }
-
-    @Override
-    public String description() {
-        return description;
-    }
-
-    @Override
-    public Protocol taps() {
-        return taps;
-    }
-
-    @Override
-    public List<InetSocketAddress> addresses(Protocol protocol) {
-        return List.of(Server.address(port));
-    }
-
-    @Override
-    public Map<String, Long> pids() {
-        return Map.of(name(), process.pid());
-    }
-
-    @Override
-    public boolean hasCorrectCounts(Traffic traffic) throws IOException {
+    private boolean hasCorrectCounts(Traffic traffic) throws IOException {
         List<String> words = new ArrayList<>(traffic.posts());
         words.addAll(0, List.of("EVAL", COUNTS, Integer.toString(words.size())));
         return traffic.matches(call(words).lines().map(Long::valueOf).toList());

@@ -39,4 +39,24 @@ interface Server {
     default Load load(Protocol protocol, Traffic traffic, int connections) {
         return new Load(addresses(protocol), protocol, traffic, connections, 1, 0);
     }
+
+    /** Implements {@link #hasCorrectCounts}. */
+    interface CountCheck {
+        boolean matches(Traffic traffic) throws IOException;
+    }
+
+    /** A server that accepts all its protocols on one port, and has no replication to wait for. */
+    record SinglePort(
+            String name, String description, Protocol taps, int port, Map<String, Long> pids, CountCheck counts)
+            implements Server {
+        @Override
+        public List<InetSocketAddress> addresses(Protocol protocol) {
+            return List.of(Server.address(port));
+        }
+
+        @Override
+        public boolean hasCorrectCounts(Traffic traffic) throws IOException {
+            return counts.matches(traffic);
+        }
+    }
 }

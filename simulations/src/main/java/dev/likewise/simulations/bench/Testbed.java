@@ -110,13 +110,13 @@ final class Testbed implements AutoCloseable {
             case BenchOptions.REDIS -> Redis.redis(this);
             case BenchOptions.KVROCKS -> Redis.kvrocks(this);
             // The connections of a round may still be closing when the next round begins.
-            default -> new Postgres(this, 2 * options.connections);
+            default -> new Postgres().start(this, 2 * options.connections);
         };
     }
 
     /** Returns the given number of single-node cells of this checkout, behind a gateway. */
-    CellCluster cells(String name, int number) throws IOException {
-        return (CellCluster) server(name, () -> {
+    Server cells(String name, int number) throws IOException {
+        return server(name, () -> {
             Path checkout = options.checkouts().get(BenchOptions.LIKEWISE);
             Map<String, Nodes> cells = new TreeMap<>();
             for (char cell = 'a'; cell < 'a' + number; cell++) {
@@ -124,7 +124,7 @@ final class Testbed implements AutoCloseable {
                 String cluster = name + "-" + cell;
                 cells.put(String.valueOf(cell), new Nodes(this, cluster, checkout, topology, data(cluster)));
             }
-            return new CellCluster(this, name, cells);
+            return CellCluster.start(this, name, cells);
         });
     }
 
@@ -157,7 +157,7 @@ final class Testbed implements AutoCloseable {
         int divisor = 30;
         if (!load.protocol().equals(Protocol.NO_OP) && warm.add(load.protocol().name())) {
             int forNodes = warm.size() == 1 ? 1 : 3;
-            divisor = server instanceof Nodes || server instanceof CellCluster ? forNodes : 6;
+            divisor = options.with.contains(server.name()) ? 6 : forNodes;
         }
         // Each start and end of a load takes code paths that make the JVM recompile, so the warm-up has them too.
         for (int part = 0; part < WARM_UP_PARTS; part++) {

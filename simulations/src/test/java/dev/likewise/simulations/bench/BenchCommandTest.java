@@ -131,7 +131,7 @@ class BenchCommandTest {
                 new BenchOptions(), "--dir=" + data, "--turn=100ms", "--rounds=1", "--warm-up=0s");
         Result result = new Result(Workload.SOAK);
         try (Testbed testbed = new Testbed(options, note -> {})) {
-            Redis redis = Redis.redis(testbed);
+            Server redis = Redis.redis(testbed);
             Traffic traffic = Traffic.mixed(10);
             Comparison comparison = new Comparison(testbed, options, result);
             comparison.addContender("redis", redis, redis.load(redis.taps(), traffic, 2));

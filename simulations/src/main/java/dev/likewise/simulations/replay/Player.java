@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -231,14 +232,8 @@ final class Player {
         /** Depends only on the arguments, so a seed reproduces a run regardless of thread scheduling. */
         int choose(long seed, int tap, int user, int nodes) {
             long key = this == USER ? user : tap;
-            return this == FIRST ? 0 : (int) Long.remainderUnsigned(mixed(seed + key * GOLDEN), nodes);
-        }
-
-        /** The finalizer of SplitMix64. */
-        private static long mixed(long z) {
-            long a = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
-            long b = (a ^ (a >>> 27)) * 0x94D049BB133111EBL;
-            return b ^ (b >>> 31);
+            long random = new SplittableRandom(seed + (key - 1) * GOLDEN).nextLong();
+            return this == FIRST ? 0 : (int) Long.remainderUnsigned(random, nodes);
         }
     }
 

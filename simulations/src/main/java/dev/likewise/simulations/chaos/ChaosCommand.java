@@ -5,7 +5,7 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.simulations.chaos.ProcessCluster.Tool;
+import dev.likewise.simulations.chaos.ProcessSite.Tool;
 import dev.likewise.simulations.chaos.Run.Plan;
 import dev.likewise.simulations.chaos.check.Check;
 import dev.likewise.simulations.chaos.check.HistoryEvent;

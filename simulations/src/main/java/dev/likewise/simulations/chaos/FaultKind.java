@@ -1,7 +1,7 @@
 package dev.likewise.simulations.chaos;
 
 import dev.likewise.simulations.chaos.Fault.Target;
-import dev.likewise.simulations.chaos.ProcessCluster.Tool;
+import dev.likewise.simulations.chaos.ProcessSite.Tool;
 import dev.likewise.simulations.chaos.check.HistoryEvent.Clocks;
 import dev.likewise.simulations.process.Command;
 import java.util.List;

@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -121,14 +120,14 @@ final class FeedConsumer {
 
     /** Reads a stream for a while. The next page request reveals why a stream was rejected or has ended. */
     private void stream() throws InterruptedException {
-        Connection stream = new Connection(nextSite(), cursor);
-        CompletableFuture<Void> end =
-                context.http().follow(stream.server.url() + "/v1/changes", stream, Map.of("Last-Event-ID", cursor));
-        for (int pauses = 0; pauses < STREAM_PAUSES && !end.isDone(); pauses++) {
+        Site server = nextSite();
+        Http.EventStream stream = context.http()
+                .follow(server.url() + "/v1/changes", Map.of("Last-Event-ID", cursor), new EventReader(server));
+        for (int pauses = 0; pauses < STREAM_PAUSES && !stream.hasEnded(); pauses++) {
             // Other threads deliver the lines.
             context.stop().pause(PAUSE_MILLIS);
         }
-        cursor = stream.close();
+        stream.close();
     }
 
     private Site nextSite() {
@@ -152,33 +151,19 @@ final class FeedConsumer {
                         change.path("version").asText()));
     }
 
-    /** One event stream. It records the changes of a page only at the page's checkpoint, as a transaction would. */
-    private final class Connection implements Flow.Subscriber<String> {
+    /** Records the changes of a page and advances the cursor only at the page's checkpoint, as a transaction would. */
+    private final class EventReader implements Consumer<String> {
         private final Site server;
         private final List<String> pending = new ArrayList<>();
-        private String checkpoint;
         private String id = "";
         private String event = "";
-        private Flow.Subscription subscription;
-        private boolean closed;
 
-        Connection(Site server, String checkpoint) {
+        EventReader(Site server) {
             this.server = server;
-            this.checkpoint = checkpoint;
         }
 
         @Override
-        public synchronized void onSubscribe(Flow.Subscription given) {
-            subscription = given;
-            if (closed) {
-                given.cancel();
-            } else {
-                given.request(Long.MAX_VALUE);
-            }
-        }
-
-        @Override
-        public synchronized void onNext(String line) {
+        public void accept(String line) {
             String value = line.substring(line.indexOf(' ') + 1);
             if (line.startsWith("id: ")) {
                 id = value;
@@ -186,30 +171,11 @@ final class FeedConsumer {
                 event = value;
             } else if (line.startsWith("data: ") && event.equals("change")) {
                 pending.add(value);
-            } else if (line.isEmpty() && event.equals("checkpoint") && !closed) {
+            } else if (line.isEmpty() && event.equals("checkpoint")) {
                 pending.forEach(change -> record(server, change));
                 pending.clear();
-                checkpoint = id;
+                cursor = id;
             }
-        }
-
-        @Override
-        public void onError(Throwable broken) {
-            // The follower resumes from the last checkpoint.
-        }
-
-        @Override
-        public void onComplete() {
-            // The follower resumes from the last checkpoint.
-        }
-
-        /** Closes the stream, and returns the cursor of the last checkpoint. */
-        synchronized String close() {
-            closed = true;
-            if (subscription != null) {
-                subscription.cancel();
-            }
-            return checkpoint;
         }
     }
 }

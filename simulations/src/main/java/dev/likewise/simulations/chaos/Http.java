@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The HTTP/1.1 client of a run. Thread-safe. */
 public final class Http {
@@ -96,12 +97,13 @@ public final class Http {
         return json(response.body());
     }
 
-    /** Reads a stream line by line, until it breaks or the subscriber cancels. */
-    CompletableFuture<Void> follow(String url, Flow.Subscriber<String> lines, Map<String, String> headers) {
+    /** Passes each line of an event stream to a consumer on another thread, until the stream breaks or is closed. */
+    EventStream follow(String url, Map<String, String> headers, Consumer<String> lines) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url)).header("Accept", "text/event-stream");
         headers.forEach(request::header);
-        return client.sendAsync(request.GET().build(), BodyHandlers.fromLineSubscriber(lines))
-                .thenApply(response -> null);
+        EventStream stream = new EventStream(lines);
+        stream.response = client.sendAsync(request.GET().build(), BodyHandlers.fromLineSubscriber(stream));
+        return stream;
     }
 
     static JsonNode json(String text) {
@@ -109,6 +111,54 @@ public final class Http {
             return JSON.readTree(text);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("not JSON: " + text, e);
+        }
+    }
+
+    /** One connection that receives server-sent events. */
+    static final class EventStream implements Flow.Subscriber<String> {
+        private final Consumer<String> lines;
+        private CompletableFuture<?> response;
+        private Flow.Subscription subscription;
+        private boolean closed;
+
+        private EventStream(Consumer<String> lines) {
+            this.lines = lines;
+        }
+
+        @Override
+        public synchronized void onSubscribe(Flow.Subscription given) {
+            subscription = given;
+            if (closed) {
+                given.cancel();
+            } else {
+                given.request(Long.MAX_VALUE);
+            }
+        }
+
+        @Override
+        public synchronized void onNext(String line) {
+            if (!closed) {
+                lines.accept(line);
+            }
+        }
+
+        @Override
+        public void onError(Throwable broken) {}
+
+        @Override
+        public void onComplete() {}
+
+        /** Returns whether the request has failed, or the stream has ended or broken. */
+        boolean hasEnded() {
+            return response.isDone();
+        }
+
+        /** Afterward the consumer receives no more lines, and the caller sees everything that it has done. */
+        synchronized void close() {
+            closed = true;
+            if (subscription != null) {
+                subscription.cancel();
+            }
         }
     }
 }

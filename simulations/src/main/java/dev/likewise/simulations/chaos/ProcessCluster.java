@@ -2,6 +2,7 @@ package dev.likewise.simulations.chaos;
 
 import dev.likewise.simulations.chaos.Firewall.Hop;
 import dev.likewise.simulations.chaos.ProcessSite.Role;
+import dev.likewise.simulations.chaos.ProcessSite.Tool;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,15 +19,6 @@ import java.util.stream.Stream;
  * identify both nodes.
  */
 final class ProcessCluster implements Cluster {
-    /** Facilities for certain faults, which must be set up when the cluster starts. */
-    enum Tool {
-        /** Packets between nodes can be dropped. */
-        FIREWALL,
-        /** Each node has a file system of its own. */
-        DISKS,
-        /** Wall clocks can be offset. */
-        CLOCKS
-    }
 
     /** The cell that exists from the start, followed by those that splits may create. */
     static final List<String> CELLS = List.of("a", "b", "c");

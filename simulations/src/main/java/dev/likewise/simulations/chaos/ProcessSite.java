@@ -1,7 +1,6 @@
 package dev.likewise.simulations.chaos;
 
 import dev.likewise.simulations.chaos.Cluster.Site;
-import dev.likewise.simulations.chaos.ProcessCluster.Tool;
 import dev.likewise.simulations.process.LoopDisk;
 import dev.likewise.simulations.process.NodeProcess;
 import java.io.IOException;
@@ -18,6 +17,16 @@ final class ProcessSite implements Site, AutoCloseable {
     private static final int DISK_MIB = 256;
     private static final String FAKETIME = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+
+    /** Facilities for certain faults, which must be set up when the cluster starts. */
+    enum Tool {
+        /** Packets between nodes can be dropped. */
+        FIREWALL,
+        /** Each node has a file system of its own. */
+        DISKS,
+        /** Wall clocks can be offset. */
+        CLOCKS
+    }
 
     /** How the process is started. */
     enum Role {

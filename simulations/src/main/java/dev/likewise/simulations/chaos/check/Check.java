@@ -198,10 +198,6 @@ public enum Check {
         /** Represents an {@code as_of} that is missing, as in the response to a tap, or that cannot be trusted. */
         private static final long UNKNOWN = Long.MIN_VALUE;
 
-        /** A response with a count. */
-        record Response(
-                String node, String user, String post, boolean session, long begin, long end, long count, long asOf) {}
-
         @Override
         void check(IndexedHistory history, Verdict.Builder verdict) {
             boolean correctClocks = history.clocks() == Clocks.ACCURATE;
@@ -212,38 +208,27 @@ public enum Check {
                 verdict.skip("only as_of gives a lower bound, because " + FAILOVER);
             }
             for (HistoryEvent.Read read : history.all(HistoryEvent.Read.class)) {
-                checkResponse(
-                        history,
-                        verdict,
-                        new Response(
-                                read.node(),
-                                read.user(),
-                                read.post(),
-                                read.session(),
-                                read.begin(),
-                                read.end(),
-                                read.count(),
-                                correctClocks ? read.asOf() : UNKNOWN));
+                checkResponse(history, verdict, read, correctClocks ? read.asOf() : UNKNOWN);
             }
             for (HistoryEvent.Tap tap : history.all(HistoryEvent.Tap.class)) {
                 if (tap.count() >= 0) {
-                    checkResponse(
-                            history,
-                            verdict,
-                            new Response(
-                                    tap.node(),
-                                    tap.user(),
-                                    tap.post(),
-                                    tap.session(),
-                                    tap.begin(),
-                                    tap.end(),
-                                    tap.count(),
-                                    UNKNOWN));
+                    HistoryEvent.Read read = new HistoryEvent.Read(
+                            tap.node(),
+                            tap.user(),
+                            tap.post(),
+                            tap.session(),
+                            tap.begin(),
+                            tap.end(),
+                            tap.count(),
+                            tap.like(),
+                            UNKNOWN);
+                    checkResponse(history, verdict, read, UNKNOWN);
                 }
             }
         }
 
-        private static void checkResponse(IndexedHistory history, Verdict.Builder verdict, Response response) {
+        private static void checkResponse(
+                IndexedHistory history, Verdict.Builder verdict, HistoryEvent.Read response, long asOf) {
             PossibleCounts possible = history.possible(response.post());
             // Only a request with a user is forwarded.
             List<String> servers =
@@ -253,7 +238,7 @@ public enum Check {
                             .mapToLong(node -> possible.lowerBound(node, response.begin(), response.end()))
                             .min()
                             .orElseThrow(),
-                    possible.lowerBoundAsOf(Math.min(response.asOf(), response.begin()), response.end()));
+                    possible.lowerBoundAsOf(Math.min(asOf, response.begin()), response.end()));
             long max = possible.upperBound(response.end());
             long overlay = response.session() ? OVERLAY : 0;
             verdict.require(

@@ -157,10 +157,7 @@ final class AntiEntropyScenarios extends Scenarios {
         cluster.like(0, "a");
         cluster.like(2, "b");
         cluster.run(INTERVAL_MILLIS);
-        for (int node : List.of(0, 1)) {
-            cluster.partition(node, 2);
-            cluster.partition(node, 3);
-        }
+        partitionIntoPairs();
         cluster.like(0, "c");
         cluster.like(2, "d");
         cluster.run(5 * INTERVAL_MILLIS);

@@ -68,8 +68,7 @@ final class CommentScenarios extends Scenarios {
         react(0, 2);
         react(1, 3);
         cluster.requireCounts(1);
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
         requireCounts(post, 1, 0);
         requireCounts(post, 2, 0);
         requireCounts(post, 3, 1);

@@ -10,7 +10,6 @@ import java.util.stream.IntStream;
 
 /** Scenarios in which the files of one or more stores are damaged. */
 final class DamageScenarios extends Scenarios {
-
     private void damage(int node, Kind kind) {
         cluster.world.node(node).damage.inflict(kind);
         if (kind == Kind.UNOPENABLE) {
@@ -37,7 +36,7 @@ final class DamageScenarios extends Scenarios {
     void oneIntactMember() {
         startWithDisasters(purged(3));
         likeEverywhere("x");
-        List.of(0, 1).forEach(node -> likeInIsolation(node));
+        List.of(0, 1).forEach(this::likeInIsolation);
         damage(0, Kind.FOUND);
         damage(1, Kind.UNOPENABLE);
         cluster.heal(0, 1);
@@ -57,7 +56,7 @@ final class DamageScenarios extends Scenarios {
         damage(0, Kind.FOUND);
         cluster.run(LIMIT_MILLIS);
         damage(1, Kind.LATENT);
-        List.of(0, 1).forEach(node -> likeInIsolation(node));
+        List.of(0, 1).forEach(this::likeInIsolation);
         damage(0, Kind.UNOPENABLE);
         cluster.healLinks();
         cluster.run(LIMIT_MILLIS);
@@ -67,8 +66,7 @@ final class DamageScenarios extends Scenarios {
                 "the new cluster is met",
                 () -> !cluster.world.node(0).process().standing().conflicts().isEmpty());
         requireRejection("twice", 0, false);
-        cluster.converge();
-        cluster.requireCounts(3);
+        convergeTo(3);
     }
 
     @Script("the only intact store is retired, and has less data than the damaged one")
@@ -102,8 +100,7 @@ final class DamageScenarios extends Scenarios {
         cluster.require(
                 "the damaged node keeps its store", cluster.world.node(0).id.equals(current));
         requireRejection("beside an older copy", 0, false);
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("a restored copy reaches a node that was damaged before it met its own cluster")
@@ -127,8 +124,7 @@ final class DamageScenarios extends Scenarios {
         unlikeAndPurge(0, "x");
         cluster.run(200);
         List.of(0, 1).forEach(node -> damage(node, Kind.FOUND));
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("the cluster that a forced loss has founded purges an unlike, and then meets the old one")
@@ -185,7 +181,7 @@ final class DamageScenarios extends Scenarios {
     void donorDamagedDuringARebuild() {
         startWithDisasters(purged(2));
         likeEverywhere("x");
-        List.of(0, 1).forEach(node -> likeInIsolation(node));
+        List.of(0, 1).forEach(this::likeInIsolation);
         damage(0, Kind.FOUND);
         cluster.healLinks();
         await("the store is given up", cluster.world.node(0)::isJoining);

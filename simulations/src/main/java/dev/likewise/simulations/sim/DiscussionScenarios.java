@@ -6,7 +6,6 @@ import static dev.likewise.crdt.Comment.CommentStatus.VISIBLE;
 
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.feature.erasure.Erasure;
 import java.util.List;
@@ -49,9 +48,8 @@ final class DiscussionScenarios extends Scenarios {
         cluster.require(
                 "node 1 has the comment",
                 discussionAt(1).find(comment.element()).isPresent());
-        ReplicaId lost = cluster.world.node(0).id;
         cluster.lose(0);
-        cluster.retire(1, lost);
+        cluster.retire(1, cluster.world.node(0).id);
         return comment;
     }
 

@@ -108,9 +108,8 @@ final class ErasureScenarios extends Scenarios {
         stall(0, 1, erasure, stalled);
         stall(0, 2, erasure, stalled);
         eraseAndExpectToWait(0, erasure, 1, 2);
-        ReplicaId lost = cluster.world.node(0).id;
         cluster.lose(0);
-        cluster.retire(1, lost);
+        cluster.retire(1, cluster.world.node(0).id);
         complete(erasure);
     }
 
@@ -194,8 +193,7 @@ final class ErasureScenarios extends Scenarios {
         users.importDump(cluster.world.node(2), Cluster.POST, USER.id());
         users.importDump(cluster.world.node(2), Cluster.POST, "bob");
         cluster.run(REPLICATION_MILLIS);
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     private RegisterKey replyOfUser(FeatureWorkload users) {

@@ -23,8 +23,7 @@ final class FeedScenarios extends Scenarios {
         cluster.simulation.mirrors.forEach(FeedMirror::catchUp);
         rollBack(disk);
         cluster.simulation.mirrors.forEach(mirror -> mirror.moveTo(cluster.world.node(1)));
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("a like is written during an export, which includes it, and is then erased by a rollback")
@@ -35,8 +34,7 @@ final class FeedScenarios extends Scenarios {
         like("z-sorts-last");
         cluster.simulation.mirrors.forEach(FeedMirror::finishExport);
         rollBack(disk);
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("after a rollback, another delta takes the place of the one at a consumer's cursor and is trimmed")
@@ -58,8 +56,7 @@ final class FeedScenarios extends Scenarios {
                 "the delta after the cursor is stored",
                 cluster.shard(0).logExtent(origin.id).firstSeq() == 3);
         cluster.simulation.mirrors.forEach(FeedMirror::catchUp);
-        cluster.converge();
-        cluster.requireCounts(3);
+        convergeTo(3);
     }
 
     @Script("an export includes a like that a rollback erases, and the log is trimmed before the next page")
@@ -85,8 +82,7 @@ final class FeedScenarios extends Scenarios {
         mirrors.forEach(FeedMirror::finishExport);
         mirrors.forEach(mirror -> mirror.moveTo(cluster.world.node(1)));
         mirrors.forEach(FeedMirror::catchUp);
-        cluster.converge();
-        cluster.requireCounts(3);
+        convergeTo(3);
     }
 
     @Script("a node learns of a retirement before it has the retired log, and consumers ask it for an export")
@@ -137,8 +133,7 @@ final class FeedScenarios extends Scenarios {
         mirrors.forEach(mirror -> mirror.moveTo(cluster.world.node(2)));
         mirrors.forEach(FeedMirror::catchUp);
         cluster.require("node 2 rejects both exports", cluster.counter(Counter.EXPORTS_DEFERRED) == 2);
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("consumers reach a restored copy and a staging cluster, during an export and after it")
@@ -160,8 +155,7 @@ final class FeedScenarios extends Scenarios {
             }
         }
         cluster.require("no consumer exports again", cluster.counter(Counter.EXPORTS) == mirrors.size());
-        cluster.converge();
-        cluster.requireCounts(2);
+        convergeTo(2);
     }
 
     /** Replicates one like, then partitions node 0 and returns a copy of its disk. */

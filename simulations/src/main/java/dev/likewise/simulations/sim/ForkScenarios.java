@@ -8,22 +8,17 @@ import java.util.List;
 
 /** Scenarios about forked logs: a disk was rolled back or copied, and two nodes have written the same log. */
 final class ForkScenarios extends Scenarios {
-
     /**
      * Copies the disk of node 0, which holds one like that all nodes have. Then partitions nodes 2 and 3 from nodes 0
      * and 1, and writes another like at node 0. Node 3 is an empty machine for the copy.
      */
     private MemoryNodeStore copyBeforeTheFork() {
-        ReplicaId gone = cluster.world.node(3).id;
         cluster.lose(3);
-        cluster.retire(1, gone);
+        cluster.retire(1, cluster.world.node(3).id);
         cluster.like(0, "all");
         await("all have it", () -> cluster.count(1) == 1 && cluster.count(2) == 1);
         MemoryNodeStore disk = cluster.copyOfDisk(0);
-        cluster.partition(0, 2);
-        cluster.partition(1, 2);
-        cluster.partition(0, 3);
-        cluster.partition(1, 3);
+        partitionIntoPairs();
         cluster.like(0, "log");
         return disk;
     }

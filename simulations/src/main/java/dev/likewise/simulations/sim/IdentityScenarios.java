@@ -11,7 +11,6 @@ import java.util.function.BiFunction;
 
 /** Scenarios in which a cluster meets a stranger or an older copy of itself, or could give up its last copy. */
 final class IdentityScenarios extends Scenarios {
-
     @Script("a second cluster with the same names, which has purged too, is given production's peers")
     void stagingNodeDialsProduction() {
         startWithDisasters(purged(2));
@@ -129,8 +128,7 @@ final class IdentityScenarios extends Scenarios {
         cluster.world.node(0).process().eraser.request(ErasureScenarios.USER);
         await("the erasure completes", () -> cluster.world.erasures.isCompleted(ErasureScenarios.USER));
         List.of(0, 1).forEach(node -> cluster.like(node, "new" + node));
-        cluster.converge();
-        cluster.requireCounts(3);
+        convergeTo(3);
     }
 
     @Script("a node is rolled back to before an unlike and an erasure, and retires its peer")
@@ -149,8 +147,7 @@ final class IdentityScenarios extends Scenarios {
         cluster.isolate(0);
         cluster.rollBack(0, disk.store());
         cluster.retire(0, cluster.world.node(1).id);
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("every member retires itself at the same moment")

@@ -7,7 +7,6 @@ import dev.likewise.simulations.sim.Simulation.Mode;
 
 /** Scenarios about purged tombstones, and about likes that must not reappear afterward. */
 final class PurgeScenarios extends Scenarios {
-
     @Script("a snapshot holds a like; its unlike arrives by another path, and must be retained until the snapshot ends")
     void purgeDuringASnapshot() {
         start(trimmedAndPurged(3, 5_000));
@@ -65,8 +64,7 @@ final class PurgeScenarios extends Scenarios {
                 () -> cluster.counter(Counter.PURGES) > 0 || cluster.holdsTombstone(2, "x"));
         cluster.healLinks();
         await("all nodes purge the tombstone", () -> cluster.isPurgedEverywhere("x"));
-        cluster.converge();
-        cluster.requireCounts(0);
+        convergeTo(0);
     }
 
     @Script("a pair is liked, unliked, purged everywhere, and liked again in another region")
@@ -82,8 +80,7 @@ final class PurgeScenarios extends Scenarios {
         cluster.like(1, "x");
         cluster.run(500);
         cluster.requireCounts(1);
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("a backdated like arrives at a node that has purged its unlike, and at one that has not")
@@ -103,8 +100,7 @@ final class PurgeScenarios extends Scenarios {
         cluster.run(500);
         cluster.require("the tap counts where the unlike is purged", cluster.likes(0, "x"));
         cluster.require("the tap loses where the unlike is kept", cluster.holdsTombstone(1, "x"));
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("a node joins while all nodes purge, and a tombstone that it lacks is in flight")
@@ -128,8 +124,7 @@ final class PurgeScenarios extends Scenarios {
             cluster.run(200);
         }
         await("both have joined", () -> cluster.counter(Counter.JOINS) == 2);
-        cluster.converge();
-        cluster.requireCounts(3);
+        convergeTo(3);
         await("all tombstones are purged", () -> cluster.isPurgedEverywhere("u0"));
     }
 
@@ -150,8 +145,7 @@ final class PurgeScenarios extends Scenarios {
         cluster.require("the snapshot donor keeps the tombstone", cluster.holdsTombstone(donor, "x"));
         cluster.require("the joining node keeps it too", cluster.holdsTombstone(2, "x"));
         cluster.healLinks();
-        cluster.converge();
-        cluster.requireCounts(0);
+        convergeTo(0);
         await("the tombstone is purged afterward", () -> cluster.isPurgedEverywhere("x"));
     }
 
@@ -168,8 +162,7 @@ final class PurgeScenarios extends Scenarios {
         cluster.healLinks();
         await("all nodes purge the tombstone", () -> cluster.isPurgedEverywhere("x"));
         cluster.require("one node has settled it", cluster.counter(Counter.SETTLED) == 1);
-        cluster.converge();
-        cluster.requireCounts(0);
+        convergeTo(0);
     }
 
     /** Node 1 has the larger id, so it would win against a like with the same time. */
@@ -187,8 +180,7 @@ final class PurgeScenarios extends Scenarios {
         cluster.partition(0, 1);
         cluster.like(0, "x");
         cluster.run(500);
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("the writer of a tombstone with credits is lost; another replica settles it")
@@ -234,7 +226,6 @@ final class PurgeScenarios extends Scenarios {
         cluster.run(1_000);
         cluster.like(0, "y");
         cluster.run(500);
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 }

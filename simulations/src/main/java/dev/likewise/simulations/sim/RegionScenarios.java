@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 
 /** The scenarios about regions of several nodes. Their users send idempotency keys, but no sessions. */
 final class RegionScenarios extends Scenarios {
-
     /** Nodes 0 and 2 share a region, and node 1 is in another region. */
     private static final Plan PAIR = Plan.faultFree(3).with(Plan.Regions.of(2));
 
@@ -50,8 +49,7 @@ final class RegionScenarios extends Scenarios {
         cluster.crash(0);
         Attempt again = response(cluster.simulation.workload.repeat(like.request, 2));
         cluster.require("the retry gets the original response", again.outcome().equals(like.outcome()));
-        cluster.converge();
-        cluster.requireCounts(0);
+        convergeTo(0);
     }
 
     @Script("a home pauses with a pending like; its sibling accepts the like and an unlike; the home resumes")
@@ -63,8 +61,7 @@ final class RegionScenarios extends Scenarios {
         cluster.require("the like fails over", like.fence().isFailover());
         response(send(2, user, false));
         cluster.require("the unlike does not wait for the unresponsive home", cluster.counter(Counter.FAILOVERS) == 1);
-        cluster.converge();
-        cluster.requireCounts(0);
+        convergeTo(0);
     }
 
     @Script("a home whose clock is ahead accepts a like, but cannot respond; the unlike at its sibling wins")
@@ -93,8 +90,7 @@ final class RegionScenarios extends Scenarios {
                 "both siblings write the like",
                 like.attempts.stream().filter(Attempt::isWritten).count() == 2);
         response(send(2, user, false));
-        cluster.converge();
-        cluster.requireCounts(0);
+        convergeTo(0);
     }
 
     @Script("a request reaches its home too late, but the home stays in sync; it soon serves as a home again")
@@ -104,8 +100,7 @@ final class RegionScenarios extends Scenarios {
         Attempt like = response(send(2, userOf(0), true));
         cluster.require("the like fails over", like.fence().isFailover());
         cluster.require("the response reports region", like.durability() == Durability.REGION);
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("two of three nodes hang; a request fails over until the entry node executes it")
@@ -117,8 +112,7 @@ final class RegionScenarios extends Scenarios {
         Attempt like = response(send(2, user, true));
         cluster.require("the like fails over twice", cluster.counter(Counter.FAILOVERS) == 2);
         cluster.require("the response reports node", like.durability() == Durability.NODE);
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("partitioned siblings both count the same user; one of them corrects its count")
@@ -159,8 +153,7 @@ final class RegionScenarios extends Scenarios {
         cluster.require("the response reports region", like.durability() == Durability.REGION);
         cluster.run(2 * cluster.world.plan.links().timeoutMillis());
         cluster.world.node(0).provision(StartMode.BOOTSTRAP);
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     /**
@@ -183,8 +176,7 @@ final class RegionScenarios extends Scenarios {
             IntStream.range(0, 3).forEach(retry -> cluster.simulation.workload.repeat(like, 0));
             cluster.run(1);
         }
-        cluster.converge();
-        cluster.requireCounts(2);
+        convergeTo(2);
     }
 
     /** Node 1 is the origin. Node 0 is the bridgehead of node 2. */
@@ -204,8 +196,7 @@ final class RegionScenarios extends Scenarios {
         cluster.like(1, "bob");
         cluster.await(
                 "a stuck bridgehead is replaced before its link ends", 2 * graceMillis, () -> cluster.count(2) == 2);
-        cluster.converge();
-        cluster.requireCounts(2);
+        convergeTo(2);
     }
 
     /** Returns a user whose preference list of home nodes begins with these nodes. */

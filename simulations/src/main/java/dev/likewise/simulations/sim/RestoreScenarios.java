@@ -33,8 +33,7 @@ final class RestoreScenarios extends Scenarios {
     void restoreAfterAPurge() {
         startWithDisasters(purged(3));
         cluster.restore(0, backUpThenUnlike());
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("a disk is rolled back to a like that has since been removed and purged")
@@ -42,8 +41,7 @@ final class RestoreScenarios extends Scenarios {
         startWithDisasters(purged(3));
         cluster.rollBack(0, backUpThenUnlike().store());
         await("node 0 re-bootstraps", () -> cluster.counter(Counter.REBOOTSTRAPS) == 1);
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("a like that only a backup has is recovered, removed and purged; the backup is restored again")
@@ -61,8 +59,7 @@ final class RestoreScenarios extends Scenarios {
         ReplicaId replaced = cluster.world.node(0).id;
         cluster.restore(0, backup);
         cluster.retire(1, replaced);
-        cluster.converge();
-        cluster.requireCounts(0);
+        convergeTo(0);
     }
 
     @Script("a retired node has an unlike and a like below the horizon, and a like above it")
@@ -103,8 +100,7 @@ final class RestoreScenarios extends Scenarios {
         cluster.heal(0, 2);
         cluster.heal(0, 3);
         await("the like is recovered first", () -> cluster.counter(Counter.RECOVERED) > 0);
-        cluster.converge();
-        cluster.requireCounts(0);
+        convergeTo(0);
     }
 
     /** Shard 1 joins late, so the others have unlikes in their mailboxes when recovery reads the store. */
@@ -128,8 +124,7 @@ final class RestoreScenarios extends Scenarios {
             cluster.run(5);
         }
         cluster.require("the recovery has run meanwhile", cluster.counter(Counter.RECOVERED) > 0);
-        cluster.converge();
-        cluster.requireCounts(0);
+        convergeTo(0);
     }
 
     @Script("a rolled-back node writes nothing, so its log does not fork and only the node itself can notice")
@@ -139,8 +134,7 @@ final class RestoreScenarios extends Scenarios {
         cluster.like(0, "x");
         await("node 1 has the like", () -> cluster.count(1) == 1);
         cluster.rollBack(0, disk.store());
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("a bootstrap node without peers loses its disk, and purges on its own before its cluster finds it")
@@ -172,8 +166,7 @@ final class RestoreScenarios extends Scenarios {
                 "no node serves an empty cluster while a peer may have data",
                 cluster.world.node(0).process().isJoining()
                         && cluster.world.node(1).process().isJoining());
-        cluster.converge();
-        cluster.requireCounts(1);
+        convergeTo(1);
     }
 
     @Script("a new node hears from an empty region, which never hears from it, bootstraps and purges")
@@ -239,8 +232,7 @@ final class RestoreScenarios extends Scenarios {
                 "no node serves an empty cluster",
                 cluster.world.node(0).process().isJoining()
                         && cluster.world.node(1).process().isJoining());
-        cluster.converge();
-        cluster.requireCounts(2);
+        convergeTo(2);
     }
 
     /** Has a node and the next one purge a new tombstone. */

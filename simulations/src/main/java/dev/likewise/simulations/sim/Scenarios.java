@@ -82,6 +82,20 @@ abstract class Scenarios {
         await("the unlike is purged", () -> cluster.register(node, user).isNone());
     }
 
+    /** Partitions nodes 0 and 1 from nodes 2 and 3. Each pair can trim what both of its nodes hold. */
+    void partitionIntoPairs() {
+        for (int node : List.of(0, 1)) {
+            cluster.partition(node, 2);
+            cluster.partition(node, 3);
+        }
+    }
+
+    /** Heals all faults, and requires that all nodes converge to this count. */
+    void convergeTo(long count) {
+        cluster.converge();
+        cluster.requireCounts(count);
+    }
+
     void convergeUnattended(long count) {
         cluster.converge();
         cluster.require("no operator is needed", cluster.counter(Counter.INTERVENTIONS) == 0);

@@ -55,8 +55,7 @@ final class SnapshotScenarios extends Scenarios {
         await("another donor serves a snapshot", () -> cluster.counter(Counter.SNAPSHOTS_MERGED) > 0);
         cluster.require("the first snapshot was abandoned", cluster.counter(Counter.SNAPSHOTS_ABANDONED) > 0);
         cluster.require("node 2 has everything that node 1 has", cluster.count(2) == cluster.count(1));
-        cluster.converge();
-        cluster.requireCounts(13);
+        convergeTo(13);
     }
 
     @Script("likes and unlikes are trimmed from all logs while a region is down; it catches up by snapshot")
@@ -76,16 +75,7 @@ final class SnapshotScenarios extends Scenarios {
         await("node 2 has caught up", () -> cluster.count(2) == 11 && !cluster.isPending(2));
         cluster.require("the unlike is retained", !cluster.likes(2, "goes"));
         requireMerged();
-        cluster.converge();
-        cluster.requireCounts(11);
-    }
-
-    /** Partitions the cluster into two pairs, each of which trims what both of its nodes hold. */
-    private void partitionIntoPairs() {
-        for (int a = 0; a < 2; a++) {
-            cluster.partition(a, 2);
-            cluster.partition(a, 3);
-        }
+        convergeTo(11);
     }
 
     @Script("two regions were partitioned for so long that each needs a snapshot of the other")
@@ -103,8 +93,7 @@ final class SnapshotScenarios extends Scenarios {
         await("both have caught up", () -> cluster.count(0) == 4 && cluster.count(2) == 4);
         // Counter entries are merged first, so the counts are correct before the merge ends.
         await("each merged a snapshot", () -> cluster.counter(Counter.SNAPSHOTS_MERGED) >= 2);
-        cluster.converge();
-        cluster.requireCounts(4);
+        convergeTo(4);
     }
 
     @Script("two regions exchange snapshots whose sizes are at, just below and just above a chunk boundary")
@@ -142,8 +131,7 @@ final class SnapshotScenarios extends Scenarios {
         cluster.run(3_000);
         cluster.boot(2);
         cluster.await("the joining node has caught up", 10 * LIMIT_MILLIS, () -> cluster.count(2) == users);
-        cluster.converge();
-        cluster.requireCounts(users);
+        convergeTo(users);
     }
 
     private void requireMerged() {
@@ -166,7 +154,6 @@ final class SnapshotScenarios extends Scenarios {
         await(
                 "node 2 has caught up",
                 () -> crashes[0] > 1 && cluster.world.node(2).process() != null && cluster.count(2) == 8);
-        cluster.converge();
-        cluster.requireCounts(8);
+        convergeTo(8);
     }
 }

@@ -381,8 +381,10 @@ public class AdmissionTest {
                     "POST /v1/posts/p%/comments",
                     "DELETE /v1/me/likes/q%",
                     "DELETE /v1/posts/a/comments/015b5a3c-7e21-7a40-8c55-0d1f6b2e9a1%/like")) {
-                node.nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
                 String body = request.startsWith("POST") ? "{\"text\":\"hi\"}" : "";
+                // Uses up what this request's process has saved while the earlier requests went to another.
+                Stream.of("3", "4").forEach(id -> send(node, "ann", request.replace("%", id), body));
+                node.nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
                 assertThat(send(node, "ann", request.replace("%", "1"), body).statusCode())
                         .as(request)
                         .isBetween(200, 201);

@@ -570,7 +570,7 @@ class ColdStorageTest {
     void docsAndAlertsUseTheArchiversMetricNames() throws IOException {
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         Follower follower = new Follower(List.of(), Time.SYSTEM, meters);
-        Archiver archiver = new Archiver(new Archive(target), USUAL, follower, Clock.systemUTC(), Time.SYSTEM, meters);
+        var unused = new Archiver(new Archive(target), USUAL, follower, Clock.systemUTC(), Time.SYSTEM, meters);
 
         Set<String> shown = metricsIn(meters.scrape());
 

@@ -29,7 +29,7 @@ jobs:
           cache: maven
       - run: JAVA_25_HOME="$JAVA_HOME_25_X64" .ci/run
       - uses: actions/upload-artifact@v6
-        if: failure() || canceled()
+        if: failure() || cancelled()
         with:
           name: logs
           path: |

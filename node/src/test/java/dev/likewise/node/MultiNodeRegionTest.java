@@ -266,7 +266,8 @@ class MultiNodeRegionTest {
 
     @Test
     void userHasOneRateLimitPerRegion() {
-        start(2, "rate-user", "1");
+        // The burst is 10, so a separate bucket on the second node would admit all of its requests.
+        start(2, "rate-user", "5");
         String user = userOf(a);
         await().pollInterval(Duration.ofMillis(1))
                 .until(() -> call(a, "GET", user).statusCode() == 429);

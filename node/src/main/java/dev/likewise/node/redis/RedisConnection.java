@@ -75,7 +75,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
     private final Handshake handshake;
     private final RedisWrites writes;
     private final Subscriber subscriber;
-    private final Future<?> checks;
+    private Future<?> checks;
 
     /** {@code null} outside {@code MULTI}. */
     private Transaction transaction;
@@ -107,6 +107,10 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
         writes = new RedisWrites(server.shared, this);
         subscriber =
                 new Subscriber(server.publisher, server.counters, server.pushes, this, replies, budget.subscriptions);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
         checks = services.supervisor().repeatOn(executor(), "redis-timeouts", CHECK_MILLIS, this::checkDeadlines);
     }
 

@@ -12,7 +12,6 @@ import dev.likewise.node.http.server.Route;
 import dev.likewise.node.telemetry.MetricWriter;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 
 /**
  * The services with which all features read and write registers. This is the one place that chooses
@@ -31,11 +30,12 @@ public final class SharedServices implements Feature {
     private final TapAges ages;
     private final TapCounters counters = new TapCounters();
 
+    private interface ExecutorFactory {
+        TapExecutor create(IdempotencyKeys keys, RegisterReader reader, Reactions reactions);
+    }
+
     private SharedServices(
-            Services services,
-            IdempotencyRecords records,
-            ReadRunner readRunner,
-            Function<SharedServices, TapExecutor> executors)
+            Services services, IdempotencyRecords records, ReadRunner readRunner, ExecutorFactory executors)
             throws IOException {
         this.services = services;
         reader = new RegisterReader(
@@ -44,7 +44,7 @@ public final class SharedServices implements Feature {
         relations = new Relations(services.settings().relations());
         admission = new Admission(services, reader, reactions, relations);
         keys = new IdempotencyKeys(records, services.nanos());
-        executor = executors.apply(this);
+        executor = executors.create(keys, reader, reactions);
         taps = new TapService(services.writes(), admission, executor);
         writer = new RegisterWriter(services.writes(), admission);
         ages = new TapAges(services.view(), services.clock());
@@ -71,8 +71,8 @@ public final class SharedServices implements Feature {
                 services,
                 records,
                 new LocalReadRunner(services.reads(), services.pool()),
-                parts -> new LocalTapExecutor(
-                        services, siblings, partialCounts, parts.keys, parts.reader, parts.reactions));
+                (keys, reader, reactions) ->
+                        new LocalTapExecutor(services, siblings, partialCounts, keys, reader, reactions));
         LocalTapExecutor local = (LocalTapExecutor) shared.executor;
         return new OnNode(
                 shared, new SiblingForwarding(services, siblings, local), new TapsFromGateways(services, local));
@@ -86,7 +86,7 @@ public final class SharedServices implements Feature {
                 services,
                 records,
                 reads,
-                parts -> new RemoteTapExecutor(cells, parts.keys, parts.reader, parts.reactions));
+                (keys, reader, reactions) -> new RemoteTapExecutor(cells, keys, reader, reactions));
     }
 
     public Services services() {

@@ -31,7 +31,7 @@ final class EventStream implements StreamedBody, LiveClient.Protocol {
     public void started(StreamedBody.Output stream) {
         out = stream;
         hub.counters().streams().increment();
-        client = new LiveClient(hub, request, out, this);
+        client = LiveClient.open(hub, request, out, this);
         out.write(JsonBytes.ascii("retry: " + Sink.retryMillis() + "\n\n"));
         if (client.reserve(initialCounts.size()).isPresent()) {
             // The budget was exhausted after the route checked it. The client reconnects and then receives the error.

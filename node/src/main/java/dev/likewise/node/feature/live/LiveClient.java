@@ -24,7 +24,7 @@ final class LiveClient {
     private final LiveHub hub;
     private final RegisterReader reader;
     private final ScheduledExecutorService loop;
-    private final Cohort cohort;
+    private Cohort cohort;
     private final Request request;
     private final Lease lease;
     private final Sink out;
@@ -83,10 +83,7 @@ final class LiveClient {
         }
     }
 
-    /**
-     * @param request the request that opened the stream or socket, which holds the current caller
-     */
-    LiveClient(LiveHub hub, Request request, Sink out, Protocol protocol) {
+    private LiveClient(LiveHub hub, Request request, Sink out, Protocol protocol) {
         this.hub = hub;
         this.reader = hub.shared().reader();
         this.loop = out.loop();
@@ -94,7 +91,17 @@ final class LiveClient {
         this.lease = hub.subscriptions().lease(request.chargedTo(), () -> loop.execute(protocol::evicted));
         this.out = out;
         this.protocol = protocol;
-        this.cohort = hub.enter(loop, this);
+    }
+
+    /**
+     * Registers a client with the hub, which then sends it updates and heartbeats.
+     *
+     * @param request the request that opened the stream or socket, which holds the current caller
+     */
+    static LiveClient open(LiveHub hub, Request request, Sink out, Protocol protocol) {
+        LiveClient client = new LiveClient(hub, request, out, protocol);
+        client.cohort = hub.enter(client.loop, client);
+        return client;
     }
 
     /** Returns the number of watched posts. */

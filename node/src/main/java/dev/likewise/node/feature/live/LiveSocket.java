@@ -114,7 +114,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     public void opened(WebSocket opened) {
         socket = opened;
         hub.counters().sockets().increment();
-        client = new LiveClient(hub, request, socket, this);
+        client = LiveClient.open(hub, request, socket, this);
         boolean mayOmitToken = anonymous && !services.settings().auth().privateReads();
         tokenMissing = !mayOmitToken && credentials.areMissing(request);
         if (tokenMissing && anonymous) {

@@ -90,6 +90,10 @@ final class LikerCache implements CountWatch, AutoCloseable {
         this.worker = worker;
         changedAll();
         wakeScanner = worker.repeatOnDemand(SCAN_PAUSE, this::scanNext);
+    }
+
+    /** Starts to remove idle entries in the background. */
+    void start() {
         worker.repeat(CLEAN_UP_INTERVAL, () -> {
             posts.cleanUp();
             viewers.cleanUp();

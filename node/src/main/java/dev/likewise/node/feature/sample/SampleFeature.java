@@ -10,6 +10,7 @@ import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.HeaderBlock;
+import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
@@ -48,6 +49,11 @@ public final class SampleFeature implements Feature, SampleExtra.Source {
                 shared.relations().follows(),
                 services.settings().memory().samples(),
                 services.supervisor().worker("sample-scans"));
+    }
+
+    @Override
+    public void start(HttpServer publicPort) {
+        cache.start();
     }
 
     @Override

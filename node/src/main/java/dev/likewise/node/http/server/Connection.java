@@ -89,8 +89,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.channel = channel;
         this.client = channel.remoteAddress().getAddress();
         this.socket = socket;
-        socket.trackActivity(
-                () -> runningRequests.get() > 0 ? Activity.WORKING : idle.running ? Activity.IDLE : Activity.OPEN);
         this.input = new Buffers(Resource.REQUEST_BYTES);
         this.output = new Buffers(Resource.RESPONSE_BYTES);
         this.sweeper = sweeper;
@@ -161,6 +159,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
         idle.start();
+        socket.trackActivity(
+                () -> runningRequests.get() > 0 ? Activity.WORKING : idle.running ? Activity.IDLE : Activity.OPEN);
         sweeper.connections.add(this);
     }
 
@@ -351,8 +351,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Checks the timeouts of one event loop's connections, so that a request needs neither a task nor a clock read. */
     static final class Sweeper {
         private final Set<Connection> connections = new HashSet<>();
-        private final Future<?> task;
         private final LongSupplier nanos;
+        private Future<?> task;
         private long now;
 
         /** The {@link System#nanoTime} of the last sweeps, as a ring. */
@@ -360,11 +360,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
         private int oldest;
 
-        Sweeper(EventExecutor loop, long everyMillis, LongSupplier nanos, Supervisor supervisor) {
+        private Sweeper(LongSupplier nanos) {
             this.nanos = nanos;
             now = nanos.getAsLong();
             Arrays.fill(sweeps, System.nanoTime());
-            task = supervisor.repeatOn(loop, "http-timeouts", everyMillis, this::sweep);
+        }
+
+        static Sweeper start(EventExecutor loop, long everyMillis, LongSupplier nanos, Supervisor supervisor) {
+            Sweeper sweeper = new Sweeper(nanos);
+            sweeper.task = supervisor.repeatOn(loop, "http-timeouts", everyMillis, sweeper::sweep);
+            return sweeper;
         }
 
         long oldestSweep() {

@@ -106,7 +106,7 @@ public final class HttpServer implements AutoCloseable {
         this.tls = tls;
         // Every loop sweeps from the start, so that the queueing time of its very first request is known too.
         loops.group.forEach(loop ->
-                sweepers.put(loop, new Connection.Sweeper(loop, timeouts.sweepMillis(), nanos, loops.supervisor)));
+                sweepers.put(loop, Connection.Sweeper.start(loop, timeouts.sweepMillis(), nanos, loops.supervisor)));
     }
 
     /**

@@ -1,6 +1,9 @@
 package dev.likewise.cli.base;
 
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.client.NodeResponse;
+import dev.likewise.client.PostLikes;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -32,6 +35,18 @@ public final class UserOptions extends TokenOption {
 
     public boolean isKnown() {
         return user().isPresent() || hasToken();
+    }
+
+    /** Returns a message if the node has treated a lookup as anonymous, although a user or a token was given. */
+    public Optional<String> ignoredIn(NodeResponse<Map<String, PostLikes>> lookup) {
+        if (!isKnown() || lookup.body().required("posts").elements().next().has("liked")) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                user().isPresent()
+                        ? lookup.url() + " has ignored the user, because it requires a token: use --token-file"
+                        : lookup.url() + " has found no user in the token: use a user's token, or --user if the node"
+                                + " runs with auth none");
     }
 
     /** @throws Failure if neither a user nor a token is given */

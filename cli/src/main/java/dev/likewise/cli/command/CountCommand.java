@@ -79,13 +79,14 @@ public final class CountCommand extends ClientCommand {
     protected int run(Output output) {
         List<String> names = checkPosts(posts);
         follows.forEach(user -> checkId("--follows", user));
-        Map<String, PostLikes> counts = urls.nearest(identity).call(node -> {
-            Map<String, PostLikes> found =
-                    node.lookup(names, follows, details(output)).value();
-            stalenessWarning(node, found.get(names.get(0))).ifPresent(output::warning);
+        NodeResponse<Map<String, PostLikes>> lookup = urls.nearest(identity).call(node -> {
+            NodeResponse<Map<String, PostLikes>> found = node.lookup(names, follows, details(output));
+            stalenessWarning(node, found.value().get(names.get(0))).ifPresent(output::warning);
             return found;
         });
-        print(counts, output);
+        Optional<String> ignored = identity.ignoredIn(lookup);
+        ignored.ifPresent(output::warning);
+        print(lookup.value(), identity.isKnown() && ignored.isEmpty(), output);
         return ExitCode.OK;
     }
 
@@ -156,21 +157,21 @@ public final class CountCommand extends ClientCommand {
         }
     }
 
-    private void print(Map<String, PostLikes> counts, Output output) {
+    private void print(Map<String, PostLikes> counts, boolean hasUser, Output output) {
         if (output.isJson()) {
             Map<String, Object> json = new LinkedHashMap<>();
-            counts.forEach((post, counted) -> json.put(post, json(counted)));
+            counts.forEach((post, counted) -> json.put(post, json(counted, hasUser)));
             output.json(Map.of("posts", json));
         } else if (output.isQuiet()) {
             counts.values()
                     .forEach(counted -> output.line(orHidden(counted.count()).toString()));
         } else {
-            output.table(table(counts));
+            output.table(table(counts, hasUser));
         }
     }
 
     /** Omits reactions, comments and viewers if there are none. */
-    private Map<String, Object> json(PostLikes post) {
+    private static Map<String, Object> json(PostLikes post, boolean hasUser) {
         Map<String, Object> json = new LinkedHashMap<>();
         if (post.count().isEmpty()) {
             json.put("hidden", true);
@@ -179,7 +180,7 @@ public final class CountCommand extends ClientCommand {
             json.put("display", post.display());
             json.put("approx", post.approx());
         }
-        if (identity.isKnown()) {
+        if (hasUser) {
             json.put("liked", post.liked());
         }
         if (!post.sample().isEmpty()) {
@@ -202,11 +203,11 @@ public final class CountCommand extends ClientCommand {
     }
 
     /** Builds the table, with columns for reactions, comments and viewers only if some post has any. */
-    private Table table(Map<String, PostLikes> counts) {
+    private Table table(Map<String, PostLikes> counts, boolean hasUser) {
         Map<String, Function<PostLikes, Object>> entries = new LinkedHashMap<>();
         entries.put("COUNT", counted -> orHidden(counted.count()));
         entries.put("SHOWN", counted -> counted.display().orElse(""));
-        if (identity.isKnown()) {
+        if (hasUser) {
             entries.put("LIKED", counted -> counted.liked() ? "yes" : "no");
         }
         if (counts.values().stream().anyMatch(counted -> counted.commentCount().orElse(0) > 0)) {

@@ -3,11 +3,13 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.base.UserOptions;
-import dev.likewise.cli.client.Nearest;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
+import dev.likewise.client.NodeResponse;
+import dev.likewise.client.PostLikes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,11 +40,13 @@ public final class LikedCommand extends ClientCommand {
     protected int run(Output output) {
         List<String> names = checkPosts(posts);
         identity.requireUser();
-        Nearest nearest = urls.nearest(identity);
+        NodeResponse<Map<String, PostLikes>> lookup =
+                urls.nearest(identity).call(node -> node.lookup(names, List.of()));
+        identity.ignoredIn(lookup).ifPresent(message -> {
+            throw Failure.rejected(message);
+        });
         Map<String, Boolean> liked = new LinkedHashMap<>();
-        nearest.call(node -> node.lookup(names, List.of()))
-                .value()
-                .forEach((post, likes) -> liked.put(post, likes.liked()));
+        lookup.value().forEach((post, likes) -> liked.put(post, likes.liked()));
         if (output.isJson()) {
             output.json(Map.of("liked", liked));
         } else {

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
+import dev.likewise.cli.shell.CommandJson;
 import dev.likewise.cli.shell.ExitCode;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -112,8 +115,9 @@ class ReadCommandsTest {
     }
 
     private static Reply fresh(String asOf, String behind) {
-        return Reply.json("{\"posts\":{\"p1\":{\"count\":0,\"display\":\"0\",\"approx\":false}},\"as_of\":\"" + asOf
-                + "\",\"behind\":" + behind + "}");
+        return Reply.json(
+                "{\"posts\":{\"p1\":{\"liked\":false,\"count\":0,\"display\":\"0\",\"approx\":false}},\"as_of\":\""
+                        + asOf + "\",\"behind\":" + behind + "}");
     }
 
     @Test
@@ -175,6 +179,21 @@ class ReadCommandsTest {
         CommandRun both = CommandRun.of("liked", "p1", "p2", "--user", "u1", "--url", us.url());
         assertThat(both.exitCode()).isEqualTo(ExitCode.NO);
         assertThat(both.lines()).containsExactly("POST  LIKED", "p1    yes", "p2    no");
+    }
+
+    @Test
+    void anIgnoredUserIsReportedInsteadOfAMissingLike() {
+        us.responding(request -> Reply.json(CommandJson.text(
+                Map.of("posts", Map.of("p1", us.likes().counted("p1")), "as_of", Instant.now(), "behind", List.of()))));
+
+        CommandRun liked = CommandRun.of("liked", "p1", "--user", "u1", "--url", us.url());
+        CommandRun count = CommandRun.of("count", "p1", "--json", "--user", "u1", "--url", us.url());
+
+        assertThat(liked.exitCode()).isEqualTo(ExitCode.REJECTED);
+        assertThat(liked.out()).isEmpty();
+        assertThat(liked.err()).contains("use --token-file");
+        assertThat(count.out()).contains("\"count\":0").doesNotContain("liked");
+        assertThat(count.err()).contains("use --token-file");
     }
 
     @Test

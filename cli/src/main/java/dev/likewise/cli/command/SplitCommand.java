@@ -14,7 +14,6 @@ import dev.likewise.client.Admin.Cells;
 import dev.likewise.client.Admin.SavedWrites;
 import dev.likewise.client.Admin.Split;
 import dev.likewise.client.AdminClient;
-import dev.likewise.client.CellNodes;
 import dev.likewise.common.HttpUrl;
 import dev.likewise.crdt.CellMap;
 import java.net.URI;
@@ -212,7 +211,7 @@ public abstract class SplitCommand extends ClientCommand {
         /** Cells learn of each other's splits only through gateways, so this node may not know that the name is taken. */
         private void checkName(AdminClient node) {
             if (!noCheck
-                    && CellNodes.discover(node, admins::clientOf).parts().stream()
+                    && admins.discoverCells(node).parts().stream()
                             .anyMatch(part -> part.cell().equals(into))) {
                 throw Failure.rejected("another cell has split into " + into + " already: choose another name");
             }

@@ -144,12 +144,6 @@ public final class AdminClient implements AutoCloseable {
         }
         List<AdminClient> opened = new ArrayList<>();
         Function<URI, AdminClient> connect = url -> {
-            if (!url.equals(url())
-                    && Endpoint.parse(url.toString())
-                            .filter(parsed -> Router.isAcceptable(parsed, List.of(url())))
-                            .isEmpty()) {
-                throw new UnavailableException("not a safe address for the token", null, null);
-            }
             AdminClient node = new AdminClient(port.open(url));
             opened.add(node);
             return node;

@@ -36,7 +36,8 @@ public record CellNodes(List<Part> parts) {
     private record Candidate(AdminClient node, NodeResponse<Cells> response) {}
 
     /**
-     * Discovers the other cells from a node's cell map, preferring their nodes in the same region.
+     * Discovers the other cells from a node's cell map, preferring their nodes in the same region. To protect the
+     * token, it skips URLs without TLS if the given node has TLS, and loopback addresses if that node is remote.
      *
      * @param connect returns a client for a URL in the map, which the caller must close
      * @throws UnavailableException if no node of some cell responds for that cell's user range
@@ -81,6 +82,14 @@ public record CellNodes(List<Part> parts) {
         List<Candidate> elsewhere = new ArrayList<>();
         List<String> silent = new ArrayList<>();
         for (String url : cell.urls()) {
+            if (Endpoint.parse(url)
+                    .filter(parsed ->
+                            Router.isAcceptable(parsed, List.of(given.node().url())))
+                    .isEmpty()) {
+                silent.add(url + ": not called, because unlike " + given.node().url()
+                        + " it has no TLS or is a loopback address");
+                continue;
+            }
             try {
                 AdminClient node = connect.apply(URI.create(url));
                 NodeResponse<Cells> response = probe(node);

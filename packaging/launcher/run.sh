@@ -77,6 +77,8 @@ run() {
             umask 077
             ;;
     esac
+    # A cursor of the change feed arrives in a header, and can exceed the JDK's limit of 384 KiB in a large cluster.
+    flags="$flags -Djdk.http.maxHeaderSize=2097152"
     if [ "$java_version" -ge 24 ]; then
         # RocksDB's and Netty's native code, and Netty's use of Unsafe, without warnings.
         flags="$flags --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"

@@ -173,6 +173,25 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .belongToAnyOf(HttpRequest.class, URLConnection.class, HttpURLConnection.class);
 
+    /** Settings and reports may have many fields, because they wire nothing. */
+    @ArchTest
+    static void constructorsThatWireComponentsTakeAtMostEightArguments(JavaClasses classes) {
+        assertThat(classes.stream().flatMap(type -> type.getConstructors().stream()))
+                .filteredOn(constructor -> constructor.getRawParameterTypes().size() > 8)
+                .isNotEmpty()
+                .allMatch(constructor ->
+                        constructor.getRawParameterTypes().stream().allMatch(ArchitectureTest::isValue));
+    }
+
+    private static boolean isValue(JavaClass type) {
+        return type.isPrimitive()
+                || type.isArray()
+                || type.tryGetMethod("equals", Object.class).isPresent()
+                || type.isEnum()
+                || type.getPackageName().matches("java.(lang|math|net|nio.file|time|util)")
+                        && !type.isEquivalentTo(Runnable.class);
+    }
+
     @ArchTest
     static final ArchRule CLI_DOES_NOT_DEPEND_ON_SIMULATIONS = noClasses()
             .that()

@@ -49,10 +49,14 @@ class RunbooksTest {
     /** The console also uses the index to find the file of an anchor. */
     @Test
     void indexLinksToEveryRunbook() throws IOException {
-        assertThat(Files.readString(Runbooks.INDEX))
-                .contains(Runbooks.all().stream()
-                        .map(runbook -> "[" + runbook.title() + "](" + runbook.link() + ")")
-                        .toList());
+        String index = Files.readString(Runbooks.INDEX);
+
+        assertThat(Runbooks.all())
+                .isNotEmpty()
+                .map(runbook -> "[" + runbook.title() + "](" + runbook.link() + ")")
+                .filteredOn(link -> !index.contains(link))
+                .as("links to add to %s", Runbooks.INDEX)
+                .isEmpty();
     }
 
     @Test

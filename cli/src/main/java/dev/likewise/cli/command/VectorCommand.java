@@ -185,7 +185,9 @@ public final class VectorCommand extends ClientCommand {
 
     private void print(Survey<PostVector> survey, Output output) {
         List<NodeResponse<PostVector>> responses = survey.responses();
-        boolean agree = Agreement.of(responses, vector -> vector).agree();
+        boolean hidden = responses.size() > 1
+                && responses.stream().anyMatch(one -> one.value().hidden());
+        boolean agree = !hidden && Agreement.of(responses, vector -> vector).agree();
         if (output.isJson()) {
             List<NodeVector> vectors = responses.stream()
                     .map(one -> new NodeVector(one.url(), one.region(), one.node(), one.body()))
@@ -198,7 +200,9 @@ public final class VectorCommand extends ClientCommand {
         }
         printMatrix(responses, output);
         survey.printMissing(output);
-        if (responses.size() > 1) {
+        if (hidden) {
+            output.verdict(false, VectorComparison.whyHidden(post));
+        } else if (responses.size() > 1) {
             String all = survey.isComplete() ? "all " + responses.size() + " nodes agree" : "the others agree";
             String differ = survey.isComplete() ? "the nodes differ" : "the others differ";
             output.verdict(agree && survey.isComplete(), agree ? all : differ + ": add --compare to see where");

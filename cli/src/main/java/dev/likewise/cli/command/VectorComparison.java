@@ -2,7 +2,9 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.DataCopy;
 import dev.likewise.cli.client.NodeNames;
+import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
+import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.NodeClient;
@@ -33,9 +35,18 @@ record VectorComparison(Survey<List<PostVector>> survey, List<String> nodes, Map
         Map<String, Agreement> agreements = new LinkedHashMap<>();
         for (int i = 0; i < posts.size(); i++) {
             int post = i;
+            if (survey.responses().stream()
+                    .anyMatch(one -> one.value().get(post).hidden())) {
+                throw Failure.rejected(whyHidden(posts.get(post)));
+            }
             agreements.put(posts.get(post), Agreement.of(survey.responses(), all -> all.get(post)));
         }
         return new VectorComparison(survey, NodeNames.labels(survey.responses()), agreements);
+    }
+
+    static String whyHidden(String post) {
+        return "the count of " + Text.printable(post) + " is hidden, so the nodes cannot be compared: act as the post's"
+                + " author, or run '" + Shell.program() + " cluster wait' with each node's --admin";
     }
 
     private static NodeResponse<List<PostVector>> vectors(NodeClient node, List<String> posts) {

@@ -54,6 +54,19 @@ class VectorComparisonTest {
     }
 
     @Test
+    void hiddenCountsNeverAgree() {
+        us.responding(request -> Reply.json("{\"hidden\":true}"));
+        eu.responding(request -> Reply.json("{\"hidden\":true}"));
+
+        CommandRun compared = CommandRun.of("vector", "--compare", "p1", "--url", us.url(), "--url", eu.url());
+        CommandRun shown = CommandRun.of("vector", "p1", "--url", us.url(), "--url", eu.url());
+
+        assertThat(compared.exitCode()).isEqualTo(ExitCode.REJECTED);
+        assertThat(compared.err()).contains("the count of p1 is hidden", "cluster wait");
+        assertThat(shown.out()).contains("cannot be compared").doesNotContain("agree");
+    }
+
+    @Test
     void jsonNamesTheDifferingEntries() {
         us.likes().count("us", "p1", 3, 1);
 

@@ -3,10 +3,13 @@ package dev.likewise.common;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
@@ -27,6 +30,21 @@ public final class Trees {
         try (FileChannel channel = FileChannel.open(path, how)) {
             channel.force(true);
         }
+    }
+
+    /**
+     * Checks that a directory is writable, or else the one in which it would be created. Unlike the other methods, this
+     * follows links, and rejects one that leads nowhere.
+     */
+    public static void requireWritable(Path directory) throws IOException {
+        Path dir = directory.toAbsolutePath();
+        while (!Files.exists(dir, LinkOption.NOFOLLOW_LINKS)) {
+            dir = dir.getParent();
+        }
+        if (!Files.isDirectory(dir)) {
+            throw new NotDirectoryException(dir.toString());
+        }
+        dir.getFileSystem().provider().checkAccess(dir, AccessMode.WRITE);
     }
 
     /** Removes a directory and its content, if it exists. */

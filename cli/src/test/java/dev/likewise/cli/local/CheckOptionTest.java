@@ -81,6 +81,8 @@ class CheckOptionTest {
         Files.createFile(dir.resolve("data"));
         assertFailsLikeStartup(NODE);
         assertFailsLikeStartup(NODE.replace("DIR/data", "DIR"));
+        Files.createSymbolicLink(dir.resolve("link"), dir.resolve("unmounted/data"));
+        assertFailsLikeStartup(NODE.replace("DIR/data", "DIR/link"));
     }
 
     @Test
@@ -101,6 +103,14 @@ class CheckOptionTest {
         CommandRun run = assertPasses(NODE.replace("DIR", "/dev/shm/likewise-check") + " --json");
 
         assertThat(run.out()).contains("a reboot loses");
+    }
+
+    @Test
+    void unusableBackupDirectoryPassesWithAWarning() throws IOException {
+        Files.createFile(dir.resolve("file"));
+
+        assertThat(assertPasses(NODE + " --backup-dir DIR/file --json").out()).contains("Backups will fail");
+        assertThat(assertPasses(NODE + " --backup-dir DIR/new --json").out()).doesNotContain("Backups");
     }
 
     private CommandRun assertPasses(String line) {

@@ -20,9 +20,7 @@ import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.AccessMode;
 import java.nio.file.Files;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -103,7 +101,7 @@ public final class DataHome {
         requireDataDirectory();
         try {
             if (RocksNodeStore.exists(config.data())) {
-                requireWritable();
+                Trees.requireWritable(config.data());
                 StoreIdentity identity = DataDirectory.identity(config.data());
                 DataDirectory.requireCluster(config.data(), identity, config.cluster(), config.placement());
                 requireOwn(identity.replica(), "");
@@ -146,22 +144,10 @@ public final class DataHome {
             throw DiskException.rejected("data: '" + files.unfinishedBackup() + "' exists without a store, and a node"
                     + " would delete it (expected: an empty directory): move it away, or use another directory");
         }
-        requireWritable();
+        Trees.requireWritable(config.data());
         if (config.bootstrap() && Files.exists(config.data())) {
             requireEmpty();
         }
-    }
-
-    /** Checks the directory, or the one in which it will be created. */
-    private void requireWritable() throws IOException {
-        Path dir = config.data().toAbsolutePath();
-        while (!Files.exists(dir)) {
-            dir = dir.getParent();
-        }
-        if (!Files.isDirectory(dir)) {
-            throw new NotDirectoryException(dir.toString());
-        }
-        dir.getFileSystem().provider().checkAccess(dir, AccessMode.WRITE);
     }
 
     private DiskException unwritable(Exception e) {

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.TlsServer;
 import dev.likewise.cli.TlsServer.Certificate;
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
+import dev.likewise.node.security.TestAuthority;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -90,6 +93,32 @@ class TrustTest {
                     node.url().toString());
 
             assertThat(run.err()).contains("could not reach " + node.url() + " (the other side's certificate " + cause);
+        }
+    }
+
+    @Test
+    void aSuggestedCommandTrustsTheAdminPort() throws Exception {
+        TestAuthority authority = new TestAuthority("private");
+        TestAuthority.Issued issued = authority.issueForLoopback();
+        Path ca = Files.writeString(dir.resolve("ca"), authority.certificate());
+        Files.writeString(dir.resolve("cert"), issued.certificate());
+        Files.writeString(dir.resolve("key"), issued.key());
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Path tls = Files.writeString(
+                    dir.resolve("tls"),
+                    "admin-tls-cert-file=" + dir.resolve("cert") + "\nadmin-tls-key-file=" + dir.resolve("key"));
+            Node joining = cluster.start(
+                    cluster.config("us").with("peer", "127.0.0.1:1").with("config", tls.toString()));
+            String admin = "https://127.0.0.1:" + joining.adminAddress().getPort();
+
+            String advice = CommandRun.of("status", "--admin", admin, "--ca-file", ca.toString()).lines().stream()
+                    .filter(line -> line.contains("cluster peers --admin"))
+                    .findFirst()
+                    .orElseThrow();
+            CommandRun run = CommandRun.of(
+                    advice.substring(advice.indexOf("cluster peers")).split(" "));
+
+            assertThat(run.out()).as(run.toString()).contains("127.0.0.1:1");
         }
     }
 

@@ -113,6 +113,13 @@ public final class HealthMonitor implements AutoCloseable {
     private Machine machine(String admin) {
         String node = config.region() + "/" + config.name();
         String options = "--admin " + quoted(admin)
+                // The node's own certificate is the one trust anchor that is certain to be on its machine.
+                + config.api()
+                        .tls()
+                        .admin()
+                        .map(tls ->
+                                " --ca-file " + quoted(tls.certificates().path().toAbsolutePath()))
+                        .orElse("")
                 + config.api()
                         .auth()
                         .adminTokenFile()

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
@@ -70,7 +71,9 @@ public record DumpLine(
     public static final DateTimeFormatter DATE_FORMAT =
             new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
 
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
 
     /** The result of importing one line. */
     public enum ImportOutcome {
@@ -342,7 +345,8 @@ public record DumpLine(
             }
             return lines;
         } catch (JsonProcessingException e) {
-            throw new JsonException("line " + (lines.size() + 1) + ": not JSON, or a number is too large");
+            throw new JsonException(
+                    "line " + (lines.size() + 1) + ": not JSON, a field is repeated, or a number is too large");
         } catch (IOException | IllegalArgumentException e) {
             throw new JsonException("line " + (lines.size() + 1) + ": " + e.getMessage());
         }

@@ -55,20 +55,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /** The root command, which lists all others. */
-@Command(
-        name = "likewise",
-        description = Likewise.DESCRIPTION,
-        footer = {
-            "",
-            "Exit status: 0 success, 1 negative result, 2 usage error, 3 no node reachable, 4 request rejected,"
-                    + " 70 internal error, 75 a service cannot start now.",
-            "",
-            "Examples:",
-            "  likewise demo",
-            "  likewise dev",
-            "  likewise like p1 --user u1",
-            "  likewise vector p1 --url http://127.0.0.1:8080 --url http://127.0.0.1:8081"
-        })
+@Command(name = "likewise", description = Likewise.DESCRIPTION)
 public final class Likewise extends CommandGroup {
     static final String DESCRIPTION = "An active-active like counter that stays exact across network partitions.";
 
@@ -150,7 +137,9 @@ public final class Likewise extends CommandGroup {
         sections.put(
                 "Cluster",
                 List.of(
-                        command(cluster(shell), "Manage the replicas: members, peers, retire, join, audit, wait"),
+                        command(
+                                cluster(shell),
+                                "Manage the replicas: members, peers, retire, join, accept-loss, audit, wait"),
                         command(cells(shell), "Manage the cells: list, split, status, abort, recover, urls")));
         sections.put("Test", testCommands(shell));
         sections.put(

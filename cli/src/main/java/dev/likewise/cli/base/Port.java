@@ -68,7 +68,8 @@ enum Port {
             }
             return URI.create(uri.getScheme().toLowerCase(Locale.ROOT) + ":" + uri.getRawSchemeSpecificPart());
         } catch (IllegalArgumentException e) {
-            throw Failure.usage(source + ": '" + text + "' (expected: " + e.getMessage() + ")");
+            throw Failure.usage(source + ": '" + text.replaceFirst("(://|^)[^/]*@", "$1***@") + "' (expected: "
+                    + e.getMessage() + ")");
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.likewise.client.AdminClient;
 import dev.likewise.client.LikewiseException;
 import dev.likewise.client.NodeBuilder;
 import dev.likewise.client.NodeClient;
+import dev.likewise.client.OutcomeUnknownException;
 import dev.likewise.client.RejectedException;
 import dev.likewise.client.UnavailableException;
 import java.net.ProtocolException;
@@ -65,6 +66,6 @@ public record Connector(String option, boolean assumed, Trust trust, Duration ti
         }
         return cause instanceof RuntimeException || cause instanceof ProtocolException
                 ? Unreachable.notLikewise(url, option, cause)
-                : Unreachable.of(url, option, assumed, cause);
+                : Unreachable.of(url, option, assumed, cause, e instanceof OutcomeUnknownException);
     }
 }

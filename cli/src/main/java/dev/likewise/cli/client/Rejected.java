@@ -79,7 +79,9 @@ public final class Rejected extends Failure {
                         ? "specify the admin token with --admin-token-file"
                         : "specify a valid token with --token-file";
             case 403 -> "use a token with the required scope";
-            case 404 -> "check the request, and that this is the right port";
+            case 404 ->
+                "check that this is the right port: " + option + " takes a node's "
+                        + (option.equals("--admin") ? "admin" : "HTTP") + " address";
             case 409 -> "check the current state";
             case 410 -> "specify another --url, or start again with an export";
             case 429 -> "try again in a moment, or specify another " + option;

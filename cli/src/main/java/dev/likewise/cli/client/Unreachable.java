@@ -23,15 +23,19 @@ public final class Unreachable extends Failure {
         this.remedy = remedy;
     }
 
-    /** @param assumed whether the URL is the default, not given by the user */
-    static Unreachable of(URI url, String option, boolean assumed, Throwable cause) {
+    /**
+     * @param assumed whether the URL is the default, not given by the user
+     * @param sent whether a write may have arrived
+     */
+    static Unreachable of(URI url, String option, boolean assumed, Throwable cause, boolean sent) {
         ConnectionFailure failure = ConnectionFailure.of(cause);
         String remedy = failure.kind() == ConnectionFailure.Kind.REFUSED
                 ? (assumed ? "start a node with 'likewise dev'" : "check that a node is running there")
                         + ", or specify another with " + option
                 : failure.kind().remedy();
+        String what = "could not reach " + url + " (" + failure.reason() + ")";
         return new Unreachable(
-                "could not reach " + url + " (" + failure.reason() + ")", failure.reason(), remedy, cause);
+                sent ? what + ", but the request may have been applied" : what, failure.reason(), remedy, cause);
     }
 
     /** The message omits that of the cause, which may quote the response. */

@@ -112,7 +112,7 @@ class FaultCommandTest {
         assertThat(CommandRun.of("fault", "eu", "--partition", "--admin", us.url())
                         .err())
                 .contains("has no such resource (404: no such path)")
-                .contains("right port");
+                .contains("right port: --admin takes a node's admin address");
     }
 
     @Test

@@ -148,6 +148,27 @@ class TapCommandTest {
     }
 
     @Test
+    void aTapWithoutAResponseMayHaveBeenApplied() {
+        us.responding(request -> {
+            throw new IllegalStateException("closes the connection");
+        });
+
+        assertThat(CommandRun.of("like", "p1", "--user", "u1", "--url", us.url())
+                        .err())
+                .contains("may have been applied");
+        assertThat(CommandRun.of("count", "p1", "--url", us.url()).err())
+                .contains("could not reach")
+                .doesNotContain("applied");
+    }
+
+    @Test
+    void aPasswordInAnAddressIsNotPrinted() {
+        assertThat(CommandRun.of("like", "p1", "--user", "u1", "--url", "http://ann:s3cret@127.0.0.1:1")
+                        .err())
+                .contains("'http://***@127.0.0.1:1'");
+    }
+
+    @Test
     void startHintAppearsOnlyForTheDefaultAddress() throws IOException {
         URI url = URI.create("http://127.0.0.1:" + FreePorts.next());
         CommandRun several = CommandRun.with(

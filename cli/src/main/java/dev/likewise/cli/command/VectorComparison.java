@@ -46,7 +46,7 @@ record VectorComparison(Survey<List<PostVector>> survey, List<String> nodes, Map
 
     static String whyHidden(String post) {
         return "the count of " + Text.printable(post) + " is hidden, so the nodes cannot be compared: act as the post's"
-                + " author, or run '" + Shell.program() + " cluster wait' with each node's --admin";
+                + " author, or run '" + Shell.program() + " cluster wait --converged' with each node's --admin";
     }
 
     private static NodeResponse<List<PostVector>> vectors(NodeClient node, List<String> posts) {

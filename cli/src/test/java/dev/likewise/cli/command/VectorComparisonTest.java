@@ -62,7 +62,7 @@ class VectorComparisonTest {
         CommandRun shown = CommandRun.of("vector", "p1", "--url", us.url(), "--url", eu.url());
 
         assertThat(compared.exitCode()).isEqualTo(ExitCode.REJECTED);
-        assertThat(compared.err()).contains("the count of p1 is hidden", "cluster wait");
+        assertThat(compared.err()).contains("the count of p1 is hidden", "cluster wait --converged");
         assertThat(shown.out()).contains("cannot be compared").doesNotContain("agree");
     }
 

@@ -66,7 +66,7 @@ public record HttpProxy(String host, int port, Optional<String> credentials) {
             return failure.describe(server);
         }
         return switch (failure.kind()) {
-            case DNS, REJECTED -> failure.describe("the proxy " + proxy.get());
+            case DNS, REFUSED -> failure.describe("the proxy " + proxy.get());
             default -> failure.describe(server + " through the proxy " + proxy.get());
         };
     }

@@ -188,8 +188,8 @@ class ArchitectureTest {
                 || type.isArray()
                 || type.tryGetMethod("equals", Object.class).isPresent()
                 || type.isEnum()
-                || type.getPackageName().matches("java.(lang|math|net|nio.file|time|util)")
-                        && !type.isEquivalentTo(Runnable.class);
+                || (type.getPackageName().matches("java.(lang|math|net|nio.file|time|util)")
+                        && !type.isEquivalentTo(Runnable.class));
     }
 
     @ArchTest

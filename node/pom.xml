@@ -330,6 +330,7 @@
                 <include>dev/likewise/node/TestCells*</include>
                 <include>dev/likewise/node/testing/RawClient*</include>
                 <include>dev/likewise/node/testing/TestCertificate*</include>
+                <include>dev/likewise/node/security/TestAuthority*</include>
                 <include>dev/likewise/node/http/auth/TestTokens*</include>
                 <include>dev/likewise/node/redis/RedisSocket*</include>
                 <include>dev/likewise/node/runtime/store/Tampering*</include>

@@ -9,6 +9,7 @@ import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Writes.SubmitResult;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
+import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.LenientSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,11 +83,22 @@ public final class TestCluster implements AutoCloseable {
      */
     public Node bootstrapServingAll(String region) {
         NodeConfig config = config(region).with("bootstrap", "true");
-        return taken(config, Node.start(config, regions));
+        return taken(config, Node.start(withFixedPorts(config), regions));
     }
 
     public Node start(NodeConfig config) {
-        return taken(config, Node.start(config));
+        return taken(config, Node.start(withFixedPorts(config)));
+    }
+
+    /** Replaces port 0, because a node releases its ports while it re-bootstraps, and any socket may take such a port. */
+    private static NodeConfig withFixedPorts(NodeConfig config) {
+        NodeConfig fixed = config;
+        for (String port : List.of("http", "admin", "gossip", "redis")) {
+            if (config.flags().contains("--" + port + "=127.0.0.1:0")) {
+                fixed = fixed.with(port, "127.0.0.1:" + FreePorts.next());
+            }
+        }
+        return fixed;
     }
 
     private Node taken(NodeConfig config, Node node) {

@@ -130,6 +130,7 @@ class RebootstrapTest {
             Node first = cluster.start(config);
             try (Node clone =
                     Node.start(config.with("data", dir.resolve("clone").toString()))) {
+                int chosenPort = clone.httpAddress().getPort();
                 likes(first, 100, 150);
                 likes(clone, 150, 200);
                 heal(us, "eu");
@@ -138,6 +139,7 @@ class RebootstrapTest {
                 awaitNewIncarnation(clone, old);
                 awaitTotals(200, us, first, clone);
                 assertThat(first.view().self()).isNotEqualTo(clone.view().self());
+                assertThat(clone.httpAddress().getPort()).isEqualTo(chosenPort);
             }
         }
     }

@@ -206,6 +206,7 @@ class GatewayTest {
 
         b.stop("eu");
         await().until(() -> !gateway.status().cellsNotReached().isEmpty()
+                && gateway.view().freshness().behind().contains("us")
                 && gateway.view().freshness().asOf().equals(Instant.EPOCH));
         assertThat(gateway.view().notReady()).isEmpty();
         assertThat(like(gateway, "p", ofB.get(2)).status()).isEqualTo(503);

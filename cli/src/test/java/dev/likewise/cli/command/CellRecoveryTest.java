@@ -10,6 +10,7 @@ import dev.likewise.node.Gateway;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.telemetry.Health;
@@ -225,6 +226,8 @@ class CellRecoveryTest {
         await().untilAsserted(() -> assertThat(gateway.status().reasons().toString())
                 .contains("gives no users to cell b", "Start or restore a node"));
         assertThat(recover(restored).exitCode()).isNotZero();
+        // The command then arrives while the node is still storing the map that tells it of the split.
+        restored.faults().orElseThrow().putDiskFault(new DiskFault(300, false));
         b = nodes.start(ofB);
         assertThat(awaitRecovery(restored).err()).doesNotContain("saved");
         awaitAllLikes(restored, b);

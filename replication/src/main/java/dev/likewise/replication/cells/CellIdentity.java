@@ -145,15 +145,16 @@ public record CellIdentity(ReplicaId self, MemberTable members) {
     /**
      * Returns whether a write for a user of another cell may never have reached that cell. A cutover hands over what its
      * voters, and the replicas that were retired before it, had written by then.
+     *
+     * @param map the map of the {@linkplain #recover recovered} table, because this one may not know of the cutover yet
      */
-    public boolean mayBeOnlyHere(Stamp write) {
+    public boolean mayBeOnlyHere(Stamp write, CellMap map) {
         CellState state = members.cell();
         if (state.isNone()) {
             return true;
         }
-        CellAssignment missed = state.map()
-                .entry(state.map().cellOf(state.held().middle()).name())
-                .orElseThrow();
+        CellAssignment missed =
+                map.entry(map.cellOf(state.held().middle()).name()).orElseThrow();
         return write.time().micros() > missed.cutoverMicros()
                 || (members.isActive(write.replica())
                         && !missed.voters().contains(write.replica().toString()));

@@ -207,11 +207,11 @@ final class CellInvariants implements World.Checker {
 
     /** Releases the likes that a recovery saves for the operator before it drops them, unless their own cell has them. */
     void savedByRecovery(SimNode node, CellIdentity before) {
-        UserRange kept = node.process().members().cell().held();
+        CellState after = node.process().members().cell();
         registersIn(node.store()).stream()
-                .filter(row -> !kept.contains(row.key())
+                .filter(row -> !after.held().contains(row.key())
                         && world.mutation.savesDroppedWrite(
-                                before.mayBeOnlyHere(row.stored().register().stamp())))
+                                before.mayBeOnlyHere(row.stored().register().stamp(), after.map())))
                 .map(KeyedRegister::key)
                 .filter(key -> machines().noneMatch(other -> keeps(other, key)))
                 .forEach(this::release);

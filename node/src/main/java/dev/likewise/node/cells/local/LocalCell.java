@@ -298,7 +298,8 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
         }
         CellIdentity before = new CellIdentity(engine.self(), engine.members());
         Optional<Offer> offer = offer();
-        UserRange kept = before.recover(offer).cell().held();
+        CellState planned = before.recover(offer).cell();
+        UserRange kept = planned.held();
         boolean isReplacement = state.cell().isNone()
                 && !offer.orElseThrow()
                         .map()
@@ -311,7 +312,7 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
         engine.writes().restrictTo(kept, state.splitting());
         try {
             change((gossip, now) -> CellIdentity.requireWritesOfPeers(gossip.stability()));
-            SavedWrites saved = dropped.save(before, kept);
+            SavedWrites saved = dropped.save(before, planned);
             change((gossip, now) -> {
                 MemberTable recovered = identity(gossip).recover(offer());
                 if (!recovered.cell().held().equals(kept)) {

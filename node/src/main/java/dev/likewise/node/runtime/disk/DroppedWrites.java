@@ -2,6 +2,7 @@ package dev.likewise.node.runtime.disk;
 
 import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.Trees;
+import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.Splits.SavedWrites;
@@ -53,20 +54,21 @@ public record DroppedWrites(
     }
 
     /**
-     * Saves the writes outside a range. Those that were handed over are left out, because their users may have removed
+     * Saves the writes outside the recovered range. Those that were handed over are left out, because their users may have removed
      * them since. Imported ones are only counted, for the same reason and because their source still has them.
      *
      * @throws UncheckedIOException if they cannot be saved
      */
-    public SavedWrites save(CellIdentity node, UserRange kept) {
+    public SavedWrites save(CellIdentity node, CellState recovered) {
         UserRange held = node.members().cell().held();
+        UserRange kept = recovered.held();
         if (held.equals(kept)) {
             return SavedWrites.NONE;
         }
         Stream<LostWrite> writes = registers()
                 .filter(row -> held.contains(row.key()) && !kept.contains(row.key()))
                 .map(row -> new LostWrite(row.key(), row.stored().register(), Finding.UNREPLICATED))
-                .filter(write -> node.mayBeOnlyHere(write.stamp()));
+                .filter(write -> node.mayBeOnlyHere(write.stamp(), recovered.map()));
         try {
             return save(writes, node, files.quarantineDir(node.self().incarnation() + "-" + kept));
         } catch (IOException e) {

@@ -1,8 +1,8 @@
 package dev.likewise.crdt;
 
 /**
- * A hybrid logical clock (HLC). Its timestamps increase monotonically, and follow both the wall clock and, up to a
- * maximum drift, the timestamps received from peers.
+ * A hybrid logical clock (HLC). Its timestamps follow both the wall clock and, up to a maximum drift, the timestamps
+ * received from peers. They increase monotonically until the clock is {@linkplain #reset reset}.
  *
  * <p>Not thread-safe: only the shard's thread uses it. Wall time is passed as an argument, so that the simulator can
  * control it.
@@ -11,31 +11,34 @@ package dev.likewise.crdt;
  * maximum clock offset, except that a node ignores the clock of a peer that exceeds it instead of shutting down.
  */
 public final class HybridClock {
+    /** Timestamps stay monotonic if the wall clock is set back by up to this much, as for a leap second. */
+    private static final long SETBACK_MAX_MICROS = 1_000_000;
+
     private final long maxDriftMicros;
-    private HybridTimestamp highWater;
+    private HybridTimestamp latest;
 
     /**
      * @param maxDriftMicros how far ahead of the wall clock this clock may follow peers, at least 0
-     * @param highWater the persisted upper bound of all timestamps that this clock has issued before
+     * @param latest the persisted upper bound of all timestamps that this clock has issued before
      */
-    public HybridClock(long maxDriftMicros, HybridTimestamp highWater) {
+    public HybridClock(long maxDriftMicros, HybridTimestamp latest) {
         if (maxDriftMicros < 0) {
             throw new IllegalArgumentException("max drift: " + maxDriftMicros + " µs (expected: >= 0)");
         }
         this.maxDriftMicros = maxDriftMicros;
-        this.highWater = highWater;
+        this.latest = latest;
     }
 
     /**
-     * Issues a timestamp greater than any that this clock has issued or observed.
+     * Issues a timestamp greater than {@link #latest}.
      *
      * @param wallMicros the wall clock, in microseconds since the Unix epoch; a negative value counts as 0
      * @throws ArithmeticException if no greater timestamp exists
      * @throws IllegalArgumentException if the wall clock is beyond {@link HybridTimestamp#MAX_MICROS}
      */
     public HybridTimestamp now(long wallMicros) {
-        highWater = HybridTimestamp.max(HybridTimestamp.ofMicros(Math.max(0, wallMicros)), highWater.next());
-        return highWater;
+        latest = HybridTimestamp.max(HybridTimestamp.ofMicros(Math.max(0, wallMicros)), latest.next());
+        return latest;
     }
 
     /**
@@ -47,13 +50,22 @@ public final class HybridClock {
         if (remote.compareTo(limit(wallMicros)) > 0) {
             return false;
         }
-        highWater = HybridTimestamp.max(highWater, remote);
+        latest = HybridTimestamp.max(latest, remote);
         return true;
     }
 
-    /** Advances the clock regardless of the drift limit. A new node starts at the clock of its first snapshot. */
-    public void startAt(HybridTimestamp donor) {
-        highWater = HybridTimestamp.max(highWater, donor);
+    /** Whether this clock is further ahead than drift explains, which means that the wall clock has been set back. */
+    public boolean isFarAhead(long wallMicros) {
+        return latest.micros() - limit(wallMicros).micros() > SETBACK_MAX_MICROS;
+    }
+
+    /**
+     * Sets this clock back to the wall clock. The paper, section 4, likewise resets a clock that has left its bounds.
+     *
+     * @param wallMicros from 0 to {@link HybridTimestamp#MAX_MICROS}
+     */
+    public void reset(long wallMicros) {
+        latest = HybridTimestamp.ofMicros(wallMicros);
     }
 
     /** Returns the greatest timestamp that this clock accepts from a session or a peer. */
@@ -64,8 +76,8 @@ public final class HybridClock {
                 : HybridTimestamp.ofMicros(HybridTimestamp.MAX_MICROS);
     }
 
-    /** Returns the greatest timestamp issued or observed. It must be durable before data stamped with it is sent. */
-    public HybridTimestamp highWater() {
-        return highWater;
+    /** Returns the greatest timestamp issued or observed since the last reset. */
+    public HybridTimestamp latest() {
+        return latest;
     }
 }

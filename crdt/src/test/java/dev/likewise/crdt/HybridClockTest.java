@@ -35,7 +35,7 @@ class HybridClockTest {
             HybridTimestamp last = HybridTimestamp.ZERO;
             for (int i = 0; i < 100; i++) {
                 HybridTimestamp next = jumping.now(random.longBetween(-100, random.chance(10) ? 1_000_000 : 100));
-                assertThat(next).isGreaterThan(last).isEqualTo(jumping.highWater());
+                assertThat(next).isGreaterThan(last).isEqualTo(jumping.latest());
                 last = next;
                 jumping.observe(HybridTimestamp.ofMicros(random.below(10_000)), random.below(10_000));
             }
@@ -47,7 +47,7 @@ class HybridClockTest {
         HybridTimestamp bound = HybridTimestamp.ofMicros(50 + DRIFT);
 
         assertThat(clock.observe(bound.next(), 50)).isFalse();
-        assertThat(clock.highWater()).isEqualTo(HybridTimestamp.ZERO);
+        assertThat(clock.latest()).isEqualTo(HybridTimestamp.ZERO);
 
         assertThat(clock.observe(bound, 50)).isTrue();
         assertThat(clock.now(50)).isEqualTo(bound.next());
@@ -58,7 +58,7 @@ class HybridClockTest {
         HybridTimestamp now = clock.now(50);
 
         assertThat(clock.observe(HybridTimestamp.ofMicros(3), 50)).isTrue();
-        assertThat(clock.highWater()).isEqualTo(now);
+        assertThat(clock.latest()).isEqualTo(now);
     }
 
     @Test
@@ -66,19 +66,21 @@ class HybridClockTest {
         clock.observe(HybridTimestamp.ofMicros(900), 50);
         HybridTimestamp last = clock.now(50);
 
-        HybridClock restarted = new HybridClock(DRIFT, clock.highWater());
+        HybridClock restarted = new HybridClock(DRIFT, clock.latest());
 
         assertThat(restarted.now(20)).isEqualTo(last.next());
     }
 
     @Test
-    void startAtIgnoresTheDriftLimit() {
-        HybridTimestamp donor = HybridTimestamp.ofMicros(1_000_000);
+    void clockIsFarAheadOnlyAfterALargeSetback() {
+        long wall = 10_000_000;
+        clock.observe(clock.limit(wall), wall);
+        clock.now(wall);
 
-        clock.startAt(donor);
-        clock.startAt(HybridTimestamp.ZERO);
-
-        assertThat(clock.now(50)).isEqualTo(donor.next());
+        assertThat(clock.isFarAhead(wall - 1_000_000)).isFalse();
+        assertThat(clock.isFarAhead(wall - 1_000_001)).isTrue();
+        clock.reset(50);
+        assertThat(clock.now(60)).isEqualTo(HybridTimestamp.ofMicros(60));
     }
 
     @Test
@@ -98,9 +100,9 @@ class HybridClockTest {
         HybridClock full = new HybridClock(DRIFT, largest);
 
         assertThatThrownBy(() -> full.now(50)).isInstanceOf(ArithmeticException.class);
-        assertThat(full.highWater()).isEqualTo(largest);
+        assertThat(full.latest()).isEqualTo(largest);
         assertThatIllegalArgumentException().isThrownBy(() -> clock.now(HybridTimestamp.MAX_MICROS + 1));
-        assertThat(clock.highWater()).isEqualTo(HybridTimestamp.ZERO);
+        assertThat(clock.latest()).isEqualTo(HybridTimestamp.ZERO);
     }
 
     @Test

@@ -40,7 +40,7 @@ public final class ModelReplica {
     /** A joining replica that starts with the full state of its snapshot donor. */
     public ModelReplica(ReplicaId id, Rule rule, ModelReplica donor) {
         this(id, rule);
-        clock.startAt(donor.clock.highWater());
+        clock.observe(donor.clock.latest(), donor.clock.latest().micros());
         registers.putAll(donor.registers);
         counterEntries.putAll(donor.counterEntries);
         retired.addAll(donor.retired);

@@ -90,7 +90,7 @@ final class DeltaLog {
             PnVector entry = PnVector.of(changed.id(), step.counterEntry(changed.subject(), changed.id()));
             entries.merge(changed.subject(), entry, PnVector::merge);
         }
-        StoredDelta sealed = open.seal(openSeq(), end.chain(), clock.highWater(), entries);
+        StoredDelta sealed = open.seal(openSeq(), end.chain(), clock.latest(), entries);
         step.add(sealed);
         end = sealed.position();
         open = new DeltaBuilder(self);

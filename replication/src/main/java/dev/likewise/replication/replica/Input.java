@@ -57,6 +57,12 @@ public sealed interface Input {
      * respond, and the replica returns the same object in {@link StepOutcome.WriteReply}.
      */
     non-sealed class LocalWrite implements Input {
+        /** A write that has waited at most this long is stamped as if it had just arrived. */
+        public static final long NEGLIGIBLE_WAIT_MICROS = 100_000;
+
+        /** How far a stated time may be ahead of the clock, so that a back end's clock need not be exact. */
+        public static final long STATED_AHEAD_MAX_MICROS = 5_000_000;
+
         private final RegisterKey key;
         private final boolean present;
         private final HybridTimestamp session;
@@ -154,7 +160,7 @@ public sealed interface Input {
             return ageMicros > 0 ? ageMicros + waitedMicros : 0;
         }
 
-        /** How long a tap without an age has waited for the step. A remote tap during this time supersedes it. */
+        /** How long a tap without an age has waited for the step. A tap that arrived during this time supersedes it. */
         public final long waitedMicros() {
             return ageMicros > 0 ? 0 : waitedMicros;
         }
@@ -184,6 +190,14 @@ public sealed interface Input {
         /** Records how long the write was queued. The driver calls this before the step, on the same thread. */
         public final void setWaited(long micros) {
             waitedMicros = micros;
+        }
+
+        /**
+         * When the user tapped according to the client, in microseconds since the Unix epoch, or 0 if it has not said.
+         * The replica stamps the tap with this time, and ignores its age, its wait and its predecessor.
+         */
+        public long statedMicros() {
+            return 0;
         }
 
         /**

@@ -101,8 +101,12 @@ final class PeerState {
      *
      * @param appliedSeq the peer's last delta that is applied here
      */
-    void recordWatermark(long appliedSeq) {
+    void recordWatermark(long appliedSeq, Now now) {
         Watermark latest = new Watermark(view.applied().seq(peer), view.includedUntil());
+        if (receivedUntil != null && receivedUntil.micros() > now.wallMicros()) {
+            // The peer's clock was ahead, and may have been corrected.
+            limitWatermark(latest.until());
+        }
         if (latest.seq() <= appliedSeq) {
             advanceTo(latest);
         } else if (pendingWatermark == null) {
@@ -115,6 +119,17 @@ final class PeerState {
         if (pendingWatermark != null && pendingWatermark.seq() <= seq) {
             advanceTo(pendingWatermark);
             pendingWatermark = null;
+        }
+    }
+
+    /** Lowers a watermark from a fast clock, which would otherwise cover writes that the peer has yet to accept. */
+    void limitWatermark(HybridTimestamp limit) {
+        if (receivedUntil != null) {
+            receivedUntil = HybridTimestamp.min(receivedUntil, limit);
+        }
+        if (pendingWatermark != null) {
+            pendingWatermark =
+                    new Watermark(pendingWatermark.seq(), HybridTimestamp.min(pendingWatermark.until(), limit));
         }
     }
 

@@ -125,14 +125,16 @@ final class Peers {
     void up(StepState step, ReplicaId id, PeerView view) {
         PeerState peer = of(id);
         peer.up(view);
-        peer.recordWatermark(step.applied.seq(id));
+        peer.recordWatermark(step.applied.seq(id), step.now);
         lane.up(peer, step.applied.seq(self));
     }
 
-    void down(ReplicaId id) {
+    /** @param now the latest time that a correct clock can show */
+    void down(ReplicaId id, HybridTimestamp now) {
         PeerState peer = peers.get(id);
         if (peer != null) {
             peer.down();
+            peer.limitWatermark(now);
             if (peer.lane != null) {
                 peer.lane.down();
             }
@@ -140,8 +142,8 @@ final class Peers {
     }
 
     /** Stops sending to a retired peer. */
-    void removeRetired(ReplicaId id) {
-        down(id);
+    void removeRetired(ReplicaId id, HybridTimestamp now) {
+        down(id, now);
         bridgeheads.remove(id);
         if (peers.containsKey(id)) {
             peers.get(id).lane = null;
@@ -151,7 +153,7 @@ final class Peers {
     void report(StepState step, ReplicaId id, PeerView view) {
         PeerState peer = of(id);
         peer.report(view, step.now.ticks());
-        peer.recordWatermark(step.applied.seq(id));
+        peer.recordWatermark(step.applied.seq(id), step.now);
         lane.peerResponded(peer);
     }
 

@@ -216,7 +216,9 @@ final class Purging {
             // This step has replaced the tombstone, and its commit deletes the row.
             return;
         }
-        HybridTimestamp clock = step.state.clock();
+        // The stored clock stays ahead after the wall clock has been corrected.
+        HybridTimestamp clock =
+                step.state.clock().minusMicros(Math.max(0, step.state.clock().micros() - step.now.wallMicros()));
         boolean stable = rules.isStable(row.seq(), cutSeq);
         if (!stable || !rules.isPastLateTaps(register, clock, settings)) {
             // A stamp from a clock that is far ahead implies nothing about the tombstones after it in the queue.

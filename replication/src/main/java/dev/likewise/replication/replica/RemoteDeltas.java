@@ -111,7 +111,6 @@ final class RemoteDeltas {
         if (!WriteApplier.isPlausible(wallMicros)) {
             return;
         }
-        decoded.registers().forEach(tap -> clock.observe(tap.register().stamp().time(), wallMicros));
         if (!clock.observe(decoded.committedAt(), wallMicros)) {
             String detail = "its clock reads " + decoded.committedAt().micros() + " µs";
             step.fault(ReplicaFault.Kind.CLOCK_AHEAD, from, origin, detail);

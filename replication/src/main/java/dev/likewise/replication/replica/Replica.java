@@ -2,6 +2,7 @@ package dev.likewise.replication.replica;
 
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.HybridClock;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnVector;
@@ -45,6 +46,10 @@ public final class Replica implements Stepper {
     private final int batchRows;
 
     private final HybridClock clock;
+
+    /** The clock at the last commit. Unlike {@link ShardState#clock}, it follows a wall clock that is set back. */
+    private HybridTimestamp includedUntil;
+
     private final DeltaLog log;
     private final RollbackDetector rollbacks;
     private final ForkDetector forks;
@@ -113,6 +118,7 @@ public final class Replica implements Stepper {
 
         batchRows = settings.snapshots().chunkRows();
         clock = new HybridClock(settings.maxClockDriftMicros(), state.clock());
+        includedUntil = state.clock();
         log = new DeltaLog(self, settings.deltaBytes(), clock, state.applied().of(self));
         rollbacks = new RollbackDetector(self, rules, store, log.end());
         rollbacks.members(members);
@@ -152,7 +158,7 @@ public final class Replica implements Stepper {
                 state.applied(),
                 state.purged(),
                 state.horizon(),
-                state.clock(),
+                includedUntil,
                 peers.receivedUntil(),
                 Math.max(0, log.end().seq() - peers.farthestAckedSeq()),
                 isPending(),
@@ -187,6 +193,9 @@ public final class Replica implements Stepper {
     @Override
     public StepOutcome step(Now now, List<Input> inputs) {
         StepState step = new StepState(now, state, members, store);
+        if (WriteApplier.isPlausible(now.wallMicros()) && rules.resetsClock(clock.isFarAhead(now.wallMicros()))) {
+            clock.reset(now.wallMicros());
+        }
         if (isScanDue(step) && inputs.stream().anyMatch(Input.Proceed.class::isInstance)) {
             advanceScan(step);
         }
@@ -298,11 +307,8 @@ public final class Replica implements Stepper {
     }
 
     private void merged(StepState step, SnapshotHeads.Head head) {
-        if (joining) {
-            // Ignores the drift limit: no new stamp may be below the clock of the snapshot's source.
-            clock.startAt(head.clock());
-            joining = false;
-        } else if (WriteApplier.isPlausible(step.now.wallMicros())) {
+        joining = false;
+        if (WriteApplier.isPlausible(step.now.wallMicros())) {
             clock.observe(head.clock(), step.now.wallMicros());
         }
         step.recount = true;
@@ -350,9 +356,9 @@ public final class Replica implements Stepper {
             return Optional.empty();
         }
         // With an implausible wall clock, taps are rejected and the clock does not advance.
-        boolean moves =
-                WriteApplier.isPlausible(wallMicros) && clock.highWater().packed() < Long.MAX_VALUE;
-        state = step.nextState(moves ? clock.now(wallMicros) : clock.highWater())
+        boolean moves = WriteApplier.isPlausible(wallMicros) && clock.latest().packed() < Long.MAX_VALUE;
+        includedUntil = moves ? clock.now(wallMicros) : clock.latest();
+        state = step.nextState(HybridTimestamp.max(state.clock(), includedUntil))
                 .withForks(forks.tips(), forks.unproven())
                 .withPass(pass.state());
         return Optional.of(new Commit(
@@ -369,7 +375,8 @@ public final class Replica implements Stepper {
     /** An idle shard still persists its clock, so that its peers learn that they are up to date. */
     private boolean isClockOld(long wallMicros) {
         return WriteApplier.isPlausible(wallMicros)
-                && wallMicros - state.clock().micros() >= CLOCK_AGE_MAX_MICROS;
+                && (wallMicros - includedUntil.micros() >= CLOCK_AGE_MAX_MICROS
+                        || includedUntil.compareTo(clock.latest()) > 0);
     }
 
     /**
@@ -434,7 +441,7 @@ public final class Replica implements Stepper {
 
         @Override
         public void peerDown(Input.PeerDown down) {
-            peers.down(down.peer());
+            peers.down(down.peer(), clock.limit(step.now.wallMicros()));
             digests.linkChanged(step, down.peer());
         }
 
@@ -446,7 +453,7 @@ public final class Replica implements Stepper {
             range.members(members);
             rollbacks.members(members);
             members.retired().stream().filter(peer -> !acceptsFrom(peer)).forEach(peer -> {
-                peers.removeRetired(peer);
+                peers.removeRetired(peer, clock.limit(step.now.wallMicros()));
                 lane.removeOrigin(step, peer);
             });
         }

@@ -44,6 +44,18 @@ class Rules {
         return sum;
     }
 
+    // Stamps
+
+    /** Whether the hybrid clock returns to the wall clock. Otherwise a corrected error would last until its date. */
+    boolean resetsClock(boolean farAhead) {
+        return farAhead;
+    }
+
+    /** Returns the time of a tap that states one. It is the same for every attempt, on every replica. */
+    HybridTimestamp statedTime(HybridTimestamp stated, HybridTimestamp now) {
+        return stated;
+    }
+
     // Remote registers, deltas and counter entries
 
     /** Whether a register from another replica replaces the local one. */

@@ -119,6 +119,8 @@ public record StepOutcome(
              * register whose credits are at their limit, which normal use never reaches.
              */
             CLOCK_REJECTED,
+            /** The stated time is so old that a newer unlike may have been purged. Nothing was written. */
+            EXPIRED,
             /** The write cannot be stamped within its {@link Fence}. Nothing was written. */
             FENCED,
             /** The register belongs to another cell. Nothing was written. */

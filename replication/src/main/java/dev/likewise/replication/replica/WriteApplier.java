@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Applies local writes: chooses a stamp greater than anything that the user can have observed, and replaces the
- * register.
+ * Applies local writes: stamps each with the time at which its user made it, and replaces the register if that is newer.
+ * The time is the one that the tap states, or else follows from its age, or else is that of its arrival (ADR 0061).
  *
  * <p>Invariants: the stamps of local writes increase for each key. No stamp is at or below the purge horizon, because
  * another replica may still hold a newer unlike that has been purged here. A recovered write that replaces a register
@@ -41,6 +41,9 @@ final class WriteApplier {
 
     /** The real times, in ticks, of recent taps that were stamped in the future by a fast clock. Oldest first. */
     private final Map<RegisterKey, Long> futureTaps = new LinkedHashMap<>();
+
+    /** The highest stamp that a clock, a session or a fence has raised above the arrival of its tap. */
+    private HybridTimestamp raisedUntil = HybridTimestamp.ZERO;
 
     WriteApplier(
             ReplicaId self,
@@ -74,7 +77,9 @@ final class WriteApplier {
         boolean writes =
                 tap.writes() && (tap.backdated().isPresent() || !tap.key().isBase());
         WriteResult result = writes ? write(step, tap, old) : result(step, tap, WriteResult.Kind.SUPERSEDED, old, old);
-        if (result.kind() != WriteResult.Kind.CLOCK_REJECTED && result.kind() != WriteResult.Kind.FENCED) {
+        if (result.kind() != WriteResult.Kind.CLOCK_REJECTED
+                && result.kind() != WriteResult.Kind.FENCED
+                && result.kind() != WriteResult.Kind.EXPIRED) {
             tap.idempotencyRecord(result)
                     .ifPresent(idempotencyRecord -> storeIdempotencyRecord(step, idempotencyRecord));
         }
@@ -101,12 +106,17 @@ final class WriteApplier {
                 // The write may still win by its rank.
                 stamp = new Stamp(earliestTime(tap, old, floor, clock.limit(step.now.wallMicros())), self);
             }
+            // All copies of a tap with a stated time have that time, so they need no upper bound.
+            boolean stated = tap.statedMicros() > 0;
             if (tap.fence().isExpired(step.now)
-                    || stamp.time().compareTo(tap.fence().until()) > 0) {
+                    || (!stated && stamp.time().compareTo(tap.fence().until()) > 0)) {
                 return result(step, tap, WriteResult.Kind.FENCED, old, old);
             }
             if (!wins(stamp, old) && !winsByRank(tap, old)) {
                 return result(step, tap, WriteResult.Kind.SUPERSEDED, old, old);
+            }
+            if (stated && stamp.time().compareTo(floor) < 0) {
+                return result(step, tap, WriteResult.Kind.EXPIRED, old, old);
             }
             Optional<LwwRegister> replacement = tap.apply(old, stamp);
             if (replacement.isEmpty()
@@ -160,14 +170,40 @@ final class WriteApplier {
         HybridTimestamp now =
                 HybridTimestamp.min(clock.now(time.wallMicros()), tap.fence().until());
         HybridTimestamp limit = clock.limit(time.wallMicros());
+        if (tap.statedMicros() > 0) {
+            return stampStated(tap, old, floor, now, time);
+        }
         if (tap.ageMicros() > 0) {
             return stampDelayed(tap, old, floor, now, limit, time);
         }
         HybridTimestamp arrived =
                 tap.waitedMicros() == 0 ? now : HybridTimestamp.min(now, limit).minusMicros(tap.waitedMicros());
-        return isOvertaken(tap, arrived, old, limit)
-                ? Stamp.NEVER
-                : new Stamp(HybridTimestamp.max(arrived, earliestTime(tap, old, floor, limit)), self);
+        if (isOvertaken(tap, arrived, old, limit)) {
+            return Stamp.NEVER;
+        }
+        HybridTimestamp stamped = HybridTimestamp.max(arrived, earliestTime(tap, old, floor, limit));
+        if (stamped.micros() > time.wallMicros() - tap.waitedMicros() && stamped.micros() <= limit.micros()) {
+            raisedUntil = HybridTimestamp.max(raisedUntil, stamped);
+        }
+        return new Stamp(stamped, self);
+    }
+
+    /**
+     * Stamps a tap with the time that it states, so that its order does not depend on how it got here. If the times
+     * of a like and an unlike are equal, the unlike wins.
+     */
+    private Stamp stampStated(
+            Input.LocalWrite tap, LwwRegister old, HybridTimestamp floor, HybridTimestamp now, Now time) {
+        HybridTimestamp plausible = clock.limit(time.wallMicros() + Input.LocalWrite.STATED_AHEAD_MAX_MICROS);
+        if (HybridTimestamp.max(old.stamp().time(), floor).compareTo(plausible) > 0) {
+            // A wrong clock has made that stamp, so it does not tell which tap was the later one.
+            return isAfterFutureTap(tap, time) ? new Stamp(earliestTime(tap, old, floor, now), self) : Stamp.NEVER;
+        }
+        HybridTimestamp stated = rules.statedTime(HybridTimestamp.of(tap.statedMicros(), tap.present() ? 0 : 1), now);
+        // The session may contain a newer tap that has not arrived here yet; see ADR 0011.
+        boolean isSuperseded =
+                tap.session().compareTo(stated) >= 0 && tap.session().compareTo(plausible) <= 0;
+        return isSuperseded ? Stamp.NEVER : new Stamp(stated, self);
     }
 
     /** Stamps a tap that arrived with an age, such as one from an offline client, with the time when it was made. */
@@ -204,17 +240,23 @@ final class WriteApplier {
     }
 
     /**
-     * Whether the user tapped in another region while this tap was queued in this node. A tap of this replica cannot
-     * overtake it, because local taps keep their order, and neither can a tap in the session, because the user made
-     * that one earlier. A tap below the fence may be this same tap, applied by a home node that did not respond.
+     * Whether the user tapped again while this tap was waiting. A tap in the session cannot overtake it, because the
+     * user made that one earlier. A tap below the fence may be this same tap, applied by a home node that did not
+     * respond. A local tap that arrived first must keep its place, although its stamp can be later than its arrival.
      */
     private boolean isOvertaken(Input.LocalWrite tap, HybridTimestamp arrived, LwwRegister old, HybridTimestamp limit) {
         HybridTimestamp last = old.stamp().time();
-        return tap.waitedMicros() > 0
-                && !old.stamp().replica().equals(self)
-                && last.compareTo(arrived) > 0
-                && last.compareTo(limit) <= 0
-                && lastKnownTime(tap).compareTo(last) < 0;
+        if (tap.waitedMicros() == 0
+                || last.compareTo(limit) > 0
+                || lastKnownTime(tap).compareTo(last) >= 0) {
+            return false;
+        }
+        if (!old.stamp().replica().equals(self)) {
+            return last.compareTo(arrived) > 0;
+        }
+        HybridTimestamp latestArrival =
+                last.compareTo(raisedUntil) <= 0 ? limit.minusMicros(tap.waitedMicros()) : arrived;
+        return last.micros() - latestArrival.micros() > Input.LocalWrite.NEGLIGIBLE_WAIT_MICROS;
     }
 
     /** Returns the latest time that a tap is known to follow. */
@@ -233,7 +275,8 @@ final class WriteApplier {
     }
 
     private static long tappedAt(Input.LocalWrite tap, Now now) {
-        return now.ticks() - tap.ageMicros() / MICROS_PER_MILLI;
+        long ageMicros = tap.statedMicros() > 0 ? now.wallMicros() - tap.statedMicros() : tap.ageMicros();
+        return now.ticks() - ageMicros / MICROS_PER_MILLI;
     }
 
     private void rememberFutureTap(Input.LocalWrite tap, LwwRegister register, Now now) {

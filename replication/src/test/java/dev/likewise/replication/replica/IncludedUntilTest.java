@@ -22,15 +22,29 @@ class IncludedUntilTest {
     private Replica replica = replica();
 
     @Test
-    void watermarkHoldsAfterRestartWithTheClockSetBack() {
+    void watermarkHoldsAfterRestartWithTheClockSetBackASecond() {
         HybridTimestamp promised = step(NOON, new Input.Tick()).view().includedUntil();
         store.sync();
         store = store.crash(0);
         replica = replica();
         assertThat(replica.view().includedUntil()).isEqualTo(promised);
 
-        WriteResult result = step(NOON - 60 * SECOND, like()).replies().get(0).result();
+        WriteResult result = step(NOON - SECOND, like()).replies().get(0).result();
         assertThat(result.register().stamp().time()).isGreaterThan(promised);
+    }
+
+    @Test
+    void watermarkAndStampsFollowACorrectedClock() {
+        HybridTimestamp wrong =
+                step(NOON + 60 * SECOND, new Input.Tick()).view().includedUntil();
+        replica = replica();
+
+        assertThat(step(NOON, new Input.Tick()).view().includedUntil().micros()).isEqualTo(NOON);
+        WriteResult result = step(NOON + SECOND, like()).replies().get(0).result();
+        assertThat(result.register().stamp().time().micros()).isEqualTo(NOON + SECOND);
+        assertThat(store.shard(0).state().clock())
+                .as("cursors need an upper bound")
+                .isEqualTo(wrong);
     }
 
     @Test

@@ -151,6 +151,7 @@ class LocalTapsTest {
                 .commit();
         store.sync();
         a.restore(store);
+        assertThat(take(10, stated(true, -1)).kind()).isEqualTo(WriteResult.Kind.EXPIRED);
         WriteResult late = take(10, Steps.tap(KEY, true, DAY_MICROS));
         assertThat(late.register().stamp().time()).isEqualTo(horizon.next());
     }
@@ -204,12 +205,59 @@ class LocalTapsTest {
         assertThat(takeWaited(9_000, Steps.like("p", "u"), 2_000_000).kind()).isEqualTo(WriteResult.Kind.CHANGED);
     }
 
+    /** A tap that has waited briefly is stamped with the time of its step, which is after the next tap has arrived. */
     @Test
     void lastQueuedTapWins() {
-        take(5_000, Steps.like("p", "u"));
+        take(3_100, Steps.like("p", "u"));
 
         assertThat(takeWaited(9_000, Steps.unlike("p", "u"), 6_000_000).kind()).isEqualTo(WriteResult.Kind.CHANGED);
-        assertThat(takeWaited(9_000, Steps.like("p", "u"), 5_000_000).kind()).isEqualTo(WriteResult.Kind.CHANGED);
+        assertThat(takeWaited(9_000, Steps.like("p", "u"), 5_999_000).kind()).isEqualTo(WriteResult.Kind.CHANGED);
         assertThat(a.register(KEY).present()).isTrue();
+    }
+
+    @Test
+    void queuedTapWinsOverAnEarlierOneThatItsSessionHasRaised() {
+        HybridTimestamp ahead = HybridTimestamp.ofMicros(Steps.at(3_450).wallMicros());
+        take(3_000, new Input.LocalWrite(KEY, true, ahead, 0));
+
+        assertThat(takeWaited(9_000, Steps.unlike("p", "u"), 6_000_000).kind()).isEqualTo(WriteResult.Kind.CHANGED);
+    }
+
+    @Test
+    void waitingTapLosesToALocalTapThatArrivedLater() {
+        take(3_101, Steps.unlike("p", "u"));
+
+        assertThat(takeWaited(9_000, Steps.like("p", "u"), 6_000_000).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
+    }
+
+    private static Input.LocalWrite stated(boolean present, long millis) {
+        return new Input.LocalWrite(KEY, present, HybridTimestamp.ZERO, 0) {
+            @Override
+            public long statedMicros() {
+                return Steps.at(millis).wallMicros();
+            }
+        };
+    }
+
+    @Test
+    void unlikeWinsAmongEqualStatedTimes() {
+        take(10, stated(true, 5));
+        assertThat(take(11, stated(false, 5)).kind()).isEqualTo(WriteResult.Kind.CHANGED);
+        assertThat(take(12, stated(true, 5)).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
+    }
+
+    @Test
+    void statedTimesKeepTheirOrderAheadOfTheClock() {
+        take(0, stated(false, 4_000));
+        assertThat(take(1, stated(true, 3_999)).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
+        assertThat(take(2, stated(true, 4_001)).kind()).isEqualTo(WriteResult.Kind.CHANGED);
+    }
+
+    @Test
+    void statedTimeWinsOverAStampFromAWrongClock() {
+        a.step(new Now(TestCluster.START_MICROS + DAY_MICROS, 0), Steps.like("p", "u"));
+
+        assertThat(take(3_000, stated(false, 2_000)).kind()).isEqualTo(WriteResult.Kind.CHANGED);
+        assertThat(take(4_000, stated(true, 1_000)).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
     }
 }

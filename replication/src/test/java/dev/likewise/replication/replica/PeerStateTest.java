@@ -133,7 +133,20 @@ class PeerStateTest {
     /** A report: all taps up to a time are in the log up to a delta. */
     private void reportWatermark(long seq, long untilMicros, long appliedSeq) {
         peer.report(new PeerView(Steps.has(B, seq), VersionVector.EMPTY, time(untilMicros)), 0);
-        peer.recordWatermark(appliedSeq);
+        peer.recordWatermark(appliedSeq, new Now(1_000, 0));
+    }
+
+    @Test
+    void watermarkFromAFastClockEndsWithItsCorrectionOrItsLink() {
+        reportWatermark(1, 9_000, 1);
+        reportWatermark(1, 900, 1);
+        assertThat(peer.receivedUntil()).isEqualTo(time(900));
+
+        reportWatermark(1, 9_000, 1);
+        reportWatermark(2, 9_001, 1);
+        peer.limitWatermark(time(1_000));
+        peer.applied(2);
+        assertThat(peer.receivedUntil()).isEqualTo(time(1_000));
     }
 
     private static HybridTimestamp time(long micros) {

@@ -149,6 +149,18 @@ public enum BrokenRule {
             return CounterEntry.ZERO;
         }
     }),
+    STATED_TIME_IGNORED(new Rules() {
+        @Override
+        HybridTimestamp statedTime(HybridTimestamp stated, HybridTimestamp now) {
+            return now.micros() - stated.micros() < 2_000_000 ? now : stated;
+        }
+    }),
+    CLOCK_NEVER_RESET(new Rules() {
+        @Override
+        boolean resetsClock(boolean farAhead) {
+            return false;
+        }
+    }),
     PURGE_UNSTABLE(new Rules() {
         @Override
         boolean isStable(long seq, long cutSeq) {

@@ -41,6 +41,7 @@ final class Attempt extends Input.LocalWrite {
     private IdempotencyRecord replayed;
     private WriteResult result;
     private Durability durability = Durability.NODE;
+    private boolean afterSetback;
     private long seq;
 
     /**
@@ -85,6 +86,11 @@ final class Attempt extends Input.LocalWrite {
         return predecessor;
     }
 
+    @Override
+    public long statedMicros() {
+        return request.tap.statedMicros();
+    }
+
     /** Replays the outcome of an idempotency record. The attempt then writes nothing and only waits for durability. */
     void replay(IdempotencyRecord found) {
         replayed = found;
@@ -118,7 +124,9 @@ final class Attempt extends Input.LocalWrite {
 
     /** Returns whether the replica rejected the tap because it could not assign a stamp. */
     boolean isRejected() {
-        return result.kind() == WriteResult.Kind.CLOCK_REJECTED || result.kind() == WriteResult.Kind.FENCED;
+        return result.kind() == WriteResult.Kind.CLOCK_REJECTED
+                || result.kind() == WriteResult.Kind.FENCED
+                || result.kind() == WriteResult.Kind.EXPIRED;
     }
 
     Durability durability() {
@@ -146,8 +154,10 @@ final class Attempt extends Input.LocalWrite {
         return result;
     }
 
-    void stepped(WriteResult stepResult) {
+    /** @param setBackFrom the highest time from which the node's wall clock has been set back */
+    void stepped(WriteResult stepResult, HybridTimestamp setBackFrom) {
         result = stepResult;
+        afterSetback = time().compareTo(setBackFrom) <= 0;
     }
 
     /** Whether the replica has written a register for the tap. */
@@ -170,14 +180,15 @@ final class Attempt extends Input.LocalWrite {
 
     /** Returns whether the tap arrived late or was queued in the node, so that a newer tap may supersede it. */
     boolean isLate() {
-        return ageMicros() > 0 || waitedMicros() > 0;
+        return ageMicros() > 0 || statedMicros() > 0 || waitedMicros() > 0;
     }
 
     /**
-     * Returns whether the stamp may be below the node's clock, because the tap is late or its fence capped the stamp.
+     * Returns whether the stamp may be below a time that the node has announced, because the tap is late, its fence
+     * capped the stamp, or the wall clock was set back.
      */
     boolean isBackdated() {
-        return isLate() || time().equals(fence.until());
+        return isLate() || afterSetback || time().equals(fence.until());
     }
 
     /** Returns the sequence number of the tap's delta in its node's log. */

@@ -9,12 +9,14 @@ import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.simulations.sim.Plan.Faults;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The invariants that hold after convergence, when no tap is in flight and every delta has reached every node. */
 final class ConvergenceInvariants {
@@ -91,6 +93,7 @@ final class ConvergenceInvariants {
         KindInvariants.requireVerdictsWin(world, world.node(0), workload.attempts());
         requireWinners();
         requireSessionWinners();
+        requireStatedWinners();
     }
 
     private void requireWholeHistory(int shard) {
@@ -222,6 +225,30 @@ final class ConvergenceInvariants {
                         ALL,
                         world.shardOf(key),
                         key + " is " + EventTrace.register(held) + ", last tap: " + lastTap);
+            }
+        });
+    }
+
+    /** Of the taps that state their times, the latest acknowledged one wins, or a later one that was also written. */
+    private void requireStatedWinners() {
+        Map<RegisterKey, List<Attempt>> byKey = workload.attempts().stream()
+                .filter(attempt -> attempt.statedMicros() > 0)
+                .sorted(Comparator.comparingLong(Attempt::statedMicros).reversed())
+                .collect(Collectors.groupingBy(Attempt::key, TreeMap::new, Collectors.toList()));
+        byKey.forEach((key, newestFirst) -> {
+            LwwRegister held = world.node(0).register(key);
+            for (Attempt attempt : newestFirst) {
+                boolean acknowledged = attempt.state() == Attempt.State.RESPONDED && !attempt.isRejected();
+                if ((acknowledged || attempt.isWritten()) && attempt.present() == held.present()) {
+                    return;
+                }
+                if (acknowledged) {
+                    throw new InvariantViolation(
+                            "the tap with the latest stated time wins",
+                            ALL,
+                            world.shardOf(key),
+                            key + " is " + EventTrace.register(held) + ", latest tap: " + attempt);
+                }
             }
         });
     }

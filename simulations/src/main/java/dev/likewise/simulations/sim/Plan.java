@@ -515,17 +515,22 @@ record Plan(
     }
 
     /**
-     * The share of reactions and comments. They replace plain taps, so the schedule's cost is unchanged.
+     * The share of reactions, comments and stated times. They replace plain taps, so the schedule's cost is unchanged.
      *
      * @param reactionPercent likes that have a reaction
      * @param commentPercent writes that add or change a comment
      * @param removePercent comment changes that replace the comment with a tombstone
+     * @param statedPercent taps that a back end delivers later, in batches, with their times
      */
-    record WriteMix(int reactionPercent, int commentPercent, int removePercent) {
-        static final WriteMix NONE = new WriteMix(0, 0, 0);
+    record WriteMix(int reactionPercent, int commentPercent, int removePercent, int statedPercent) {
+        static final WriteMix NONE = new WriteMix(0, 0, 0, 0);
 
         static WriteMix draw(SeededRandom random) {
-            return new WriteMix(random.pick(30, 70, 100), random.pick(0, 30, 60, 90), random.pick(0, 10, 30));
+            return new WriteMix(
+                    random.pick(30, 70, 100),
+                    random.pick(0, 30, 60, 90),
+                    random.pick(0, 10, 30),
+                    random.pick(0, 0, 30, 60));
         }
     }
 

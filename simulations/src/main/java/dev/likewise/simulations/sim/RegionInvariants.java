@@ -152,14 +152,16 @@ final class RegionInvariants {
 
     /**
      * Checks that the acknowledged attempt wins over all other attempts of its request, so that a tap that supersedes
-     * it also supersedes them. A tap with an age is exempt, because each node backdates it.
+     * it also supersedes them. A tap with an age is exempt, because each node backdates it. The
+     * copies of a tap with a stated time may differ only in their replicas.
      */
     private void requireFenced(Request request) {
         Attempt response = request.response();
         if (response != null && response.isWritten() && response.ageMicros() == 0 && !isFenceTooFarAhead(response)) {
             require(
                     request.attempts.stream()
-                            .noneMatch(copy -> copy.isWritten() && copy.stamp().isAfter(response.stamp())),
+                            .filter(copy -> copy.isWritten() && copy.stamp().isAfter(response.stamp()))
+                            .allMatch(copy -> copy.statedMicros() > 0 && copy.time().equals(response.time())),
                     "a late copy of a forwarded tap never wins over the acknowledged copy",
                     request);
         }

@@ -142,6 +142,32 @@ final class RegionScenarios extends Scenarios {
         cluster.require("many taps have a successor", cluster.counter(Counter.TAPS) > LATE.taps() * 4L / 3);
     }
 
+    @Script("a clock is a day ahead and is corrected; a later like there loses to an unlike across a partition")
+    void correctedClock() {
+        start(Plan.faultFree(2));
+        cluster.world.node(0).clock.setSkew(86_400_000_000L);
+        cluster.like(0, "bob");
+        cluster.run(2_000);
+        cluster.world.node(0).clock.setSkew(0);
+        cluster.crash(0);
+        cluster.boot(0);
+        cluster.run(3_000);
+        cluster.partition(0, 1);
+        long partitionedAt = cluster.world.node(1).clock.wallMicros();
+        cluster.like(0, "ann");
+        cluster.run(3_000);
+        cluster.unlike(1, "ann");
+        long receivedUntil = cluster.world
+                .node(1)
+                .process()
+                .view(0)
+                .receivedUntil()
+                .get(cluster.world.node(0).id)
+                .micros();
+        cluster.require("the peer knows that it is behind", receivedUntil <= partitionedAt);
+        convergeTo(1);
+    }
+
     @Script("in an isolated region a home responds and loses its disk; it rejoins empty under the same name")
     void diskLostRightAfterTheResponse() {
         startWithDisasters(PAIR);

@@ -29,6 +29,8 @@ enum ReplicaMutation implements Mutation {
     ENTRIES_PURGED_EARLY(BrokenRule.ENTRIES_PURGED_EARLY, Detector.scenario("counter-entries-of-an-erased-post")),
     PURGED_ENTRY_BEGINS_AT_ZERO(
             BrokenRule.PURGED_ENTRY_BEGINS_AT_ZERO, Detector.scenario("counter-entries-of-an-erased-post")),
+    STATED_TIME_IGNORED(BrokenRule.STATED_TIME_IGNORED, Detector.seeds()),
+    CLOCK_NEVER_RESET(BrokenRule.CLOCK_NEVER_RESET, Detector.scenario("corrected-clock")),
     PURGE_UNSTABLE(BrokenRule.PURGE_UNSTABLE, Detector.seeds()),
     PURGE_BEFORE_TAP_AGE_LIMIT(BrokenRule.PURGE_BEFORE_TAP_AGE_LIMIT, Detector.seeds()),
     PURGE_WITHOUT_REPORTS(BrokenRule.PURGE_WITHOUT_REPORTS, Detector.seeds(200)),

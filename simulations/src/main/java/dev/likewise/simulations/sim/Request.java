@@ -14,6 +14,7 @@ final class Request {
      * The content of a request, which a retry repeats.
      *
      * @param ageMicros the age when the user sent the tap; 0 for none
+     * @param statedMicros when the user tapped, if the tap says so, and otherwise 0
      * @param predecessor the time of the previous tap in the same batch; zero for none
      * @param idempotencyKey the idempotency key
      */
@@ -22,6 +23,7 @@ final class Request {
             boolean present,
             HybridTimestamp session,
             long ageMicros,
+            long statedMicros,
             HybridTimestamp predecessor,
             Optional<IdempotencyKey> idempotencyKey,
             Operation operation) {}
@@ -70,6 +72,9 @@ final class Request {
         return "request " + number + ": " + verb + " " + EventTrace.key(tap.key())
                 + (tap.operation().equals(Operation.PLAIN) ? "" : ", " + tap.operation())
                 + (tap.ageMicros() > 0 ? ", " + tap.ageMicros() / 1_000 + " ms late" : "")
+                + (tap.statedMicros() > 0
+                        ? ", at " + EventTrace.time(HybridTimestamp.ofMicros(tap.statedMicros()))
+                        : "")
                 + (tap.predecessor().packed() > 0 ? ", after " + EventTrace.time(tap.predecessor()) : "")
                 + (tap.session().packed() > 0 ? ", session " + EventTrace.time(tap.session()) : "")
                 + tap.idempotencyKey().map(key -> ", key " + key.low()).orElse("");

@@ -18,12 +18,17 @@ import java.util.Map;
 
 /** Checks the stamp of each tap, its delta, and that it survives crashes once it is acknowledged. */
 final class TapInvariants {
+    private static final long SETBACK_MAX_MICROS = 1_000_000;
+
     private final World world;
     private final History history;
     private final PurgeInvariants purges;
 
     /** For each node and key, the highest acknowledged register. */
     private final List<Map<RegisterKey, LwwRegister>> responded = new ArrayList<>();
+
+    /** For each node and shard, the highest clock that it has stored before its wall clock was set back. */
+    private final Map<List<Integer>, HybridTimestamp> setBackFrom = new HashMap<>();
 
     TapInvariants(World world, History history, PurgeInvariants purges) {
         this.world = world;
@@ -35,9 +40,14 @@ final class TapInvariants {
     }
 
     void stepped(SimNode node, int shard, Now now, StepOutcome outcome) {
+        HybridTimestamp announced = node.store().shard(shard).state().clock();
+        List<Integer> replica = List.of(node.index, shard);
+        if (isFarAhead(announced, now)) {
+            setBackFrom.put(replica, announced);
+        }
         for (StepOutcome.WriteReply reply : outcome.replies()) {
             Attempt attempt = (Attempt) reply.write();
-            attempt.stepped(reply.result());
+            attempt.stepped(reply.result(), setBackFrom.getOrDefault(replica, HybridTimestamp.ZERO));
             world.trace.log(node.index, shard, () -> "executes " + attempt.execution());
             require(
                     keepsBatchOrder(attempt, now),
@@ -86,6 +96,10 @@ final class TapInvariants {
                 .limit(now.wallMicros());
     }
 
+    private boolean isFarAhead(HybridTimestamp time, Now now) {
+        return now.wallMicros() > 0 && time.micros() - driftLimit(now).micros() > SETBACK_MAX_MICROS;
+    }
+
     private void stamped(SimNode node, int shard, Now now, Attempt attempt) {
         LwwRegister register = attempt.result().register();
         Stamp stamp = register.stamp();
@@ -112,6 +126,16 @@ final class TapInvariants {
         require(stamp.time().compareTo(session) > 0, "a tap is stamped after its session", node, shard, attempt);
         HybridTimestamp horizon = node.store().shard(shard).state().horizon();
         require(stamp.time().compareTo(horizon) > 0, "no tap is stamped at or below the horizon", node, shard, attempt);
+        HybridTimestamp forced =
+                HybridTimestamp.max(horizon, attempt.result().before().stamp().time());
+        require(
+                !isFarAhead(stamp.time(), now)
+                        || stamp.time().micros() <= forced.micros()
+                        || attempt.statedMicros() > 0,
+                "a tap is not dated far ahead of its node's wall clock",
+                node,
+                shard,
+                attempt);
     }
 
     /**

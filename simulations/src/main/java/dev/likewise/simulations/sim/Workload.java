@@ -24,6 +24,8 @@ final class Workload {
     private static final int RETRIES_MAX = 3;
     private static final int RETRY_IN_REGION_PERCENT = 75;
     private static final int TIMEOUT_MAX_MILLIS = 2_000;
+    private static final int LAG_MAX_MILLIS = 3_000;
+    private static final int REDELIVERY_PERCENT = 30;
 
     private static final int NEW_COMMENT_PERCENT = 20;
     private static final int REPLY_PERCENT = 30;
@@ -63,6 +65,11 @@ final class Workload {
     /** For each request that has a successor in its batch, when the user made both taps. */
     private final Map<Request, Long> batches = new HashMap<>();
 
+    /** The taps that the back end has yet to deliver. */
+    private final List<Request.Tap> queued = new ArrayList<>();
+
+    private long lastStatedMicros;
+    private int keys;
     private boolean sendsBatches;
     private boolean over;
     private int planned;
@@ -103,6 +110,10 @@ final class Workload {
         RegisterKey key = RegisterKey.like("p" + post, "u" + user);
         int node = random.chance(plan.homePercent()) ? user % world.plan.nodes() : random.below(world.plan.nodes());
         long age = random.chance(plan.latePercent()) ? random.between(1, 2_000_000) : 0;
+        if (happens(plan.mix().statedPercent())) {
+            enqueue(RegisterKey.like("p" + post, "b" + user), random.chance(plan.likePercent()));
+            return;
+        }
         if (happens(plan.mix().commentPercent())) {
             comment(key.subject().id(), balanced(node), age);
             return;
@@ -117,6 +128,42 @@ final class Workload {
         }
     }
 
+    /** Adds a tap with its time to the back end's queue, which delivers it after a lag. */
+    private void enqueue(RegisterKey key, boolean present) {
+        world.counters.increment(Counter.TAPS);
+        clients.computeIfAbsent(key, first -> new Client()).sequential = false;
+        lastStatedMicros = Math.max(lastStatedMicros + 1, Timeline.Clock.START_MICROS + world.time.now());
+        queued.add(new Request.Tap(
+                key,
+                present,
+                HybridTimestamp.ZERO,
+                0,
+                lastStatedMicros,
+                HybridTimestamp.ZERO,
+                newKey(),
+                Operation.PLAIN));
+        planned++;
+        world.time.afterMillis(random.below(LAG_MAX_MILLIS), this::deliverBatch);
+    }
+
+    /** Sends some queued taps to one node. They stay queued at times, so that a later batch delivers them again. */
+    private void deliverBatch() {
+        planned--;
+        int node = random.below(world.plan.nodes());
+        List<Request.Tap> batch = queued.stream().filter(tap -> random.coin()).toList();
+        batch.forEach(tap -> submit(tap, node, RETRIES_MAX));
+        if (!random.chance(REDELIVERY_PERCENT)) {
+            queued.removeAll(batch);
+        }
+    }
+
+    /** Returns a new idempotency key for some taps. */
+    private Optional<IdempotencyKey> newKey() {
+        return random.chance(world.plan.regions().keyedPercent())
+                ? Optional.of(new IdempotencyKey(0, keys++))
+                : Optional.empty();
+    }
+
     /** Submits the next tap of a batch, if there is one. A gateway may send it to another node of the region. */
     private void continueBatch(Attempt previous) {
         Long tappedAt = batches.remove(previous.request);
@@ -127,6 +174,7 @@ final class Workload {
                     !previous.present(),
                     HybridTimestamp.ZERO,
                     world.time.now() - tappedAt,
+                    0,
                     previous.outcome().version().time(),
                     Optional.empty(),
                     Operation.PLAIN);
@@ -189,13 +237,8 @@ final class Workload {
         world.counters.increment(Counter.TAPS);
         Client client = clients.computeIfAbsent(key, first -> new Client());
         client.sequential &= client.open == 0 && ageMicros == 0 && (withSession || client.last == null);
-        Optional<IdempotencyKey> idempotencyKey =
-                random.chance(world.plan.regions().keyedPercent())
-                        ? Optional.of(new IdempotencyKey(0, world.requests.size()))
-                        : Optional.empty();
         HybridTimestamp session = withSession ? client.session : HybridTimestamp.ZERO;
-        client.last =
-                new Request.Tap(key, present, session, ageMicros, HybridTimestamp.ZERO, idempotencyKey, operation);
+        client.last = new Request.Tap(key, present, session, ageMicros, 0, HybridTimestamp.ZERO, newKey(), operation);
         return submit(client.last, node, RETRIES_MAX);
     }
 

@@ -201,7 +201,7 @@ export class Transport {
     const headers = { ...json.headers, 'Idempotency-Key': tap.key };
     // A retry preserves the time at which the user tapped.
     if (tap.attempts > 0) headers['Likewise-Tap-Age'] = `${Math.max(0, Math.round(this.#options.now() - tap.at))}`;
-    if (tap.time) headers['Likewise-Tap-Time'] = `${tap.time}`;
+    if (tap.time) headers['Likewise-Tap-Before'] = `${tap.time}`;
     // The id goes into the query, because a proxy may decode a slash in the path.
     const path = tap.path ?? `/v1/me/likes?post=${encodeURIComponent(postId)}`;
     const init = { ...json, headers, keepalive: true, isValid: tap.isValid ?? isLike, isTap: true };

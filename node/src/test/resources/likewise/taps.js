@@ -345,19 +345,19 @@ export const tests = {
     client.watch('p', () => {});
     client.like('q');
     await clock.advance(DEBOUNCE);
-    equal(net.taps[0].headers['Likewise-Tap-Time'], undefined, 'tap time before a node has reported its clock');
+    equal(net.taps[0].headers['Likewise-Tap-Before'], undefined, 'tap time before a node has reported its clock');
     net.once(isTap, networkError);
     const touched = nodes();
     client.like('p');
     // The machine sleeps for an hour, during which its monotonic clock stops but the nodes' clock does not.
     clock.dateAhead += 3_600_000;
     await clock.advance(5_000);
-    const times = net.taps.slice(1).map(({ headers }) => Number(headers['Likewise-Tap-Time']));
+    const times = net.taps.slice(1).map(({ headers }) => Number(headers['Likewise-Tap-Before']));
     equal([times.length, times[1]], [2, times[0]], 'the same on the retry');
     ok(times[0] >= touched && times[0] <= touched + 1_100, `${times[0] - touched} ms after the touch: never before it, or a newer tap would look older`);
     client.unlike('p');
     await clock.advance(DEBOUNCE);
-    equal(net.taps[3].headers['Likewise-Tap-Time'], undefined, 'tap time once the clock offset is unknown');
+    equal(net.taps[3].headers['Likewise-Tap-Before'], undefined, 'tap time once the clock offset is unknown');
   },
 
   async userIdIsSentAsUtf8() {

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The outcome of a batch.
  *
- * @param accepted the number of taps that are durable, counting one for each user and post
+ * @param accepted the number of taps that are durable or were replaced by a later one
  * @param changed how many of those changed anything
  * @param rejected the taps that the node has rejected. After a temporary failure, the client retries the batch instead.
  */

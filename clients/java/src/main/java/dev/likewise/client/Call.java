@@ -23,14 +23,11 @@ final class Call<T> {
     private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(2);
 
-    /** A first attempt within this time states no age, so that it wins over the user's earlier taps despite skew. */
-    private static final Duration PROMPT = Duration.ofSeconds(1);
-
     /** What the application sees. It may cancel it, or block in its callbacks. */
     final CompletableFuture<T> result = new CompletableFuture<>();
 
-    /** Completes with {@link System#nanoTime} when no further attempt will follow, just before {@link #result}. */
-    final CompletableFuture<Long> ended = new CompletableFuture<>();
+    /** Completes when no further attempt will follow, just before {@link #result}. */
+    final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private final Transport transport;
     private final Request request;
@@ -42,9 +39,6 @@ final class Call<T> {
 
     /** The endpoints that belong to another cluster than the request's cursor. */
     private final Set<Endpoint> excluded = new HashSet<>();
-
-    /** The time from which the age of a write counts. */
-    private long tappedNanos;
 
     private boolean hasRetriedToken;
 
@@ -76,21 +70,15 @@ final class Call<T> {
         this.parser = parser;
     }
 
-    /**
-     * @param turn completes when the call may send its first attempt
-     * @param overridden the end of a pending write that this one must override, or {@code null} if there is none
-     */
-    void start(CompletableFuture<?> turn, CompletableFuture<Long> overridden) {
+    /** @param turn completes when the call may send its first attempt */
+    void start(CompletableFuture<?> turn) {
         ended.copy()
                 .orTimeout(transport.timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionally(expired -> {
                     transport.http.executor.execute(this::giveUp);
                     return null;
                 });
-        turn.thenRun(() -> {
-            tappedNanos = overridden == null || request.statesAge() ? createdNanos : overridden.getNow(createdNanos);
-            transport.withPermit(this::attempt);
-        });
+        turn.thenRun(() -> transport.withPermit(this::attempt));
     }
 
     private void attempt() {
@@ -113,9 +101,7 @@ final class Call<T> {
     private void send(Endpoint endpoint) {
         Optional<String> authorization = transport.authorization();
         Optional<String> session = request.user().flatMap(transport.sessions::get);
-        Optional<Duration> delay =
-                Optional.of(since(tappedNanos)).filter(elapsed -> attempts > 0 || elapsed.compareTo(PROMPT) > 0);
-        HttpRequest.Builder http = request.build(endpoint, delay);
+        HttpRequest.Builder http = request.build(endpoint);
         authorization.ifPresent(value -> http.header("Authorization", value));
         session.ifPresent(value -> http.header("Likewise-Session", value));
         if (!begin()) {
@@ -137,7 +123,7 @@ final class Call<T> {
                             if (thrown != null) {
                                 unreachable(endpoint, Http.cause(thrown));
                             } else if (response.statusCode() / 100 == 2) {
-                                accepted(endpoint, response, sent);
+                                accepted(endpoint, response);
                             } else {
                                 rejected(endpoint, response, Problem.of(response), session);
                             }
@@ -154,7 +140,7 @@ final class Call<T> {
         return !isOver;
     }
 
-    private void accepted(Endpoint endpoint, HttpResponse<byte[]> response, long sent) {
+    private void accepted(Endpoint endpoint, HttpResponse<byte[]> response) {
         // A misrouted request may be accepted by anything, so a success counts only if a node has sent it.
         if (response.headers().firstValue("Likewise-Node").isEmpty()) {
             unreachable(endpoint, new IOException("the response is not from Likewise; check the seed and any proxy"));
@@ -178,13 +164,12 @@ final class Call<T> {
         transport.router.succeeded(endpoint);
         // A read returns the session that it was sent with, which a concurrent write may have replaced.
         if (request.isWrite()) {
-            endpoint.observeClock(response, sent);
             request.user()
                     .ifPresent(user -> response.headers()
                             .firstValue("Likewise-Session")
                             .ifPresent(session -> transport.sessions.put(user, session)));
         }
-        ended.complete(System.nanoTime());
+        ended.complete(null);
         result.complete(value);
     }
 
@@ -286,7 +271,7 @@ final class Call<T> {
             isOver = true;
             isUnknown = request.isWrite() && (mayBeApplied || isInFlight);
         }
-        ended.complete(System.nanoTime());
+        ended.complete(null);
         result.completeExceptionally(
                 isUnknown
                         ? new OutcomeUnknownException("the write may have been applied: " + reason.getMessage(), reason)

@@ -6,7 +6,6 @@ import java.time.Clock;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -104,7 +103,7 @@ public final class CommentClient {
     /** The asynchronous form of {@link #setLiked}. */
     public CompletableFuture<TapResult> setLikedAsync(String id, boolean liked) {
         Request request = Request.write(liked ? "PUT" : "DELETE", ONE + "/like", post, id);
-        return transport.send(request.as(user).keyed(Tap.randomKey(), Optional.empty()), TapResult::of);
+        return transport.send(request.as(user).asNewTap(), TapResult::of);
     }
 
     /** Pins or unpins a top-level comment. The post's author can pin up to three. */

@@ -6,9 +6,9 @@ import static java.util.Objects.requireNonNull;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,10 +73,8 @@ public final class Likewise implements AutoCloseable {
     }
 
     /**
-     * Applies up to 10,000 taps of any users. Of several for the same user and post, only the latest is sent, which is
-     * the last in the list unless their ages differ. The keys of the others are therefore not recorded, and an unlike
-     * before a like does not reset the reaction. A batch is not ordered with other calls, and does not update
-     * sessions. Requires the scope {@code likes:batch}.
+     * Applies up to 10,000 taps of any users. Of several for the same user and post, the latest wins, which is the last
+     * in the list unless their times differ. A batch does not update sessions. Requires the scope {@code likes:batch}.
      *
      * @return the outcome, in which single taps may have been {@linkplain BatchResult#rejected rejected}
      */
@@ -86,13 +84,12 @@ public final class Likewise implements AutoCloseable {
 
     /** The asynchronous form of {@link #batch}. */
     public CompletableFuture<BatchResult> batchAsync(List<Tap.ByUser> taps) {
-        // If a region applied only a like before it failed, the backdated retry of its unlike would lose elsewhere.
-        Map<List<String>, Tap> latest = new LinkedHashMap<>();
-        taps.forEach(each -> latest.merge(List.of(each.user(), each.tap().post()), each.tap(), Tap::followedBy));
-        List<Tap.ByUser> lines = new ArrayList<>();
-        latest.forEach((ids, tap) -> lines.add(tap.withKey(tap.keyOrRandom()).by(ids.get(0))));
+        Instant now = Tap.now();
+        List<Tap.ByUser> lines = taps.stream()
+                .map(each -> each.tap().completed(now).by(each.user()))
+                .toList();
         Request request = Request.write("POST", "/v1/likes:batch")
-                .lines(lines.size(), (index, delay) -> lines.get(index).toLine(delay));
+                .lines(lines.stream().map(Tap.ByUser::toLine).toList());
         return transport.send(request, json -> BatchResult.of(json, lines));
     }
 
@@ -261,7 +258,7 @@ public final class Likewise implements AutoCloseable {
         }
 
         static Duration checkTimeout(String name, Duration duration) {
-            if (duration.toMillis() < 1 || duration.compareTo(Tap.AGE_MAX) > 0) {
+            if (duration.toMillis() < 1 || duration.compareTo(Duration.ofDays(1)) > 0) {
                 throw new IllegalArgumentException(name + ": " + duration + " (expected: 1 ms to 1 day)");
             }
             return duration;

@@ -70,7 +70,7 @@ public final class NodeClient implements AutoCloseable {
                 .as(user);
         session.ifPresent(value -> request.header("Likewise-Session", value));
         tap.reaction().ifPresent(reaction -> request.json(Map.of("reaction", reaction)));
-        return tap.key().isEmpty() && tap.age().isEmpty() ? request : request.keyed(tap.keyOrRandom(), tap.age());
+        return request.identifying(tap);
     }
 
     /** Returns the count of a post, and whether the user likes it. */

@@ -70,7 +70,7 @@ record NodePort(
         String call = request.route() + " at " + url;
         HttpRequest.Builder built;
         try {
-            built = request.build(new Endpoint(reachableUrl()), Optional.empty());
+            built = request.build(new Endpoint(reachableUrl()));
             Transport.authorization(token).ifPresent(value -> built.header("Authorization", value));
         } catch (UnknownHostException | RuntimeException e) {
             return CompletableFuture.failedFuture(new UnavailableException(call + " could not be sent: " + e, null, e));

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -51,7 +50,7 @@ public final class RelationClient {
 
     private CompletableFuture<RelationResult> write(String method, String target) {
         Request request = Request.write(method, "/v1/me/relations/{}/{}", relation, target);
-        return transport.send(request.as(user).keyed(Tap.randomKey(), Optional.empty()), RelationResult::of);
+        return transport.send(request.as(user).asNewTap(), RelationResult::of);
     }
 
     /** Returns the count of each target and whether the user has it, in the given order. */

@@ -12,11 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Describes a call, and builds the HTTP request for each of its attempts. It is not modified after it was sent. */
+/** Describes a call, and builds the HTTP request for each endpoint. It is not modified after it was sent. */
 final class Request {
     /** Stands for the subject of the token, or for an anonymous caller. No user has this id. */
     static final String SELF = "";
@@ -34,11 +32,9 @@ final class Request {
     private boolean hasQuery;
 
     private Optional<String> user = Optional.empty();
-    private Optional<String> key = Optional.empty();
-    private Optional<Duration> age = Optional.empty();
 
     private String contentType;
-    private Function<Optional<Duration>, byte[]> body;
+    private byte[] body;
     private int lines;
 
     private Request(String method, String template, boolean isWrite, String... ids) {
@@ -99,15 +95,16 @@ final class Request {
         return this;
     }
 
-    /**
-     * Adds an idempotency key, and to delayed attempts the age that protects a later write in other regions.
-     *
-     * @param initialAge the age of the write when the call begins
-     */
-    Request keyed(String idempotencyKey, Optional<Duration> initialAge) {
-        key = Optional.of(idempotencyKey);
-        age = initialAge;
+    /** Adds the key and the time of a tap, with which no attempt can override a later tap, in any region. */
+    Request identifying(Tap tap) {
+        tap.key().ifPresent(key -> header("Idempotency-Key", key));
+        tap.epochMillis().ifPresent(time -> header("Likewise-Tap-Time", time.toPlainString()));
         return this;
+    }
+
+    /** Like {@link #identifying}, for a write that the user makes now. */
+    Request asNewTap() {
+        return identifying(Tap.like("").completed(Tap.now()));
     }
 
     Request header(String name, String value) {
@@ -121,23 +118,18 @@ final class Request {
 
     Request body(String type, byte[] bytes) {
         contentType = type;
-        body = delay -> bytes;
+        body = bytes;
         return this;
     }
 
-    /** @param line returns the value of the line with an index, for an attempt with a delay as in {@link #build} */
-    Request lines(int count, BiFunction<Integer, Optional<Duration>, Object> line) {
-        lines = count;
-        contentType = "application/x-ndjson";
-        body = delay -> {
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            for (int i = 0; i < count; i++) {
-                out.writeBytes(Json.write(line.apply(i, delay)));
-                out.write('\n');
-            }
-            return out.toByteArray();
-        };
-        return this;
+    /** Sets a body with one JSON value per line. */
+    Request lines(List<?> values) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        for (Object value : values) {
+            out.writeBytes(Json.write(value));
+            out.write('\n');
+        }
+        return body("application/x-ndjson", out.toByteArray()).expectingLines(values.size());
     }
 
     /** Allows as much time as for a batch of this size. */
@@ -146,43 +138,18 @@ final class Request {
         return this;
     }
 
-    static Optional<Duration> ageAfter(Optional<Duration> initial, Optional<Duration> delay) {
-        return delay.map(initial.orElse(Duration.ZERO)::plus).or(() -> initial);
-    }
-
-    /** @param delay the time since the call began; empty for a prompt first attempt */
-    HttpRequest.Builder build(Endpoint endpoint, Optional<Duration> delay) {
-        HttpRequest.Builder http = HttpRequest.newBuilder(URI.create(endpoint.url() + target()));
+    HttpRequest.Builder build(Endpoint endpoint) {
+        HttpRequest.Builder http = HttpRequest.newBuilder(URI.create(endpoint.url() + target.toString()));
         headers.forEach(http::header);
         user.filter(HEADER_SAFE.asMatchPredicate()).ifPresent(id -> http.header("X-User-Id", id));
-        key.ifPresent(value -> {
-            Optional<Duration> total = ageAfter(age, delay);
-            http.header("Idempotency-Key", value);
-            total.ifPresent(since -> http.header("Likewise-Tap-Age", Long.toString(since.toMillis())));
-            // The time also covers a request that is held up in transit until after the user's next tap.
-            endpoint.clockMillis()
-                    .map(now -> now - total.orElse(Duration.ZERO).toMillis())
-                    .ifPresent(time -> http.header("Likewise-Tap-Time", time.toString()));
-        });
         return body == null
                 ? http.method(method, HttpRequest.BodyPublishers.noBody())
-                : http.header("Content-Type", contentType)
-                        .method(method, HttpRequest.BodyPublishers.ofByteArray(body.apply(delay)));
+                : http.header("Content-Type", contentType).method(method, HttpRequest.BodyPublishers.ofByteArray(body));
     }
 
     /** Returns the user whose session the request carries. */
     Optional<String> user() {
         return user;
-    }
-
-    /** Returns the path and the query, which are the same for a write and its opposite. */
-    String target() {
-        return target.toString();
-    }
-
-    /** Whether the application has said when the write was made. */
-    boolean statesAge() {
-        return age.isPresent();
     }
 
     boolean isWrite() {

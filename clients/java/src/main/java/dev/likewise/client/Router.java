@@ -200,7 +200,6 @@ final class Router {
             if (region.isEmpty() || (response.statusCode() != 204 && response.statusCode() != 429)) {
                 throw new IllegalStateException("the response to a ping is not that of a working node");
             }
-            endpoint.observeClock(response, sent);
             return new Ping(region.get(), nanos);
         });
     }

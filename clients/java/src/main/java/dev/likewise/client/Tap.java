@@ -2,23 +2,32 @@ package dev.likewise.client;
 
 import static java.util.Objects.requireNonNull;
 
+import java.math.BigDecimal;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A like or an unlike that has yet to be sent. If your application's own callers retry, pass on their
- * {@linkplain #withKey key} and {@linkplain #withAge age}, because only they can tell a retry from a new tap.
+ * {@linkplain #withKey key} and {@linkplain #at time}, because only they can tell a retry from a new tap.
  *
  * @param liked true for a like
  * @param key the idempotency key; if it is empty, each call generates one
+ * @param time when the user tapped; if it is empty, each call reads this machine's clock
  */
-public record Tap(String post, boolean liked, Optional<String> reaction, Optional<String> key, Optional<Duration> age) {
-    static final Duration AGE_MAX = Duration.ofDays(1);
+public record Tap(String post, boolean liked, Optional<String> reaction, Optional<String> key, Optional<Instant> time) {
+    /** A clock that is further behind the last generated time has been corrected. */
+    private static final Duration SETBACK_MAX = Duration.ofSeconds(1);
 
-    /** @throws IllegalArgumentException if the key or the age is invalid, or if an unlike has a reaction */
+    private static final AtomicReference<Instant> LAST_TIME = new AtomicReference<>(Instant.EPOCH);
+
+    /** @throws IllegalArgumentException if the key is invalid, or if an unlike has a reaction */
     public Tap {
         requireNonNull(post, "post");
         if (reaction.isPresent() && !liked) {
@@ -27,9 +36,6 @@ public record Tap(String post, boolean liked, Optional<String> reaction, Optiona
         if (key.isPresent() && !key.get().matches("[!#-~]{1,128}")) {
             throw new IllegalArgumentException(
                     "key: not valid (expected: 1 to 128 printable ASCII characters other than spaces and quotes)");
-        }
-        if (age.isPresent() && (age.get().isNegative() || age.get().compareTo(AGE_MAX) > 0)) {
-            throw new IllegalArgumentException("age: " + age.get() + " (expected: 0 to 1 day)");
         }
     }
 
@@ -45,17 +51,21 @@ public record Tap(String post, boolean liked, Optional<String> reaction, Optiona
 
     /** Returns this like with one of the cluster's {@code reactions}, which replaces the user's previous reaction. */
     public Tap withReaction(String name) {
-        return new Tap(post, liked, Optional.of(name), key, age);
+        return new Tap(post, liked, Optional.of(name), key, time);
     }
 
     /** Returns this tap with a key that is random for each tap, and the same for its retries. */
     public Tap withKey(String idempotencyKey) {
-        return new Tap(post, liked, reaction, Optional.of(idempotencyKey), age);
+        return new Tap(post, liked, reaction, Optional.of(idempotencyKey), time);
     }
 
-    /** Returns this tap with the time since the user made it, up to a day, so that it loses to any later tap. */
-    public Tap withAge(Duration sinceTap) {
-        return new Tap(post, liked, reaction, key, Optional.of(sinceTap));
+    /**
+     * Returns this tap with the time at which the user made it. Of a user's taps on a post, the one with the latest
+     * time wins, however and whenever they are delivered. Nodes reject a time that is more than a day ago or five
+     * seconds ahead.
+     */
+    public Tap at(Instant tappedAt) {
+        return new Tap(post, liked, reaction, key, Optional.of(tappedAt));
     }
 
     /** Returns this tap as part of a {@linkplain Likewise#batch batch}. */
@@ -63,26 +73,33 @@ public record Tap(String post, boolean liked, Optional<String> reaction, Optiona
         return new ByUser(requireNonNull(user, "user"), this);
     }
 
-    /** Returns the one tap that has the effect of this one and then the next, on the same post. */
-    Tap followedBy(Tap next) {
-        if (next.age.orElse(Duration.ZERO).compareTo(age.orElse(Duration.ZERO)) > 0) {
-            return this;
-        }
-        return next.liked && next.reaction.isEmpty() ? new Tap(post, true, reaction, next.key, next.age) : next;
+    /** Returns this tap with a random key and a time, unless it has them. */
+    Tap completed(Instant now) {
+        return new Tap(
+                post,
+                liked,
+                reaction,
+                key.or(() -> Optional.of(UUID.randomUUID().toString())),
+                Optional.of(time.orElse(now)));
     }
 
-    String keyOrRandom() {
-        return key.orElseGet(Tap::randomKey);
+    /** Returns the current time, which is later at each call, so that quick taps keep their order. */
+    static Instant now() {
+        Instant now = Clock.systemUTC().instant().truncatedTo(ChronoUnit.MICROS);
+        return LAST_TIME.updateAndGet(last ->
+                now.isAfter(last) || now.isBefore(last.minus(SETBACK_MAX)) ? now : last.plus(1, ChronoUnit.MICROS));
     }
 
-    static String randomKey() {
-        return UUID.randomUUID().toString();
+    /** Returns the time in milliseconds since 1970, with three decimal places. */
+    Optional<BigDecimal> epochMillis() {
+        return time.map(
+                at -> BigDecimal.valueOf(at.toEpochMilli()).add(BigDecimal.valueOf(at.getNano() / 1_000 % 1_000, 3)));
     }
 
     /** A tap in a batch. */
     public record ByUser(String user, Tap tap) {
-        /** @param delay the time since the call began; empty for a prompt first attempt */
-        Map<String, Object> toLine(Optional<Duration> delay) {
+        /** The tap must be {@linkplain Tap#completed completed}. */
+        Map<String, Object> toLine() {
             Map<String, Object> line = new HashMap<>(Map.of(
                     "user",
                     user,
@@ -93,7 +110,7 @@ public record Tap(String post, boolean liked, Optional<String> reaction, Optiona
                     "key",
                     tap.key.orElseThrow()));
             tap.reaction.ifPresent(name -> line.put("reaction", name));
-            Request.ageAfter(tap.age, delay).ifPresent(age -> line.put("age_ms", age.toMillis()));
+            line.put("tapped_at", tap.epochMillis().orElseThrow());
             return line;
         }
     }

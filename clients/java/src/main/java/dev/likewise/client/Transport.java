@@ -37,8 +37,8 @@ final class Transport implements Sender {
 
     private final Set<Call<?>> pendingCalls = new HashSet<>();
 
-    /** The end of the last pending write of each user, and of each user and target. */
-    private final Map<List<String>, CompletableFuture<Long>> lastWrites = new ConcurrentHashMap<>();
+    /** The end of the last pending write of each user. */
+    private final Map<String, CompletableFuture<Void>> lastWrites = new ConcurrentHashMap<>();
 
     private final Set<Subscription> subscriptions = new HashSet<>();
     private final Queue<Runnable> waitingForPermit = new ArrayDeque<>();
@@ -67,16 +67,16 @@ final class Transport implements Sender {
     @Override
     public <T> CompletableFuture<T> sendForResponse(Request request, Function<HttpResponse<byte[]>, T> parser) {
         Call<T> call = new Call<>(this, request, parser);
-        CompletableFuture<Long> previous = null;
-        CompletableFuture<Long> overridden = null;
+        CompletableFuture<Void> previous = null;
         synchronized (this) {
             requireOpen();
             pendingCalls.add(call);
             // A node derives the next session from the one in the request. Of two concurrent writes, even to different
             // posts, the session would therefore keep only one.
             if (request.isWrite() && request.user().isPresent()) {
-                previous = enqueue(List.of(request.user().get()), call);
-                overridden = enqueue(List.of(request.user().get(), request.target()), call);
+                String user = request.user().get();
+                previous = lastWrites.put(user, call.ended);
+                call.ended.thenRun(() -> lastWrites.remove(user, call.ended));
             }
         }
         call.ended.thenRun(() -> {
@@ -84,14 +84,8 @@ final class Transport implements Sender {
                 pendingCalls.remove(call);
             }
         });
-        call.start(previous == null ? CompletableFuture.completedFuture(null) : previous, overridden);
+        call.start(previous == null ? CompletableFuture.completedFuture(null) : previous);
         return call.result;
-    }
-
-    /** Returns the end of the pending write before this one, or {@code null} if there is none. */
-    private CompletableFuture<Long> enqueue(List<String> key, Call<?> call) {
-        call.ended.thenRun(() -> lastWrites.remove(key, call.ended));
-        return lastWrites.put(key, call.ended);
     }
 
     /** Reads the values of distinct ids in concurrent calls, and returns them in the order of the ids. */

@@ -48,7 +48,7 @@ public final class UserClient {
         return tapAsync(Tap.unlike(post));
     }
 
-    /** Sends a like with a reaction, or a tap with the idempotency key and the age that the user's device has sent. */
+    /** Sends a like with a reaction, or a tap with its own idempotency key and time. */
     public TapResult tap(Tap tap) {
         return await(tapAsync(tap));
     }
@@ -59,7 +59,7 @@ public final class UserClient {
         Request request = Request.write(tap.liked() ? "PUT" : "DELETE", "/v1/me/likes")
                 .as(user)
                 .query("post", tap.post())
-                .keyed(tap.keyOrRandom(), tap.age());
+                .identifying(tap.completed(Tap.now()));
         tap.reaction().ifPresent(reaction -> request.json(Map.of("reaction", reaction)));
         return transport.send(request, TapResult::of);
     }

@@ -13,7 +13,7 @@ import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +133,7 @@ class ApiTest {
 
         assertThat(likes.as("ann").tap(tap).liked()).isFalse();
         assertThat(likes.as("ann")
-                        .tap(Tap.like("replay").withAge(Duration.ofHours(1)))
+                        .tap(Tap.like("replay").at(Instant.now().minusSeconds(3_600)))
                         .superseded())
                 .isTrue();
     }
@@ -252,10 +252,10 @@ class ApiTest {
         BatchResult result = likes.batch(List.of(
                 Tap.like("batch").withReaction("😂").by("bob"),
                 Tap.like("batch").by("bob"),
-                Tap.unlike("batch").withAge(Duration.ofMinutes(1)).by("bob"),
+                Tap.unlike("batch").at(Instant.now().minusSeconds(60)).by("bob"),
                 Tap.like("batch").withReaction("nonsense").by("cy")));
 
-        assertThat(result.accepted()).isEqualTo(1);
+        assertThat(result.accepted()).isEqualTo(3);
         assertThat(result.rejected()).singleElement().satisfies(rejection -> {
             assertThat(rejection.tap().user()).isEqualTo("cy");
             assertThat(rejection.tap().tap().key()).isPresent();
@@ -268,9 +268,10 @@ class ApiTest {
 
     @Test
     void largeDelayedBatchLosesNoUnlike() {
+        Instant time = Instant.now().minusSeconds(3);
         likes.batch(IntStream.range(0, 10_000)
                 .mapToObj(i -> (i < 5_000 ? Tap.like("undone") : Tap.unlike("undone"))
-                        .withAge(Duration.ofSeconds(3))
+                        .at(time)
                         .by("u" + i % 5_000))
                 .toList());
 

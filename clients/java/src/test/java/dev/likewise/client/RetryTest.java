@@ -6,7 +6,6 @@ import static dev.likewise.client.ScriptedNode.hangUp;
 import static dev.likewise.client.ScriptedNode.problem;
 import static dev.likewise.client.ScriptedNode.respond;
 import static dev.likewise.client.ScriptedNode.session;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -17,6 +16,7 @@ import dev.likewise.testkit.Waits;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -70,7 +70,7 @@ class RetryTest {
         "502,",
         "503,outcome-unknown"
     })
-    void retryKeepsTheKeyAndStatesTheAge(int status, String type) {
+    void retryKeepsTheKeyAndTheTime(int status, String type) {
         node.play(type == null ? respond(status, "<html>") : problem(status, type));
 
         assertThat(client().as("ann").like("p").liked()).isTrue();
@@ -79,42 +79,42 @@ class RetryTest {
                 .hasSize(2)
                 .doesNotContainNull()
                 .containsOnly(headers("Idempotency-Key").get(0));
-        assertThat(headers("Likewise-Tap-Age").get(1)).containsOnlyDigits();
+        assertThat(headers("Likewise-Tap-Time").get(1))
+                .isNotNull()
+                .isEqualTo(headers("Likewise-Tap-Time").get(0));
     }
 
     @Test
-    void eachTapHasItsOwnKeyAndAPromptOneHasNoAge() {
+    void eachTapHasItsOwnKeyAndALaterTime() {
         UserClient ann = client().as("ann");
-        for (int i = 0; i < 5; i++) {
-            ann.like("p");
+        for (int i = 0; i < 50; i++) {
+            ann.likeAsync("p");
         }
+        ann.like("p");
 
         assertThat(headers("Idempotency-Key")).doesNotHaveDuplicates();
-        assertThat(headers("Likewise-Tap-Age")).containsNull();
+        assertThat(headers("Likewise-Tap-Time")).doesNotHaveDuplicates().isSorted();
     }
 
     @Test
-    void retryAddsItsWaitToTheAgeThatTheDeviceStated() {
-        node.play(problem(429, "too-many-requests", "Retry-After", "1"));
+    void retryKeepsTheKeyAndTheTimeThatTheApplicationStated() {
+        node.play(hangUp());
 
-        client().as("ann").tap(Tap.like("p").withKey("k1").withAge(Duration.ofSeconds(5)));
+        client().as("ann").tap(Tap.like("p").withKey("k1").at(Instant.parse("2027-01-01T00:00:00.001002Z")));
 
         assertThat(headers("Idempotency-Key")).containsOnly("k1");
-        assertThat(Long.parseLong(headers("Likewise-Tap-Age").get(0))).isGreaterThanOrEqualTo(5_000);
-        assertThat(Long.parseLong(headers("Likewise-Tap-Age").get(1))).isGreaterThanOrEqualTo(6_000);
+        assertThat(headers("Likewise-Tap-Time")).containsExactly("1798761600001.002", "1798761600001.002");
     }
 
     @Test
-    void retriedBatchKeepsItsKeysAndStatesItsAge() {
+    void retriedBatchKeepsItsKeysAndTimes() {
         node.play(hangUp());
 
         client().batch(List.of(Tap.like("p").by("ann")));
 
-        var lines = node.received.stream()
-                .map(request -> Json.parse(request.body().getBytes(UTF_8)))
-                .toList();
-        assertThat(lines.get(1).required("key")).isEqualTo(lines.get(0).required("key"));
-        assertThat(lines.get(1).has("age_ms")).isTrue();
+        assertThat(node.received.get(1).body())
+                .contains("\"key\"", "\"tapped_at\"")
+                .isEqualTo(node.received.get(0).body());
     }
 
     private static ScriptedNode.Step rejectLine(int status, String type) {
@@ -132,7 +132,7 @@ class RetryTest {
                 client().batch(List.of(Tap.like("p").by("ann"), Tap.like("p").by("bob")));
 
         assertThat(result.rejected()).isEmpty();
-        assertThat(node.received.get(1).body()).contains("age_ms");
+        assertThat(node.received.get(1).body()).isEqualTo(node.received.get(0).body());
     }
 
     @Test
@@ -202,23 +202,18 @@ class RetryTest {
     }
 
     @Test
-    void waitForAnotherPostCountsTowardTheAgeOfATap() {
-        node.play(problem(429, "too-many-requests", "Retry-After", "2"));
+    void waitingTapKeepsTheTimeOfItsCall() {
+        node.play(after(release, respond(200, ACCEPTED)));
         UserClient ann = client().as("ann");
 
         ann.likeAsync("p1");
-        ann.likeAsync("p2");
-        ann.tapAsync(Tap.unlike("p2").withAge(Duration.ofSeconds(10)));
-        ann.unlike("p1");
+        CompletableFuture<TapResult> waiting = ann.likeAsync("p2");
+        long called = System.currentTimeMillis();
+        await().until(() -> System.currentTimeMillis() > called + 5);
+        release.complete(null);
+        waiting.join();
 
-        List<Long> ages = headers("Likewise-Tap-Age").stream()
-                .map(age -> age == null ? 0 : Long.parseLong(age))
-                .toList();
-        assertThat(ages.get(2)).isGreaterThan(1_000);
-        assertThat(ages.get(3)).isGreaterThan(11_000);
-        assertThat(ages.get(4))
-                .as("the unlike is newer than the like before it")
-                .isLessThan(ages.get(1));
+        assertThat(Double.parseDouble(headers("Likewise-Tap-Time").get(1))).isLessThan(called + 2);
     }
 
     @Test

@@ -25,7 +25,7 @@ public final class PendingWrite extends Input.LocalWrite {
     private final TapRequest request;
     private final boolean portable;
     private boolean barrier;
-    private Function<WriteResult, Optional<IdempotencyRecord>> idempotencyRecord = result -> Optional.empty();
+    private Function<WriteResult, Optional<IdempotencyRecord>> idempotencyRecord;
     private Executor executor;
     private BiConsumer<WriteResult, Durability> onDurable;
     private Consumer<String> onFailure;
@@ -114,6 +114,9 @@ public final class PendingWrite extends Input.LocalWrite {
                     if (!barrier && result.kind() == WriteResult.Kind.CLOCK_REJECTED) {
                         throw WriteErrors.clockRejected();
                     }
+                    if (result.kind() == WriteResult.Kind.EXPIRED) {
+                        throw WriteErrors.expired();
+                    }
                     durable.accept(result, durability);
                 }),
                 reason -> client.reject(WriteErrors.outcomeUnknown(reason)));
@@ -142,6 +145,11 @@ public final class PendingWrite extends Input.LocalWrite {
     }
 
     @Override
+    public long statedMicros() {
+        return request.age().statedMicros();
+    }
+
+    @Override
     public Fence fence() {
         return request.fence();
     }
@@ -153,7 +161,12 @@ public final class PendingWrite extends Input.LocalWrite {
 
     @Override
     public Optional<IdempotencyRecord> idempotencyRecord(WriteResult result) {
-        return idempotencyRecord.apply(result);
+        return hasIdempotencyRecord() ? idempotencyRecord.apply(result) : Optional.empty();
+    }
+
+    /** Returns whether {@link #withIdempotencyRecord} was called. */
+    public boolean hasIdempotencyRecord() {
+        return idempotencyRecord != null;
     }
 
     public Executor executor() {

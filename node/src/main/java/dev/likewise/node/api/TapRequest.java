@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
  * @param idempotencyKey the hashed idempotency key; empty if the response is not stored
  * @param fence bounds the timestamp of a forwarded tap
  * @param reaction the kind that the like must have, or {@link #NO_REACTION} to keep its current kind
+ * @param reactionImplied whether the reaction comes from an earlier line of a batch, instead of from this request
  */
 public record TapRequest(
         RegisterKey key,
@@ -36,7 +37,8 @@ public record TapRequest(
         Age age,
         Optional<IdempotencyKey> idempotencyKey,
         Fence fence,
-        int reaction) {
+        int reaction,
+        boolean reactionImplied) {
     /** The {@link #reaction} of a like that does not specify one. */
     public static final int NO_REACTION = -1;
 
@@ -48,7 +50,7 @@ public record TapRequest(
             Session.Tap lastTap,
             Age age,
             Optional<IdempotencyKey> idempotencyKey) {
-        this(key, like, strict, lastTap, age, idempotencyKey, Fence.NONE, NO_REACTION);
+        this(key, like, strict, lastTap, age, idempotencyKey, Fence.NONE, NO_REACTION, false);
     }
 
     /**
@@ -58,10 +60,11 @@ public record TapRequest(
      * @param arrivedAfter the earliest time at which the tap can have arrived; it may have waited unread since then
      * @param readAt the time at which the node read the tap from its connection
      * @param predecessor see {@link PendingWrite#predecessor}
+     * @param statedMicros see {@link PendingWrite#statedMicros}; if it is not 0, {@code micros} is not 0 either
      */
-    public record Age(long micros, long arrivedAfter, long readAt, HybridTimestamp predecessor) {
+    public record Age(long micros, long arrivedAfter, long readAt, HybridTimestamp predecessor, long statedMicros) {
         public Age(long micros, long arrivedAfter, long readAt) {
-            this(micros, arrivedAfter, readAt, HybridTimestamp.ZERO);
+            this(micros, arrivedAfter, readAt, HybridTimestamp.ZERO, 0);
         }
 
         /** Returns when the user tapped, by {@link System#nanoTime}. */
@@ -73,6 +76,12 @@ public record TapRequest(
         public static Age now() {
             long now = System.nanoTime();
             return new Age(0, now, now);
+        }
+
+        /** Returns the age of a tap that states its time. Both arguments are microseconds since the Unix epoch. */
+        public static Age stated(long tappedMicros, long nowMicros) {
+            long now = System.nanoTime();
+            return new Age(Math.max(1, nowMicros - tappedMicros), now, now, HybridTimestamp.ZERO, tappedMicros);
         }
 
         /** Returns a copy with the age that the client has reported. */
@@ -89,25 +98,37 @@ public record TapRequest(
     /**
      * Returns a copy that overrides an earlier tap of the same register, but not a newer one that has superseded it.
      *
-     * @param outcome that of the earlier tap
+     * @param outcome that of the earlier tap, or {@code null} if it is not written
      */
     public TapRequest after(TapRequest earlier, TapOutcome outcome) {
-        HybridTimestamp written = outcome.kind() == TapOutcome.Effect.SUPERSEDED
+        HybridTimestamp written = outcome == null || outcome.kind() == TapOutcome.Effect.SUPERSEDED
                 ? HybridTimestamp.ZERO
                 : outcome.version().time();
         Age ordered = new Age(
-                age.micros, age.arrivedAfter, age.readAt, HybridTimestamp.max(earlier.age.predecessor, written));
-        return new TapRequest(key, like, strict, lastTap, ordered, idempotencyKey, fence, reaction);
+                age.micros,
+                age.arrivedAfter,
+                age.readAt,
+                HybridTimestamp.max(earlier.age.predecessor, written),
+                age.statedMicros);
+        return new TapRequest(key, like, strict, lastTap, ordered, idempotencyKey, fence, reaction, reactionImplied);
+    }
+
+    /** Returns a copy that leaves the same reaction as an earlier tap of the same register followed by this one. */
+    public TapRequest replacing(TapRequest earlier) {
+        int inherited = earlier.like ? earlier.reaction : 0;
+        return like && reaction == NO_REACTION
+                ? new TapRequest(key, true, strict, lastTap, age, idempotencyKey, fence, inherited, true)
+                : this;
     }
 
     /** Returns a copy with a different fence. */
     public TapRequest withFence(Fence other) {
-        return new TapRequest(key, like, strict, lastTap, age, idempotencyKey, other, reaction);
+        return new TapRequest(key, like, strict, lastTap, age, idempotencyKey, other, reaction, reactionImplied);
     }
 
     /** Returns a copy with a different reaction, which may be {@link #NO_REACTION}. */
     public TapRequest withReaction(int kind) {
-        return new TapRequest(key, like, strict, lastTap, age, idempotencyKey, fence, kind);
+        return new TapRequest(key, like, strict, lastTap, age, idempotencyKey, fence, kind, false);
     }
 
     /**
@@ -132,7 +153,7 @@ public record TapRequest(
 
     /**
      * Returns whether only the idempotency record keeps a retry of this tap from overriding a later tap. A tap with an
-     * age loses to later taps in every region.
+     * age or a time loses to later taps in every region.
      */
     public boolean dependsOnKey() {
         return idempotencyKey.isPresent() && age.micros() == 0;
@@ -143,7 +164,7 @@ public record TapRequest(
      * because a retry is older than the first attempt.
      */
     public long fingerprint() {
-        String liking = reaction == NO_REACTION ? "like " : "react " + reaction + " ";
+        String liking = reaction == NO_REACTION || reactionImplied ? "like " : "react " + reaction + " ";
         return SubjectHash.of((like ? liking : strict ? "strict unlike " : "unlike ") + Session.hashOf(key.subject()));
     }
 

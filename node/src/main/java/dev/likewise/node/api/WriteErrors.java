@@ -18,6 +18,12 @@ public final class WriteErrors {
                 ErrorCode.CLOCK_REJECTED, "writes cannot be timestamped until the node's clock is corrected");
     }
 
+    /** Returns the error for a tap whose stated time is older than unlikes that the node has purged. */
+    public static ServiceException expired() {
+        return ServiceException.field(
+                "tapped_at", "tapped_at: older than unlikes that have been purged (use likewise import for old taps)");
+    }
+
     /** Returns the error for a write that may or may not be durable. */
     public static ServiceException outcomeUnknown(String reason) {
         return new ServiceException(ErrorCode.OUTCOME_UNKNOWN, reason);

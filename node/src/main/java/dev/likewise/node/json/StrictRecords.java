@@ -45,7 +45,8 @@ final class StrictRecords extends BeanDeserializerModifier {
                 .setDeserializerModifier(new StrictRecords())
                 .addDeserializer(long.class, new WholeNumber())
                 .addDeserializer(Long.class, new WholeNumber())
-                .addDeserializer(double.class, new FiniteNumber());
+                .addDeserializer(double.class, new FiniteNumber())
+                .addDeserializer(Double.class, new FiniteNumber());
     }
 
     @Override

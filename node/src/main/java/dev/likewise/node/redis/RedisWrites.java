@@ -148,7 +148,7 @@ final class RedisWrites {
                 case UNCHANGED -> complete(TapStatus.UNCHANGED, null);
                 case SUPERSEDED -> complete(TapStatus.SUPERSEDED, null);
                 case CLOCK_REJECTED, FENCED -> complete(TapStatus.REJECTED, RedisError.of(WriteErrors.clockRejected()));
-                case MISDIRECTED -> throw new IllegalStateException("a misdirected write completes as a failure");
+                case MISDIRECTED, EXPIRED -> throw new IllegalStateException("unexpected result: " + result.kind());
             }
             onEngineCompletion();
         }

@@ -3,66 +3,75 @@ package dev.likewise.node.service;
 import dev.likewise.node.api.ServerView;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest.Age;
+import dev.likewise.replication.replica.Input;
 import java.time.Clock;
 import java.util.Optional;
-import java.util.function.Supplier;
 
-/** Validates the age that a client reports for a delayed tap, for example one that it queued while offline. */
+/** Validates what a client says about when its user tapped (ADR 0061). Times are in milliseconds since 1970. */
 public final class TapAges {
+    private static final long AHEAD_MAX_MILLIS = Input.LocalWrite.STATED_AHEAD_MAX_MICROS / 1_000;
 
-    /** Clients know the node's clock only to the second, so a smaller difference does not indicate a delay. */
-    private static final long CLOCK_TOLERANCE_MILLIS = 2_000;
+    /** Browsers know the nodes' clocks only to the second, so a smaller difference does not indicate a delay. */
+    private static final long ESTIMATE_ERROR_MILLIS = 2_000;
 
     private final ServerView view;
     private final Clock clock;
-    private final Supplier<Age> present;
 
     TapAges(ServerView view, Clock clock) {
-        this(view, clock, Age::now);
-    }
-
-    private TapAges(ServerView view, Clock clock, Supplier<Age> present) {
         this.view = view;
         this.clock = clock;
-        this.present = present;
-    }
-
-    /** Returns a copy whose clocks stand still, so that equal times result in equal ages. */
-    public TapAges frozen() {
-        Age now = Age.now();
-        return new TapAges(view, Clock.fixed(clock.instant(), clock.getZone()), () -> now);
     }
 
     /**
-     * Returns the age of a tap that arrived as a JSON object.
+     * Returns the age of a tap that arrived as a JSON object. A time takes precedence over an age.
      *
-     * @param tappedAt the tap's time, in milliseconds since the Unix epoch
      * @throws ServiceException 400 if the age or time is invalid
      */
-    public Age age(long ageMillis, Optional<Long> tappedAt, Age arrival) {
-        requireValidAge("age_ms", ageMillis);
-        return tappedAt.isPresent()
-                ? ageByTime("tapped_at", tappedAt.get(), ageMillis, arrival)
-                : arrival.withMillis(ageMillis);
+    public Age age(long ageMillis, Optional<Double> tappedAt, Age arrival) {
+        Age reported = reported("age_ms", ageMillis, arrival);
+        return tappedAt.isPresent() ? stated("tapped_at", tappedAt.get()) : reported;
     }
 
-    /** Returns the age of a tap that states its time. Such an age already includes network and socket delays. */
-    Age ageByTime(String name, long tappedAt, long ageMillis, Age arrival) {
-        Age now = present.get();
+    /** Returns the age of a tap that was this old when the client sent it. */
+    Age reported(String name, long ageMillis, Age arrival) {
         long limit = view.tapAgeLimitMillis();
-        long elapsed = clock.millis() - tappedAt;
-        if (tappedAt < 0 || elapsed > limit) {
-            String reason = tappedAt < 0 ? "invalid time" : "too long ago";
-            throw ServiceException.field(
-                    name, name + ": " + reason + " (expected: milliseconds since 1970, within the last " + limit + ")");
-        }
-        return elapsed > ageMillis + CLOCK_TOLERANCE_MILLIS ? now.withMillis(elapsed) : arrival.withMillis(ageMillis);
-    }
-
-    void requireValidAge(String name, long millis) {
-        long limit = view.tapAgeLimitMillis();
-        if (millis < 0 || millis > limit) {
+        if (ageMillis < 0 || ageMillis > limit) {
             throw ServiceException.field(name, name + ": invalid age (expected: 0 to " + limit + " ms)");
+        }
+        return arrival.withMillis(ageMillis);
+    }
+
+    /** Returns the age of a tap whose time is exact. Fractions of a millisecond count down to microseconds. */
+    Age stated(String name, double millis) {
+        long now = clock.millis();
+        requireRecent(name, millis, now);
+        if (millis > now + AHEAD_MAX_MILLIS) {
+            throw ServiceException.field(
+                    name,
+                    name + ": in the future (expected: milliseconds since 1970, at most " + AHEAD_MAX_MILLIS
+                            + " after this node's " + now + "; check the unit and both clocks)");
+        }
+        return Age.stated(Math.round(millis * 1_000), now * 1_000);
+    }
+
+    /** Raises an age if the tap was made before a time, which shows that the request was held up in transit. */
+    Age atLeastSince(String name, double millis, Age reported) {
+        long now = clock.millis();
+        requireRecent(name, millis, now);
+        long elapsed = now - (long) millis;
+        return elapsed > reported.micros() / 1_000 + ESTIMATE_ERROR_MILLIS
+                ? Age.now().withMillis(elapsed)
+                : reported;
+    }
+
+    private void requireRecent(String name, double millis, long now) {
+        long limit = view.tapAgeLimitMillis() + AHEAD_MAX_MILLIS;
+        if (millis <= 0 || now - millis > limit) {
+            throw ServiceException.field(
+                    name,
+                    name + (millis <= 0 ? ": invalid time" : ": too long ago")
+                            + " (expected: milliseconds since 1970, at most " + limit + " before this node's " + now
+                            + "; use likewise import for older taps)");
         }
     }
 }

@@ -29,6 +29,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -51,7 +52,9 @@ public final class TapRoute implements Route {
 
     private static final String AGE_HEADER = "Likewise-Tap-Age";
     private static final String TIME_HEADER = "Likewise-Tap-Time";
-    private static final int DIGITS_MAX = 15;
+    private static final String BEFORE_HEADER = "Likewise-Tap-Before";
+    private static final Pattern WHOLE_NUMBER = Pattern.compile("[0-9]{1,15}");
+    private static final Pattern DECIMAL_NUMBER = Pattern.compile("[0-9]{1,20}(\\.[0-9]{1,9})?");
 
     /** The typical size of a response, excluding its ids. */
     private static final int TYPICAL_BYTES = 224;
@@ -245,27 +248,25 @@ public final class TapRoute implements Route {
     }
 
     /**
-     * @throws ServiceException 400 if the age or time header is invalid
+     * @throws ServiceException 400 if a header about the tap's time is invalid
      */
     private Age age(Request request) {
-        long millis = parseNumber(request.onlyHeader(HeaderNames.TAP_AGE, AGE_HEADER));
+        String millis = request.onlyHeader(HeaderNames.TAP_AGE, AGE_HEADER);
+        String before = request.onlyHeader(HeaderNames.TAP_BEFORE, BEFORE_HEADER);
         String time = request.onlyHeader(HeaderNames.TAP_TIME, TIME_HEADER);
-        ages.requireValidAge(AGE_HEADER, millis);
-        return time == null
-                ? request.arrival().withMillis(millis)
-                : ages.ageByTime(TIME_HEADER, parseNumber(time), millis, request.arrival());
+        Age age = request.arrival();
+        if (millis != null) {
+            age = ages.reported(AGE_HEADER, (long) parse(millis, WHOLE_NUMBER), age);
+        }
+        if (before != null) {
+            age = ages.atLeastSince(BEFORE_HEADER, parse(before, WHOLE_NUMBER), age);
+        }
+        return time == null ? age : ages.stated(TIME_HEADER, parse(time, DECIMAL_NUMBER));
     }
 
-    /** Parses a numeric header. Returns 0 if it is absent, and -1 if it is not a number. */
-    private static long parseNumber(String text) {
-        if (text == null) {
-            return 0;
-        }
-        boolean digits = !text.isEmpty() && text.length() <= DIGITS_MAX;
-        for (int i = 0; digits && i < text.length(); i++) {
-            digits = text.charAt(i) >= '0' && text.charAt(i) <= '9';
-        }
-        return digits ? Long.parseLong(text) : -1;
+    /** Returns -1 if the text does not have the format. */
+    private static double parse(String text, Pattern format) {
+        return format.matcher(text).matches() ? Double.parseDouble(text) : -1;
     }
 
     /**

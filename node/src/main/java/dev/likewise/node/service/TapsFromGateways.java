@@ -56,9 +56,8 @@ record TapsFromGateways(Services services, LocalTapExecutor taps) implements Gat
                     Math.max(0, tap.reaction()),
                     Body.NONE));
         }
-        return call.getBarrier()
-                ? PendingWrite.of(tap).asBarrier()
-                : PendingWrite.of(tap).withIdempotencyRecord(result -> taps.idempotencyRecord(tap, result));
+        PendingWrite write = call.getBarrier() ? PendingWrite.of(tap).asBarrier() : PendingWrite.of(tap);
+        return call.getRecorded() ? write.withIdempotencyRecord(result -> taps.idempotencyRecord(tap, result)) : write;
     }
 
     @Override

@@ -30,6 +30,7 @@ final class ParameterBoundaryCases {
             Map.entry("query slice", "x"),
             Map.entry("header Idempotency-Key", "k".repeat(129)),
             Map.entry("header Likewise-Tap-Time", "0"),
+            Map.entry("header Likewise-Tap-Before", "0"),
             Map.entry("header " + SESSION, "AAAA"),
             Map.entry("path relation", "Shares"));
     /** These parameters have no invalid value, or the server ignores one. The handwritten cases cover their effects. */

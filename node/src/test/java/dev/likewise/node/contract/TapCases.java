@@ -38,12 +38,17 @@ final class TapCases {
         return withAllHeaders(ApiCase.of(name, method, template, byU1(path)));
     }
 
+    private static String soon() {
+        return Long.toString(System.currentTimeMillis() + 1_000);
+    }
+
     /** Sends the tap as u1, with the idempotency key k. */
     static ApiCase withAllHeaders(ApiCase tap) {
         return tap.with("X-User-Id", "u1")
                 .with(SESSION, NodeFixtures.EMPTY_SESSION)
                 .with(LATE, "0")
-                .with("Likewise-Tap-Time", IN_2099)
+                .with("Likewise-Tap-Before", IN_2099)
+                .with("Likewise-Tap-Time", soon())
                 .with(KEY, "k");
     }
 
@@ -133,7 +138,7 @@ final class TapCases {
     private static List<ApiCase> batches() {
         ApiCase batch = ApiCase.of("a batch", "POST", "/v1/likes:batch", "/v1/likes:batch");
         String line = "{\"user\":\"u1\",\"post\":\"p1\",\"action\":\"like\",\"key\":\"k\",\"age_ms\":9,\"tapped_at\":"
-                + IN_2099 + "}\n";
+                + soon() + "}\n";
         return List.of(
                 batch.sending(
                         "application/x-ndjson", line + "{\"user\":\"u2\",\"post\":\"p1\",\"action\":\"unlike\"}\n"),

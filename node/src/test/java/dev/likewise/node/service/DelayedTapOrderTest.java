@@ -3,6 +3,7 @@ package dev.likewise.node.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
 import dev.likewise.testkit.Slow;
@@ -13,7 +14,9 @@ import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -27,7 +30,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Taps that state an age keep their order in a batch and on a socket, however they reach their writer. */
+/** Taps that state a time or an age keep their order, however they reach their writer. */
 @Slow
 @ParameterizedClass
 @ValueSource(strings = {"node", "siblings", "gateway"})
@@ -69,15 +72,16 @@ class DelayedTapOrderTest {
                 .collect(Collectors.joining());
     }
 
-    private void batch(String lines) {
+    private String batch(String lines) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + "/v1/likes:batch"))
                 .header("Content-Type", "application/x-ndjson")
                 .POST(HttpRequest.BodyPublishers.ofString(lines))
                 .build();
-        assertThat(HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                        .join()
-                        .body())
-                .contains("\"rejected\":[]");
+        String response = HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body();
+        assertThat(response).contains("\"rejected\":[]");
+        return response;
     }
 
     private WebSocket connect(String user, List<String> received) {
@@ -120,6 +124,92 @@ class DelayedTapOrderTest {
         batch(lines(3_000, "q", "unlike", AGE) + lines(3_000, "q", "like", older));
 
         assertThat(List.of(count("p"), count("q"))).containsOnly(0L);
+    }
+
+    /** Each user's taps are 300 ms apart, from six seconds ago until after now, and take any route in any order. */
+    @Test
+    void latestStatedTimeWinsOnEveryRoute() {
+        Random random = new Random(1);
+        for (int user = 0; user < 12; user++) {
+            List<String> received = new CopyOnWriteArrayList<>();
+            WebSocket socket = connect("u" + user, received);
+            long now = System.currentTimeMillis();
+            List<Integer> order = IntStream.range(0, 24).boxed().collect(Collectors.toList());
+            Collections.shuffle(order, random);
+            for (int i : order) {
+                String action = (i + user) % 2 == 0 ? "like" : "unlike";
+                long time = now - 6_000 + 300 * i;
+                String fields = "\"post\":\"p%s\",\"tapped_at\":%s}".formatted(user, time);
+                switch (random.nextInt(3)) {
+                    case 0 -> batch("{\"user\":\"u%s\",\"action\":\"%s\",%s".formatted(user, action, fields));
+                    case 1 -> tap(user, action, time);
+                    default -> {
+                        String id = "\"id\":\"k" + i + "\"";
+                        socket.sendText("{\"type\":\"%s\",%s,%s".formatted(action, id, fields), true)
+                                .join();
+                        await().until(() -> String.join("", received).contains(id));
+                    }
+                }
+            }
+            socket.abort();
+
+            assertThat(count("p" + user)).isEqualTo(user % 2);
+        }
+    }
+
+    private void tap(int user, String action, long time) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + "/v1/me/likes/p" + user))
+                .header("X-User-Id", "u" + user)
+                .header("Likewise-Tap-Time", Long.toString(time))
+                .method(action.equals("like") ? "PUT" : "DELETE", HttpRequest.BodyPublishers.noBody())
+                .build();
+        assertThat(HTTP.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+                        .join()
+                        .statusCode())
+                .isBetween(200, 201);
+    }
+
+    /** Had the likes been written, a crash before the unlikes could have made them permanent. */
+    @Test
+    void onlyTheLastLineIsWritten() {
+        String response = batch(
+                lines(50, "p", "like", "\"key\":\"a\"," + AGE) + lines(50, "p", "unlike", "\"key\":\"b\"," + AGE));
+
+        assertThat(response).contains("\"accepted\":100,\"changed\":0,");
+    }
+
+    @Test
+    void replacedLineHasNoEffectInALaterBatch() {
+        batch(lines(1, "p", "like", "\"key\":\"a\"") + lines(1, "p", "unlike", "\"key\":\"b\""));
+
+        batch(lines(1, "p", "like", "\"key\":\"a\""));
+        batch(lines(1, "p", "unlike", "\"key\":\"b\""));
+
+        assertThat(count("p")).isZero();
+    }
+
+    @Test
+    void replacedLinesStillDetermineTheReaction() {
+        String laugh = "\"reaction\":\"😂\"";
+        String plain = lines(1, "p", "like", "\"key\":\"a\"");
+        RegisterKey key = RegisterKey.like("p", "u0");
+
+        batch(lines(1, "p", "like", laugh) + plain);
+        batch(plain);
+        assertThat(kindOf(key)).isPositive();
+
+        batch(lines(1, "p", "unlike", "\"key\":\"b\"") + lines(1, "p", "like", "\"key\":\"c\""));
+        assertThat(kindOf(key)).isZero();
+    }
+
+    private int kindOf(RegisterKey key) {
+        cluster.awaitConverged();
+        return cluster.get("us")
+                .reads()
+                .registers(List.of(key))
+                .get(0)
+                .register()
+                .kind();
     }
 
     @Test

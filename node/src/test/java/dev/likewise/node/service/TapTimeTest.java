@@ -13,9 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests {@code Likewise-Tap-Time}, which backdates a delayed tap to the time at which the user made it. */
+/** Tests the headers and fields with which a client says when its user tapped. */
 public class TapTimeTest {
     private static final String TIME = "Likewise-Tap-Time";
+    private static final String BEFORE = "Likewise-Tap-Before";
     private static final Instant NOW = Instant.parse("2026-01-31T09:30:00Z");
 
     private final RunningNode running = new RunningNode();
@@ -40,31 +41,40 @@ public class TapTimeTest {
         return TestJson.object(response.body()).containsKey("superseded");
     }
 
-    @Test
-    void oldTapLosesToANewerOne() {
-        assertThat(isSuperseded(running.like("p", "u", TIME, ago(4_000)))).isTrue();
-        assertThat(isSuperseded(running.like("p", "u", TIME, ago(4_000), "Likewise-Tap-Age", "0")))
+    @ParameterizedTest
+    @ValueSource(strings = {TIME, BEFORE})
+    void oldTapLosesToANewerOne(String header) {
+        assertThat(isSuperseded(running.like("p", "u", header, ago(4_000)))).isTrue();
+        assertThat(isSuperseded(running.like("p", "u", header, ago(4_000), "Likewise-Tap-Age", "0")))
                 .isTrue();
         assertThat(running.node.register("p", "u").present()).isFalse();
     }
 
-    /** Clients know the nodes' clock only to the second. */
+    /** Browsers know the nodes' clock only to the second. */
     @ParameterizedTest
     @ValueSource(longs = {0, 2_000, -3_600_000})
-    void timeWithinTwoSecondsOrInTheFutureMeansNow(long ago) {
-        assertThat(isSuperseded(running.like("p", "u", TIME, ago(ago)))).isFalse();
+    void upperBoundWithinTwoSecondsOrInTheFutureMeansNow(long ago) {
+        assertThat(isSuperseded(running.like("p", "u", BEFORE, ago(ago)))).isFalse();
         assertThat(running.node.register("p", "u").present()).isTrue();
     }
 
     @Test
-    void tapAgeAppliesInAdditionToTapTime() {
-        assertThat(isSuperseded(running.like("p", "u", TIME, ago(0), "Likewise-Tap-Age", "400")))
+    void tapAgeAppliesInAdditionToAnUpperBound() {
+        assertThat(isSuperseded(running.like("p", "u", BEFORE, ago(0), "Likewise-Tap-Age", "400")))
                 .isTrue();
     }
 
+    @Test
+    void timeThatIsTooFarAheadIsRejected() {
+        HttpResponse<String> response = running.like("p", "u", TIME, ago(-5_001));
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(TestJson.at(response.body(), "detail")).asString().contains("in the future");
+        assertThat(running.like("q", "u", TIME, ago(-5_000)).statusCode()).isEqualTo(201);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"", "x", "-1", "1.5", "1", "9999999999999999"})
-    void timeThatIsInvalidOrOlderThanADayIsRejected(String time) {
+    @ValueSource(strings = {"", "x", "-1", "1.5", "1", "1e12", "NaN", "1769851800", "9999999999999999"})
+    void implausibleTimeIsRejected(String time) {
         HttpResponse<String> response = running.like("p", "u", TIME, time);
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(TestJson.at(response.body(), "field")).isEqualTo(TIME);
@@ -74,12 +84,13 @@ public class TapTimeTest {
     @Test
     void batchLinesAndSocketMessagesAcceptATapTime() {
         String late = "\"post\":\"p\",\"tapped_at\":" + ago(4_000) + "}";
-        running.call(
+        HttpResponse<String> batch = running.call(
                 "POST",
                 running.uri("/v1/likes:batch"),
                 "{\"user\":\"u\",\"action\":\"like\"," + late,
                 "Content-Type",
                 "application/x-ndjson");
+        assertThat(batch.body()).contains("\"accepted\":1");
         assertThat(running.node.register("p", "u").present()).isFalse();
         try (SocketClient client = SocketClient.of(running, "u")) {
             client.send("{\"type\":\"like\",\"id\":\"k1\"," + late);

@@ -36,7 +36,7 @@ public final class KeyRegion {
         return CellResponses.unavailable(
                 true,
                 "the region of cell " + cell + " that has the idempotency records is unavailable: retry later, or let"
-                        + " the request fail over by giving a tap its age (Likewise-Tap-Age or age_ms) and a new"
-                        + " comment an id from its first attempt");
+                        + " the request fail over by giving a tap its time (Likewise-Tap-Time or tapped_at) or its age"
+                        + " (Likewise-Tap-Age or age_ms) and a new comment an id from its first attempt");
     }
 }

@@ -310,8 +310,10 @@ public final class RemoteWrites implements Writes {
         TapRequest request = pending.backdated()
                 .map(backdated -> pending.request().withReaction(backdated.kind()))
                 .orElse(pending.request());
-        WriteCall.Builder write =
-                WriteCall.newBuilder().setKey(CellFrames.bytes(pending.key())).setBarrier(!pending.writes());
+        WriteCall.Builder write = WriteCall.newBuilder()
+                .setKey(CellFrames.bytes(pending.key()))
+                .setBarrier(!pending.writes())
+                .setRecorded(pending.hasIdempotencyRecord());
         pending.backdated()
                 .ifPresent(backdated -> write.setDate(backdated.date().packed()));
         return new Write(

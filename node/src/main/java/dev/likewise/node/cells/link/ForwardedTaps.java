@@ -28,6 +28,8 @@ public final class ForwardedTaps {
                 .setLike(tap.like())
                 .setStrict(tap.strict())
                 .setAgeMicros(tap.age().micros())
+                .setStatedMicros(tap.age().statedMicros())
+                .setReactionImplied(tap.reactionImplied())
                 .setPredecessor(tap.age().predecessor().packed())
                 .setWaitedMicros(TimeUnit.NANOSECONDS.toMicros(
                         System.nanoTime() - tap.age().readAt()));
@@ -68,10 +70,15 @@ public final class ForwardedTaps {
                 received.getStrict(),
                 last,
                 new TapRequest.Age(
-                        received.getAgeMicros(), now, readAt, new HybridTimestamp(received.getPredecessor())),
+                        received.getAgeMicros(),
+                        now,
+                        readAt,
+                        new HybridTimestamp(received.getPredecessor()),
+                        received.getStatedMicros()),
                 key,
                 fence,
-                received.hasReaction() ? received.getReaction() : TapRequest.NO_REACTION);
+                received.hasReaction() ? received.getReaction() : TapRequest.NO_REACTION,
+                received.getReactionImplied());
     }
 
     /** Returns the client to which the receiver of a forwarded request charges its work. */

@@ -22,7 +22,6 @@ import dev.likewise.node.service.Admission;
 import dev.likewise.node.service.IdempotencyKeys;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SharedServices;
-import dev.likewise.node.service.TapAges;
 import dev.likewise.node.service.TapCounters.TapStatus;
 import dev.likewise.node.service.TapCounters.Via;
 import dev.likewise.replication.region.Durability;
@@ -31,7 +30,6 @@ import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -40,7 +38,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -100,9 +97,9 @@ final class BatchRoute implements Route {
     }
 
     /**
-     * The state of one batch. A read thread parses the lines and looks up their idempotency records. The taps are then
-     * submitted in order on the responder's executor, at most {@link #WINDOW} at a time, so that the mailboxes
-     * keep room for single taps.
+     * The state of one batch. A read thread parses the lines and looks up their idempotency records. The last tap
+     * of each user and post is then submitted on the responder's executor, at most {@link #WINDOW} at a time, so that
+     * the mailboxes keep room for single taps. A batch that is cut short thus leaves no intermediate state.
      */
     private final class Batch {
         /** The maximum number of taps that one batch has in flight. */
@@ -116,7 +113,13 @@ final class BatchRoute implements Route {
          * @param number the line number, starting at 1
          * @param originalOutcome the outcome in the line's idempotency record, or {@code null} for a new tap
          */
-        private record Line(int number, TapRequest tap, TapOutcome originalOutcome) {}
+        private record Line(int number, TapRequest tap, TapOutcome originalOutcome) {
+            /** Returns this line with the effect of an earlier one of the same register followed by this one. */
+            Line replacing(Line earlier) {
+                TapRequest both = tap.replacing(earlier.tap).after(earlier.tap, earlier.originalOutcome);
+                return new Line(number, both, originalOutcome);
+            }
+        }
 
         private final Responder responder;
         private final WriteWindow<Line> window;
@@ -126,16 +129,14 @@ final class BatchRoute implements Route {
         /** Maps each line that repeats an earlier line with the same key to the number of that earlier line. */
         private final Map<Line, Integer> repeats = new LinkedHashMap<>();
 
-        /**
-         * For each register with a delayed tap, its later lines. They are submitted one at a time, because each needs the
-         * timestamp of its predecessor. The writer itself keeps the order of taps without an age.
-         */
-        private final Map<RegisterKey, Queue<Line>> successors = new HashMap<>();
+        /** The last line of each register, and the other lines by their numbers, which succeed or fail with it. */
+        private final Map<RegisterKey, Line> lastLines = new LinkedHashMap<>();
+
+        private final Map<Integer, Line> replaced = new HashMap<>();
 
         /** The registers with a line that another request is executing. Their other lines cannot be ordered yet. */
         private final Set<RegisterKey> inFlightElsewhere = new HashSet<>();
 
-        private final TapAges ages = shared.ages().frozen();
         private final Set<Map.Entry<String, IdempotencyKey>> usedKeys = new HashSet<>();
         private final List<Runnable> claims = new ArrayList<>();
 
@@ -155,8 +156,7 @@ final class BatchRoute implements Route {
                     responder.executor(),
                     WINDOW,
                     false,
-                    (line, reason) ->
-                            rejectWithSuccessors(line, services.writes().errorFor(reason)),
+                    (line, reason) -> onFailure(line, services.writes().errorFor(reason)),
                     this::submitMore);
         }
 
@@ -178,7 +178,7 @@ final class BatchRoute implements Route {
                 release();
                 throw e;
             }
-            submitInOrder(arrival.readAt());
+            submitLastLines();
             responder.executor().execute(this::submitMore);
         }
 
@@ -201,7 +201,7 @@ final class BatchRoute implements Route {
             String user = Query.checkedAccountOrVisitor("user", line.user());
             String post = Query.checkedId("post", line.post());
             boolean like = line.action() == TapAction.LIKE;
-            TapRequest.Age age = ages.age(line.ageMillis(), line.tappedAt(), arrival);
+            TapRequest.Age age = shared.ages().age(line.ageMillis(), line.tappedAt(), arrival);
             Optional<IdempotencyKey> key = line.key().map(text -> IdempotencyKeys.parse("key", text));
             return new TapRequest(RegisterKey.like(post, user), like, false, null, age, key)
                     .withReaction(shared.reactions().parseKind(line.reaction(), like));
@@ -237,50 +237,44 @@ final class BatchRoute implements Route {
             }
         }
 
-        /** Submits the lines from the oldest tap to the newest, except those that must wait for a predecessor. */
-        private void submitInOrder(long arrivalNanos) {
-            lines.sort(Comparator.comparingLong(line -> line.tap().age().tappedAt() - arrivalNanos));
-            List<Line> ready = new ArrayList<>();
+        private void submitLastLines() {
+            long nowMicros = services.clock().millis() * 1_000;
+            lines.sort(Comparator.comparingLong(line -> timeOf(line.tap().age(), nowMicros)));
             for (Line line : lines) {
-                Queue<Line> waiting = successors.get(line.tap().key());
                 if (inFlightElsewhere.contains(line.tap().key())) {
                     reject(
                             line,
                             new ServiceException(
                                     ErrorCode.TAP_IN_FLIGHT, "another line for this user and post is still in flight"));
-                } else if (waiting != null) {
-                    waiting.add(line);
                 } else {
-                    ready.add(line);
-                    if (line.tap().age().micros() > 0) {
-                        successors.put(line.tap().key(), new ArrayDeque<>(1));
-                    }
+                    lastLines.merge(line.tap().key(), line, this::replace);
                 }
             }
-            ready.forEach(this::submit);
-        }
-
-        /** @param first may be {@code null} */
-        private void submit(Line first) {
-            Line line = first;
-            while (line != null
-                    && line.originalOutcome() != null
-                    && !shared.executor().confirmsReplays()) {
-                accept(line, TapStatus.REPLAYED, line.originalOutcome(), Durability.NODE);
-                line = successor(line, line.originalOutcome());
-            }
-            if (line != null) {
-                window.add(line, pending(line));
+            for (Line line : lastLines.values()) {
+                if (line.originalOutcome() != null && !shared.executor().confirmsReplays()) {
+                    accept(line, TapStatus.REPLAYED, line.originalOutcome(), Durability.NODE);
+                } else {
+                    window.add(line, pending(line));
+                }
             }
         }
 
-        /** Returns the line that has been waiting for this one, or {@code null}. */
-        private Line successor(Line line, TapOutcome outcome) {
-            Queue<Line> waiting = successors.get(line.tap().key());
-            Line next = waiting == null ? null : waiting.poll();
-            return next == null
-                    ? null
-                    : new Line(next.number(), next.tap().after(line.tap(), outcome), next.originalOutcome());
+        /** A tap with neither a time nor an age is the newest. */
+        private static long timeOf(TapRequest.Age age, long nowMicros) {
+            if (age.statedMicros() > 0) {
+                return age.statedMicros();
+            }
+            return age.micros() > 0 ? nowMicros - age.micros() : Long.MAX_VALUE;
+        }
+
+        /** Only records the key of the earlier line, so that it has no effect if it is retried in another batch. */
+        private Line replace(Line earlier, Line later) {
+            replaced.put(earlier.number(), earlier);
+            if (earlier.originalOutcome() == null
+                    && earlier.tap().idempotencyKey().isPresent()) {
+                window.add(earlier, pending(earlier).asBarrier());
+            }
+            return later.replacing(earlier);
         }
 
         private void submitMore() {
@@ -304,7 +298,7 @@ final class BatchRoute implements Route {
                         completed();
                     },
                     reason -> {
-                        rejectWithSuccessors(line, WriteErrors.outcomeUnknown(reason));
+                        onFailure(line, WriteErrors.outcomeUnknown(reason));
                         completed();
                     });
         }
@@ -312,13 +306,21 @@ final class BatchRoute implements Route {
         private void onDurable(Line line, WriteResult result, Durability durability) {
             if (line.originalOutcome() != null) {
                 accept(line, TapStatus.REPLAYED, line.originalOutcome(), durability);
-                submit(successor(line, line.originalOutcome()));
             } else if (result.kind() == WriteResult.Kind.CLOCK_REJECTED) {
-                rejectWithSuccessors(line, WriteErrors.clockRejected());
-            } else {
+                onFailure(line, WriteErrors.clockRejected());
+            } else if (result.kind() == WriteResult.Kind.EXPIRED) {
+                onFailure(line, WriteErrors.expired());
+            } else if (!replaced.containsKey(line.number())) {
                 TapOutcome outcome = line.tap().outcome(result, result.counterEntries());
                 accept(line, TapStatus.of(outcome.kind()), outcome, durability);
-                submit(successor(line, outcome));
+            }
+        }
+
+        /** A replaced line is never rejected alone, because its retry could override the last line. */
+        private void onFailure(Line line, ServiceException problem) {
+            if (!replaced.containsKey(line.number())) {
+                services.counters().sheds().count(problem.shed());
+                reject(line, problem);
             }
         }
 
@@ -339,16 +341,6 @@ final class BatchRoute implements Route {
             highestVersion = outcome.version().isAfter(highestVersion) ? outcome.version() : highestVersion;
         }
 
-        /** Also rejects the line's successors, because a retry of this line alone could override them. */
-        private void rejectWithSuccessors(Line line, ServiceException problem) {
-            services.counters().sheds().count(problem.shed());
-            reject(line, problem);
-            Queue<Line> waiting = successors.remove(line.tap().key());
-            if (waiting != null) {
-                waiting.forEach(next -> reject(next, problem));
-            }
-        }
-
         private void reject(Line line, ServiceException problem) {
             count(line, TapStatus.of(problem));
             rejected.put(line.number(), problem);
@@ -356,18 +348,25 @@ final class BatchRoute implements Route {
 
         private void respond() {
             responder.guard(() -> {
-                repeats.forEach((line, first) -> {
-                    ServiceException problem = rejected.get(first);
-                    if (problem == null) {
-                        count(line, TapStatus.REPLAYED);
-                        accepted++;
-                    } else {
-                        reject(line, problem);
-                    }
-                });
+                for (Line line : replaced.values()) {
+                    TapStatus status = line.originalOutcome() == null ? TapStatus.SUPERSEDED : TapStatus.REPLAYED;
+                    shareOutcome(line, lastLines.get(line.tap().key()).number(), status);
+                }
+                repeats.forEach((line, first) -> shareOutcome(line, first, TapStatus.REPLAYED));
                 release();
                 responder.respond(Response.of(HttpResponseStatus.OK, Responses.TAP, json()));
             });
+        }
+
+        /** Accepts a line that was not written, unless the line that stands for it was rejected. */
+        private void shareOutcome(Line line, int otherLine, TapStatus status) {
+            ServiceException problem = rejected.get(otherLine);
+            if (problem == null) {
+                count(line, status);
+                accepted++;
+            } else {
+                reject(line, problem);
+            }
         }
 
         /** Releases the keys. This must precede the response, so that the client's next batch finds them free. */
@@ -397,7 +396,7 @@ final class BatchRoute implements Route {
             Optional<String> key,
             Optional<String> reaction,
             long ageMillis,
-            Optional<Long> tappedAt) {}
+            Optional<Double> tappedAt) {}
 
     private enum TapAction {
         LIKE,

@@ -39,10 +39,10 @@ sealed interface ClientMessage {
     record Unsubscribe(Optional<List<String>> posts, Optional<String> relation, Optional<List<String>> targets)
             implements ClientMessage {}
 
-    record LikePost(String post, String id, Optional<String> reaction, long ageMillis, Optional<Long> tappedAt)
+    record LikePost(String post, String id, Optional<String> reaction, long ageMillis, Optional<Double> tappedAt)
             implements ClientMessage {}
 
-    record UnlikePost(String post, String id, long ageMillis, Optional<Long> tappedAt) implements ClientMessage {}
+    record UnlikePost(String post, String id, long ageMillis, Optional<Double> tappedAt) implements ClientMessage {}
 
     record ResumeSession(String session) implements ClientMessage {}
 

@@ -55,6 +55,9 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     private static final int TAPS_IN_FLIGHT_MAX = 64;
     private static final long AUTH_SECONDS = 5;
 
+    /** Taps that are read this soon after a token's verification have waited behind it, and date from its start. */
+    private static final long BACKLOG_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     /** A post's order outlives its taps, because one may complete before the next has been read. */
     private static final int IDLE_ORDERS_MAX = 32;
 
@@ -84,6 +87,8 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     /** Whether a token is being verified, during which the socket reads no messages. */
     private boolean verifyingToken;
 
+    private long verifyingSinceNanos;
+    private long verifiedAtNanos = System.nanoTime() - BACKLOG_NANOS;
     private int tapsInFlight;
     private boolean flushQueued;
     private boolean draining;
@@ -263,6 +268,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
 
     private void authenticate(String token) {
         verifyingToken = true;
+        verifyingSinceNanos = System.nanoTime();
         updateReading();
         try {
             credentials.identify(token, this, bearer -> onAuthenticated(credentials.callerOf(request, bearer)));
@@ -273,6 +279,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
 
     private void onAuthenticated(Caller caller) {
         verifyingToken = false;
+        verifiedAtNanos = System.nanoTime();
         if (closed) {
             return;
         }
@@ -338,8 +345,10 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         }
     }
 
-    private Age age(long ageMillis, Optional<Long> tappedAt) {
-        return shared.ages().age(ageMillis, tappedAt, new Age(0, socket.readAfter(), System.nanoTime()));
+    private Age age(long ageMillis, Optional<Double> tappedAt) {
+        long now = System.nanoTime();
+        long arrivedAt = now - verifiedAtNanos < BACKLOG_NANOS ? verifyingSinceNanos : now;
+        return shared.ages().age(ageMillis, tappedAt, new Age(0, socket.readAfter(), arrivedAt));
     }
 
     private void tap(String post, String id, boolean like, Optional<String> reactionName, Age age) {

@@ -102,6 +102,7 @@ public final class TrendCounter implements HotPosts {
     private static boolean isTap(WriteReply reply) {
         return reply.write().writes()
                 && reply.result().kind() != WriteResult.Kind.FENCED
+                && reply.result().kind() != WriteResult.Kind.EXPIRED
                 && reply.result().kind() != WriteResult.Kind.CLOCK_REJECTED
                 && reply.write().key().subject().relation() == Relation.LIKE;
     }

@@ -26,7 +26,7 @@ public final class Cors {
             "GET, HEAD, POST, PUT, PATCH, DELETE",
             "Access-Control-Allow-Headers",
             "Authorization, Content-Type, Idempotency-Key, If-None-Match, Last-Event-ID, Likewise-Session,"
-                    + " Likewise-Tap-Age, Likewise-Tap-Time, Prefer, X-User-Id",
+                    + " Likewise-Tap-Age, Likewise-Tap-Before, Likewise-Tap-Time, Prefer, X-User-Id",
             "Access-Control-Max-Age",
             "600");
 

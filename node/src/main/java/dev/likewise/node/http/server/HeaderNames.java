@@ -9,6 +9,7 @@ public final class HeaderNames {
     public static final AsciiString PREFER = AsciiString.cached("prefer");
     public static final AsciiString SESSION = AsciiString.cached("likewise-session");
     public static final AsciiString TAP_AGE = AsciiString.cached("likewise-tap-age");
+    public static final AsciiString TAP_BEFORE = AsciiString.cached("likewise-tap-before");
     public static final AsciiString TAP_TIME = AsciiString.cached("likewise-tap-time");
     public static final AsciiString USER_ID = AsciiString.cached("x-user-id");
 

@@ -42,12 +42,6 @@ final class Writer implements Runnable {
     private static final int SPLIT_PERCENT = 15;
 
     /**
-     * If a write waits longer than this within the node, the wait is added to its age, because the user may have tapped
-     * in another region in the meantime.
-     */
-    private static final long NEGLIGIBLE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-    /**
      * A pause leaves time for writes, so a writer that has none may shorten it. With {@link #SPLIT_PERCENT},
      * a split then gets about three quarters of the time that writes leave unused.
      */
@@ -223,7 +217,7 @@ final class Writer implements Runnable {
                         driver.hasBackgroundWork() && context.ownedRange().isSplitting());
                 driver.scheduleBackgroundWork();
             }
-            hasBacklog = drainMailbox() || driver.hasBackgroundWork();
+            hasBacklog = drainMailbox(startNanos) || driver.hasBackgroundWork();
             if (current.failed()) {
                 abandon(current);
             } else if (!driver.isIdle()) {
@@ -303,7 +297,7 @@ final class Writer implements Runnable {
     }
 
     /** Passes one step's share of the mailbox to the driver, and returns whether there was more than that. */
-    private boolean drainMailbox() {
+    private boolean drainMailbox(long stepNanos) {
         EngineSettings settings = context.settings();
         mailbox.drainUrgent(this::enqueuePeerInput, settings.stepInputs(), STEP_PEER_BYTES);
         if (deltaThrottle.mayWork() || stopping) {
@@ -313,7 +307,7 @@ final class Writer implements Runnable {
         // The step has already read the clock, so a pause after this check cannot make a timestamp too recent.
         context.pauses().sample();
         List<Input.LocalWrite> ofUnknownAge = new ArrayList<>();
-        int writes = mailbox.drainWrites(input -> enqueueWrite(input, ofUnknownAge), settings.stepInputs());
+        int writes = mailbox.drainWrites(input -> enqueueWrite(input, stepNanos, ofUnknownAge), settings.stepInputs());
         if (writes > 0) {
             deltaThrottle.recordWrites();
             longWorkThrottle.recordWrites();
@@ -324,8 +318,12 @@ final class Writer implements Runnable {
         return writes >= settings.stepInputs() || mailbox.deltaBytes() > 0;
     }
 
-    /** Passes a write to the driver, or adds it to {@code ofUnknownAge} if its age is unknown (ADR 0015). */
-    private void enqueueWrite(ShardInput input, List<Input.LocalWrite> ofUnknownAge) {
+    /**
+     * Passes a write to the driver, or adds it to {@code ofUnknownAge} if its age is unknown (ADR 0015).
+     *
+     * @param stepNanos when the step read the clock from which the replica subtracts the write's wait
+     */
+    private void enqueueWrite(ShardInput input, long stepNanos, List<Input.LocalWrite> ofUnknownAge) {
         PendingWrite write = (PendingWrite) input.input();
         if (write.backdated().isEmpty()) {
             TapRequest.Age age = write.request().age();
@@ -333,9 +331,9 @@ final class Writer implements Runnable {
                 ofUnknownAge.add(write);
                 return;
             }
-            long waited = System.nanoTime() - age.readAt();
-            if (waited > NEGLIGIBLE_WAIT_NANOS) {
-                write.setWaited(TimeUnit.NANOSECONDS.toMicros(waited));
+            long waitedMicros = TimeUnit.NANOSECONDS.toMicros(stepNanos - age.readAt());
+            if (waitedMicros > Input.LocalWrite.NEGLIGIBLE_WAIT_MICROS) {
+                write.setWaited(waitedMicros);
             }
         }
         driver.enqueue(input.shard(), write);

@@ -76,7 +76,7 @@ public class BatchTest {
     }
 
     @Test
-    void linesAreAppliedInOrder() {
+    void lastLineOfEachUserAndPostIsApplied() {
         Map<String, Object> result = result(batch(
                 line("u1", "p", "like"),
                 line("u2", "p", "like"),
@@ -94,7 +94,7 @@ public class BatchTest {
 
         assertThat(result)
                 .containsEntry("accepted", 5L)
-                .containsEntry("changed", 4L)
+                .containsEntry("changed", 2L)
                 .containsEntry("rejected", List.of())
                 .containsEntry(
                         "version",
@@ -152,7 +152,7 @@ public class BatchTest {
         running.unlike("p", "u");
         HttpResponse<String> again = batch(lines);
 
-        assertThat(result(first)).containsEntry("accepted", 5L).containsEntry("changed", 4L);
+        assertThat(result(first)).containsEntry("accepted", 5L).containsEntry("changed", 2L);
         assertThat(again.body()).isEqualTo(first.body());
         assertThat(running.node.register("p", "u").present())
                 .as("the replay wrote nothing")

@@ -268,6 +268,50 @@ class ProviderKeysTest {
     }
 
     @Test
+    void likesThatWaitForAKeyLoseToALaterUnlike() throws Exception {
+        start(config);
+        CompletableFuture<Void> unliked = new CompletableFuture<>();
+        publish(FIRST, SECOND);
+        HttpHandler rotated = keys;
+        keys = exchange -> {
+            unliked.join();
+            rotated.handle(exchange);
+        };
+        String waiting = token(SECOND);
+        users.decrementAndGet();
+        String known = token(FIRST);
+        CompletableFuture<String> ack = new CompletableFuture<>();
+        WebSocket.Listener listener = new WebSocket.Listener() {
+            @Override
+            public CompletionStage<?> onText(WebSocket socket, CharSequence text, boolean last) {
+                if (text.toString().contains("\"k1\"")) {
+                    ack.complete(text.toString());
+                }
+                return WebSocket.Listener.super.onText(socket, text, last);
+            }
+        };
+
+        HttpClient.newHttpClient()
+                .newWebSocketBuilder()
+                .subprotocols("likewise.v1")
+                .buildAsync(URI.create("ws://127.0.0.1:" + node.httpAddress().getPort() + "/v1/live"), listener)
+                .thenCompose(socket -> socket.sendText("{\"type\":\"auth\",\"token\":\"" + waiting + "\"}", true))
+                .thenCompose(socket -> socket.sendText("{\"type\":\"like\",\"post\":\"p\",\"id\":\"k1\"}", true))
+                .get();
+        try (RawClient like = send(List.of(waiting));
+                RawClient unlike = new RawClient(node.httpAddress())) {
+            await().during(Duration.ofMillis(300)).until(() -> awaitingKeys("likewise_budget_used") == 2);
+            unlike.request("DELETE", "/v1/posts/p/likes", "Authorization: Bearer " + known);
+            assertThat(unlike.response().status()).isEqualTo(200);
+            unliked.complete(null);
+
+            assertThat(like.response().status()).isEqualTo(200);
+            assertThat(ack.get()).contains("\"superseded\":true");
+        }
+        assertThat(TestCluster.count(node, "p")).isZero();
+    }
+
+    @Test
     void keysWithoutAnIdCanBeRotated() {
         ECKey next = TestTokens.ec(null);
         publish(TestTokens.ec(null));

@@ -92,6 +92,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
+        - $ref: "#/components/parameters/tapBefore"
         - $ref: "#/components/parameters/idempotencyKey"
       requestBody:
         required: false
@@ -130,6 +131,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
+        - $ref: "#/components/parameters/tapBefore"
         - $ref: "#/components/parameters/idempotencyKey"
         - $ref: "#/components/parameters/prefer"
       responses:
@@ -963,13 +965,12 @@ paths:
       summary: Submit likes and unlikes for many users
       description: |
         For back ends and queue consumers. The body has one tap per line, up to 10,000 lines and 8 MiB, and may be
-        compressed with gzip. Lines for the same user and post are applied in order. A line that is invalid, or that the
-        node cannot accept at the moment, is rejected without affecting the others. If every line has a `key`, the batch
-        can be retried safely. An overloaded node responds with 503 before it reads the body.
+        compressed with gzip. A line that is invalid, or that the node cannot accept at the moment, is rejected without
+        affecting those of other users and posts. An overloaded node responds with 503 before it reads the body.
 
-        Lines that state an age are applied from the oldest to the newest, and in line order if their ages are equal.
-        Keys are known only within a region, so if a retry may go to another one, send only the last tap for each user
-        and post.
+        Of the lines for one user and post, only the latest is written, which is the last unless their times or ages
+        differ. The others count as accepted if it does. If every line has `tapped_at`, the lines can be retried in any
+        order and in any region. A `key` alone protects a retry within one region.
 
         Requires the scope `likes:batch`.
       requestBody:
@@ -1161,6 +1162,7 @@ paths:
         - $ref: "#/components/parameters/session"
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
+        - $ref: "#/components/parameters/tapBefore"
         - $ref: "#/components/parameters/idempotencyKey"
       requestBody:
         required: false
@@ -1201,6 +1203,7 @@ paths:
         - $ref: "#/components/parameters/session"
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
+        - $ref: "#/components/parameters/tapBefore"
         - $ref: "#/components/parameters/idempotencyKey"
         - $ref: "#/components/parameters/prefer"
       responses:
@@ -1267,6 +1270,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
+        - $ref: "#/components/parameters/tapBefore"
         - $ref: "#/components/parameters/idempotencyKey"
       requestBody:
         required: false
@@ -1303,6 +1307,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
+        - $ref: "#/components/parameters/tapBefore"
         - $ref: "#/components/parameters/idempotencyKey"
         - $ref: "#/components/parameters/prefer"
       responses:
@@ -1375,6 +1380,7 @@ paths:
         - $ref: "#/components/parameters/session"
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
+        - $ref: "#/components/parameters/tapBefore"
         - $ref: "#/components/parameters/idempotencyKey"
       responses:
         "201":
@@ -1405,6 +1411,7 @@ paths:
         - $ref: "#/components/parameters/session"
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
+        - $ref: "#/components/parameters/tapBefore"
         - $ref: "#/components/parameters/idempotencyKey"
       responses:
         "200":
@@ -1815,6 +1822,7 @@ paths:
       - $ref: "#/components/parameters/session"
       - $ref: "#/components/parameters/tapAge"
       - $ref: "#/components/parameters/tapTime"
+      - $ref: "#/components/parameters/tapBefore"
       - $ref: "#/components/parameters/idempotencyKey"
     put:
       operationId: likeComment
@@ -3811,9 +3819,19 @@ components:
       name: Likewise-Tap-Time
       in: header
       description: >-
-        When the user tapped, in milliseconds since the Unix epoch by the server's clock, which the `Date` response
-        header shows. Unlike `Likewise-Tap-Age`, it accounts for time in transit. A time less than two seconds ago or in
-        the future counts as now, and one more than a day ago is rejected.
+        When the user tapped, in milliseconds since the Unix epoch, with an optional fraction. For back ends, whose
+        clocks are synchronized. The tap with the latest time wins, whenever and wherever it arrives. A time more than
+        a day ago or five seconds ahead is rejected. Takes precedence over `Likewise-Tap-Age`.
+      schema:
+        type: number
+        format: double
+    tapBefore:
+      name: Likewise-Tap-Before
+      in: header
+      description: >-
+        A time before which the user tapped, in milliseconds since the Unix epoch by the server's clock, which the
+        `Date` response header shows. For devices. It raises the age of a tap that was held up in transit for more than
+        two seconds.
       schema:
         type: integer
         format: int64
@@ -5961,8 +5979,8 @@ components:
           maximum: 86400000
         tapped_at:
           description: The same as `Likewise-Tap-Time`.
-          type: integer
-          format: int64
+          type: number
+          format: double
           minimum: 0
     LikedPosts:
       type: object

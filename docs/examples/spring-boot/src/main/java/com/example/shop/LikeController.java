@@ -9,7 +9,7 @@ import dev.likewise.client.Tap;
 import dev.likewise.client.TapResult;
 import dev.likewise.client.UserClient;
 import java.security.Principal;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.OptionalLong;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
@@ -62,7 +62,7 @@ class LikeController {
             @CookieValue(name = SESSION, required = false) String session) {
         UserClient client = likes.as(user.getName(), session);
         Tap tap = (liked ? Tap.like(id) : Tap.unlike(id)).withKey(key);
-        TapResult result = client.tap(age == null ? tap : tap.withAge(Duration.ofMillis(age)));
+        TapResult result = client.tap(age == null ? tap : tap.at(Instant.now().minusMillis(age)));
         return ResponseEntity.ok()
                 .header(HttpHeaders.SET_COOKIE, SESSION + "=" + client.session().orElse("") + "; Path=/; HttpOnly")
                 .body(new Heart(result.liked(), result.count()));

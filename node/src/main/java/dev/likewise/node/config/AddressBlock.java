@@ -44,11 +44,13 @@ public record AddressBlock(InetAddress first, int prefixLength) {
      * address becomes an IPv4 address.
      */
     public static InetAddress address(String text) {
-        byte[] bytes = NetUtil.createByteArrayFromIpAddressString(text);
         try {
-            return bytes == null ? null : InetAddress.getByAddress(bytes);
+            // Brackets rule out a lookup. Netty cannot parse all IPv6 literals, such as 64:ff9b::192.0.2.1.
+            return NetUtil.isValidIpV4Address(text)
+                    ? NetUtil.createInetAddressFromIpAddressString(text)
+                    : InetAddress.getByName("[" + text + "]");
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("an address has 4 or 16 bytes", e);
+            return null;
         }
     }
 

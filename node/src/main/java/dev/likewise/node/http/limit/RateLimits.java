@@ -33,11 +33,14 @@ public final class RateLimits implements Monitored {
     /** A /24 or /48 gets the rate of this many addresses. */
     private static final int ADDRESSES_PER_NETWORK = 4;
 
+    /** Different values of these headers suggest different people behind one address. */
+    private static final List<CharSequence> PROXY_HEADERS =
+            List.of(HeaderNames.FORWARDED_FOR, "forwarded", "x-real-ip");
+
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final RateSettings settings;
     private final LongSupplier nanos;
-    private final ClientAddress clients;
     private final SharedAddressWarning warning;
     private final ObjIntConsumer<Client> addresses;
     private final ObjIntConsumer<String> users;
@@ -46,7 +49,6 @@ public final class RateLimits implements Monitored {
     public RateLimits(RateSettings settings, LongSupplier nanos) {
         this.settings = settings;
         this.nanos = nanos;
-        clients = new ClientAddress(settings.trustedProxies());
         warning = new SharedAddressWarning(nanos);
         addresses = perKey("requests from this address", settings.addressPerSecond(), SECOND, settings.addressBurst());
         users = perKey("requests from this user", settings.userPerSecond(), SECOND, settings.userBurst());
@@ -69,9 +71,9 @@ public final class RateLimits implements Monitored {
 
             @Override
             public void check(Request request) {
-                InetAddress client = clientOf(request);
-                if (request.chargedTo().isTrusted() && !clients.isTrusted(client)) {
-                    request.chargeTo(Client.of(client));
+                ClientAddress address = addressOf(request);
+                if (request.chargedTo().isTrusted() && !address.isProxy()) {
+                    request.chargeTo(address.client());
                 }
             }
         };
@@ -112,25 +114,37 @@ public final class RateLimits implements Monitored {
         Caller caller = request.caller();
         if (caller.isEndUser()) {
             if (!caller.delegated()) {
-                warning.observe(request.chargedTo(), caller.user());
+                Client charged = request.chargedTo();
+                warning.observe(charged.isTrusted() ? addressOf(request).client() : charged, caller.user());
             }
             countUser(caller.user());
         }
     }
 
     private void countAddress(InetAddress peer, HttpHeaders headers) {
-        Client address = Client.of(clients.of(peer, headers));
+        ClientAddress address = ClientAddress.of(peer, headers, settings.trustedProxies());
         try {
-            addresses.accept(address, 1);
+            addresses.accept(address.client(), 1);
         } catch (ServiceException e) {
-            warning.rejected(address, "rate-address", headers.get(HeaderNames.FORWARDED_FOR));
+            warning.rejected(
+                    address,
+                    "rate-address",
+                    PROXY_HEADERS.stream()
+                            .map(headers::get)
+                            .filter(Objects::nonNull)
+                            .findFirst()
+                            .orElse(null));
             throw e;
         }
     }
 
     /** Returns the address of a request's client, looking through trusted proxies. */
     public InetAddress clientOf(Request request) {
-        return clients.of(request.client(), request.headers());
+        return addressOf(request).address();
+    }
+
+    private ClientAddress addressOf(Request request) {
+        return ClientAddress.of(request.client(), request.headers(), settings.trustedProxies());
     }
 
     @Override
@@ -186,9 +200,9 @@ public final class RateLimits implements Monitored {
             if (request.caller().isBackEnd()) {
                 return;
             }
-            Client address = Client.of(clientOf(request));
+            ClientAddress address = addressOf(request);
             try {
-                limit.accept(address, count);
+                limit.accept(address.client(), count);
             } catch (ServiceException e) {
                 // Features limit an anonymous request only if it asks for an identity, so each stands for a person.
                 warning.rejected(

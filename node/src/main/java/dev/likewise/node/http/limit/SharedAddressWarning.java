@@ -24,7 +24,7 @@ final class SharedAddressWarning {
     private static final int CALLERS_MIN = 10;
 
     /** @param callers the hashes of whatever distinguishes them */
-    private record Limited(String setting, Set<Integer> callers) {}
+    private record Limited(ClientAddress address, String setting, Set<Integer> callers) {}
 
     private record Warning(String text, long nanos) {}
 
@@ -43,9 +43,11 @@ final class SharedAddressWarning {
     }
 
     /** Records that a setting has rejected a request. The caller is as in {@link #observe}. */
-    void rejected(Client address, String setting, Object caller) {
-        limited.asMap().computeIfAbsent(address, first -> new Limited(setting, ConcurrentHashMap.newKeySet()));
-        observe(address, caller);
+    void rejected(ClientAddress address, String setting, Object caller) {
+        limited.asMap()
+                .computeIfAbsent(
+                        address.client(), first -> new Limited(address, setting, ConcurrentHashMap.newKeySet()));
+        observe(address.client(), caller);
     }
 
     /** @param caller anything that distinguishes people, such as a user id; {@code null} if there is nothing */
@@ -55,12 +57,7 @@ final class SharedAddressWarning {
                 && entry.callers().add(caller.hashCode())
                 && entry.callers().size() >= CALLERS_MIN) {
             limited.invalidate(address);
-            latest = new Warning(
-                    "many users connect from " + address
-                            + ", and some get 429 from a per-address rate limit: if that is"
-                            + " your proxy or CDN, set trusted-proxies to its addresses, and have it send X-Forwarded-For;"
-                            + " if they share a network, raise " + entry.setting(),
-                    nanos.getAsLong());
+            latest = new Warning(entry.address().advice(entry.setting()), nanos.getAsLong());
         }
     }
 

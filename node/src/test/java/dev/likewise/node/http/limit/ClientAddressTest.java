@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.NodeConfig;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -15,7 +16,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClientAddressTest {
     private static final InetAddress PROXY = AddressBlock.address("10.0.0.1");
 
-    private final ClientAddress addresses = new ClientAddress(blocks("10.0.0.0/8", "fd00::/16", "192.0.2.7"));
+    private static final List<AddressBlock> TRUSTED = blocks("10.0.0.0/8", "fd00::/16", "192.0.2.7");
+
+    private static InetAddress clientOf(List<String> values) {
+        return ClientAddress.of(PROXY, new DefaultHttpHeaders().add("X-Forwarded-For", values), TRUSTED)
+                .address();
+    }
 
     private static List<AddressBlock> blocks(String... blocks) {
         return NodeConfig.of("c", "eu", "eu-1", Path.of("d"))
@@ -38,6 +44,30 @@ class ClientAddressTest {
                     [2001:db8::1]:4711, fd00::2 | 2001:db8:0:0:0:0:0:1
                     2001:db8::1 | 2001:db8:0:0:0:0:0:1
                     ::ffff:203.0.113.5, ::ffff:10.0.0.2 | 203.0.113.5
+                    2001:db8:1:2:3:4:5:6:4711 | 2001:db8:1:2:3:4:5:6
+                    2001:db8::1:54321 | 2001:db8:0:0:0:0:0:1
+                    2001:db8::a:b:c:d:4711 | 2001:db8:0:0:a:b:c:d
+                    2001:db8:1::a:b:c:d:4711 | 2001:db8:1:0:a:b:c:d
+                    2001:db8:1:2:::4711 | 2001:db8:1:2:0:0:0:0
+                    2001:db8::1:4711 | 2001:db8:0:0:0:0:1:4711
+                    2001:db8:1:2:3:4:5:4711 | 2001:db8:1:2:3:4:5:4711
+                    64:ff9b::c000:221:4711 | 64:ff9b:0:0:0:0:c000:221
+                    64:ff9b:1::c000:221:4711 | 64:ff9b:1:0:0:0:c000:221
+                    64:ff9b::c000:221 | 64:ff9b:0:0:0:0:c000:221
+                    64:ff9b:1::c000:221 | 64:ff9b:1:0:0:0:c000:221
+                    ::ffff:203.0.113.5:4711 | 203.0.113.5
+                    ::ffff:cb00:7105:4711 | 203.0.113.5
+                    [::ffff:203.0.113.5] | 203.0.113.5
+                    fe80::1%eth0 | fe80:0:0:0:0:0:0:1
+                    fe80::1%12:54321 | fe80:0:0:0:0:0:0:1
+                    [fe80::1%eth0]:4711 | fe80:0:0:0:0:0:0:1
+                    for=203.0.113.5;proto=https | 203.0.113.5
+                    For="[2001:db8::1]:4711" | 2001:db8:0:0:0:0:0:1
+                    203.0.113.5, fd00::2:54321 | 203.0.113.5
+                    203.0.113.5, 64:ff9b::10.0.0.2 | 64:ff9b:0:0:0:0:a00:2
+                    203.0.113.5, unix: | 10.0.0.1
+                    203.0.113.5, _hidden | 10.0.0.1
+                    203.0.113.5 198.51.100.1 | 10.0.0.1
                     203.0.113.5, unknown, 10.2.2.2 | 10.2.2.2
                     203.0.113.5, | 10.0.0.1
                     203.0.113.5,,10.2.2.2 | 10.2.2.2
@@ -47,21 +77,21 @@ class ClientAddressTest {
                     203.0.113.999 | 10.0.0.1
                     """)
     void clientIsTheLastUntrustedAddress(String header, String client) {
-        assertThat(addresses.of(PROXY, List.of(header)).getHostAddress()).isEqualTo(client);
+        assertThat(clientOf(List.of(header)).getHostAddress()).isEqualTo(client);
     }
 
     @Test
     void severalHeadersAreOneList() {
-        assertThat(addresses.of(PROXY, List.of("198.51.100.1", "203.0.113.5, 10.1.1.1", "10.2.2.2")))
+        assertThat(clientOf(List.of("198.51.100.1", "203.0.113.5, 10.1.1.1", "10.2.2.2")))
                 .isEqualTo(AddressBlock.address("203.0.113.5"));
-        assertThat(addresses.of(PROXY, List.of())).isEqualTo(PROXY);
+        assertThat(clientOf(List.of())).isEqualTo(PROXY);
     }
 
     @Test
     void numberOfHopsIsBounded() {
         String list = "203.0.113.5, " + String.join(", ", Collections.nCopies(1_000, "10.1.1.1"));
 
-        assertThat(addresses.of(PROXY, List.of(list)).getHostAddress()).isEqualTo("10.1.1.1");
+        assertThat(clientOf(List.of(list)).getHostAddress()).isEqualTo("10.1.1.1");
     }
 
     @Test

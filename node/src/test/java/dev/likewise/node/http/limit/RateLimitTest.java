@@ -21,6 +21,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests rate limits through real sockets, with a clock that advances only when the test moves it. */
 public class RateLimitTest {
@@ -202,5 +205,62 @@ public class RateLimitTest {
         running.get("/v1/ping", "X-Forwarded-For", "1.1.1.1, 203.0.113.0");
 
         assertRateLimited(running.get("/v1/ping", "X-Forwarded-For", "2.2.2.2, 203.0.113.0"));
+    }
+
+    /** Exhausts a limit with anonymous requests that have this header, in which # stands for the client's number. */
+    private String hintAfterManyClients(String header, String value) {
+        for (int client = 1; client <= 12; client++) {
+            running.get("/v1/ping", header, value.replace("#", Integer.toString(client)));
+        }
+        return running.http.services().rates().hint().orElseThrow();
+    }
+
+    @Test
+    void hintNamesAnUnreadableEntryOfATrustedProxy() {
+        start(AuthSettings.NONE, 0, ONE_PER_SECOND, "127.0.0.1");
+
+        assertThat(hintAfterManyClients("X-Forwarded-For", "203.0.113.#, unknown"))
+                .contains("127.0.0.1", "\"unknown\"", "not an IP address")
+                .doesNotContain("set trusted-proxies");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Forwarded, for=203.0.113.#", "X-Real-IP, 203.0.113.#"})
+    void hintNamesTheHeaderThatATrustedProxyOmits(String header, String value) {
+        start(AuthSettings.NONE, 0, ONE_PER_SECOND, "127.0.0.1");
+
+        assertThat(hintAfterManyClients(header, value))
+                .contains("append its client's address to X-Forwarded-For")
+                .doesNotContain("set trusted-proxies");
+    }
+
+    @Test
+    void usersBehindATrustedProxyWithoutTheHeaderProduceAHint() {
+        start(AuthSettings.NONE, 0, ONE_PER_SECOND, "127.0.0.1");
+        for (int user = 0; user < 10; user++) {
+            running.get("/v1/ping");
+            running.get("/v1/ping");
+            assertRateLimited(running.get("/v1/ping"));
+            running.nanos.addAndGet(1_000_000_000);
+            assertThat(running.like("p1", "u" + user).statusCode()).isEqualTo(201);
+        }
+
+        assertThat(running.http.services().rates().hint().orElseThrow())
+                .contains("append its client's address to X-Forwarded-For");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"198.51.100.7", "2001:db8::7", "64:ff9b::198.51.100.7"})
+    void trustingTheAddressInTheHintEndsTheSharedLimit(String cdn) {
+        start(AuthSettings.NONE, 0, ONE_PER_SECOND, "127.0.0.1");
+        String hint = hintAfterManyClients("X-Forwarded-For", "203.0.113.#, " + cdn);
+        running.close();
+
+        start(AuthSettings.NONE, 0, ONE_PER_SECOND, "127.0.0.1", hint.replaceAll(".* connect from |, .*", ""));
+        for (int client = 0; client < 12; client++) {
+            assertThat(running.get("/v1/ping", "X-Forwarded-For", "203.0.113." + client + ", " + cdn)
+                            .statusCode())
+                    .isEqualTo(204);
+        }
     }
 }

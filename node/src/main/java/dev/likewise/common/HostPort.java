@@ -31,6 +31,18 @@ public record HostPort(String host, int port) {
     private static final Pattern SYNTAX =
             Pattern.compile("(?:http://)?(?:\\[([0-9A-Fa-f:.%]+)]|([A-Za-z0-9._-]+)):([0-9]{1,5})/?");
 
+    private static final Pattern LOOPBACK = Pattern.compile(
+            "(?i)(?:(?:\\w[\\w.-]*\\.)?localhost\\.?|127(?:\\.(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)){3}\\.?"
+                    + "|\\[(?:::1|(?:0:){7}1|::ffff:(?:127(?:\\.\\d{1,3}){3}|7f\\p{XDigit}{2}:\\p{XDigit}{1,4}))])(?::\\d{1,5})?");
+
+    /**
+     * Whether the host of a URL, with or without a port, names this machine and cannot name another. That includes all
+     * names under {@code localhost} (RFC 6761), which nobody can register.
+     */
+    public static boolean isLoopback(String authority) {
+        return LOOPBACK.matcher(authority).matches();
+    }
+
     /**
      * Parses {@code host:port}, where an IPv6 address is in brackets.
      *

@@ -2,12 +2,12 @@ package dev.likewise.cli.client;
 
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.common.ConnectionFailure;
+import dev.likewise.common.HostPort;
 import dev.likewise.common.HttpUrl;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -19,7 +19,6 @@ import java.util.stream.Stream;
  */
 public record HttpProxy(String host, int port, Optional<String> credentials) {
     private static final String EXPECTED = "http://[USER:PASSWORD@]HOST:PORT";
-    private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|\\[::1]");
 
     /**
      * Returns the proxy for a server, or empty for a direct connection.
@@ -45,7 +44,7 @@ public record HttpProxy(String host, int port, Optional<String> credentials) {
     }
 
     private static boolean isExempt(String host, Map<String, String> environment) {
-        return LOOPBACK.matcher(host).matches()
+        return HostPort.isLoopback(host)
                 || Stream.of(variable("no_proxy", environment)
                                 .toLowerCase(Locale.ROOT)
                                 .split("[,\\s]+"))

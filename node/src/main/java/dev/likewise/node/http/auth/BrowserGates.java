@@ -1,5 +1,6 @@
 package dev.likewise.node.http.auth;
 
+import dev.likewise.common.HostPort;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.http.server.Cors;
@@ -31,7 +32,9 @@ public final class BrowserGates {
                 throw foreignHost("admin-token-file");
             }
             String origin = request.header(HttpHeaderNames.ORIGIN);
-            if (loopback && origin != null && !Cors.isLoopbackOrigin(origin)) {
+            if (loopback
+                    && origin != null
+                    && !isLocal(origin.replaceFirst("^[A-Za-z][A-Za-z0-9+.-]*://", ""), address)) {
                 throw new ServiceException(ErrorCode.FOREIGN_REQUEST, "Origin: cross-origin requests are not allowed");
             }
             // A form cannot send DELETE, and a cross-origin script needs a CORS preflight, which this port rejects.
@@ -65,13 +68,14 @@ public final class BrowserGates {
 
     /** The operator may have configured the port with another name for loopback, such as the machine's own. */
     private static boolean isLocal(String authority, InetSocketAddress address) {
-        return Cors.isLoopback(authority)
-                || authority.replaceFirst(":[0-9]+$", "").equalsIgnoreCase(address.getHostString());
+        return HostPort.isLoopback(authority)
+                || authority.replaceFirst("\\.?(:[0-9]+)?$", "").equalsIgnoreCase(address.getHostString());
     }
 
     private static ServiceException foreignHost(String remedy) {
         return new ServiceException(
                 ErrorCode.FOREIGN_REQUEST,
-                "Host: not a loopback name (expected: localhost, 127.0.0.1 or [::1]; other names need " + remedy + ")");
+                "Host: not a loopback name (expected: localhost, a name under it, 127.0.0.1 or [::1]; other names need "
+                        + remedy + ")");
     }
 }

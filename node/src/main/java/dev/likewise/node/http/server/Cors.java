@@ -1,5 +1,6 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.common.HostPort;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -31,8 +32,6 @@ public final class Cors {
             "600");
 
     private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*");
-    private static final Pattern LOOPBACK = Pattern.compile(
-            "(localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[(::|(0:){7})1])(:\\d{1,5})?", Pattern.CASE_INSENSITIVE);
 
     private final Map<String, HeaderBlock> byOrigin = new HashMap<>();
 
@@ -77,16 +76,11 @@ public final class Cors {
     }
 
     /** Whether this machine serves the pages of an origin. */
-    public static boolean isLoopbackOrigin(String origin) {
+    private static boolean isLoopbackOrigin(String origin) {
         int scheme = origin.indexOf("://");
         return scheme > 0
                 && SCHEME.matcher(origin.substring(0, scheme)).matches()
-                && isLoopback(origin.substring(scheme + 3));
-    }
-
-    /** Whether a host, with or without a port, names this machine and cannot name another. */
-    public static boolean isLoopback(String authority) {
-        return LOOPBACK.matcher(authority).matches();
+                && HostPort.isLoopback(origin.substring(scheme + 3));
     }
 
     /** Whether a page of this origin may use the server. */

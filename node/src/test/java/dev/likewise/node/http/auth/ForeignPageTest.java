@@ -7,6 +7,7 @@ import dev.likewise.node.testing.RawClient;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestNodes;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,7 +27,11 @@ class ForeignPageTest {
 
     /** @param headers separated by bars */
     private static int status(RunningNode node, String request, String headers) {
-        try (RawClient client = node.raw()) {
+        return status(node.raw(), request, headers);
+    }
+
+    private static int status(RawClient client, String request, String headers) {
+        try (client) {
             client.send(request + " HTTP/1.1\r\n" + headers.replace("|", "\r\n") + "\r\n\r\n");
             return client.response().status();
         }
@@ -58,6 +63,41 @@ class ForeignPageTest {
     void foreignHostIsRejectedEvenIfEveryOriginIsAllowed(String request) {
         try (RunningNode node = start("cors-origins", "*")) {
             assertThat(status(node, request, "Host: evil.example")).isEqualTo(403);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "app.localhost, true",
+        "API.my_app.LocalHost:8080, true",
+        "localhost., true",
+        "app.localhost.:8080, true",
+        "127.0.0.2.:8080, true",
+        "[::ffff:7f00:1]:8080, true",
+        "localhost.evil.example, false",
+        "app.localhost.evil.example., false",
+        "evillocalhost, false",
+        "evil-localhost:8080, false",
+        "localhost.., false",
+        "127.0.0.1.evil.example, false",
+        "127.0.0.256, false",
+        "0.0.0.0:8080, false",
+        "[::], false",
+        "[64:ff9b::7f00:1], false"
+    })
+    void bothPortsAcceptExactlyTheNamesOfThisMachine(String authority, boolean isLocal) {
+        String handshake = "|Upgrade: websocket|Connection: Upgrade|Sec-WebSocket-Version: 13"
+                + "|Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==";
+        try (RunningNode node = start("cors-origins", "localhost")) {
+            for (String headers : List.of("Host: " + authority, "Host: localhost|Origin: http://" + authority)) {
+                assertThat(status(node, "GET /v1/ping", headers)).as(headers).isEqualTo(isLocal ? 204 : 403);
+                assertThat(status(node, "GET /v1/live", headers + handshake))
+                        .as(headers)
+                        .isEqualTo(isLocal ? 101 : 403);
+                assertThat(status(node.rawAdmin(), "GET /metrics", headers))
+                        .as(headers)
+                        .isEqualTo(isLocal ? 200 : 403);
+            }
         }
     }
 

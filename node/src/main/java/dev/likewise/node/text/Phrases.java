@@ -64,9 +64,9 @@ public final class Phrases {
         skeletons = folded.stream().map(SINGLE_SCRIPT::getSkeleton).toList();
     }
 
-    /** Whether a phrase has a letter, a digit or a symbol. */
+    /** Whether a phrase has a visible letter, digit or symbol. */
     public static boolean isSearchable(String phrase) {
-        return SEARCHABLE.containsSome(foldPhrase(phrase));
+        return !UnicodeText.isBlank(phrase) && SEARCHABLE.containsSome(foldPhrase(phrase));
     }
 
     /** An upper estimate of the heap that this object retains, in bytes. */

@@ -4,6 +4,7 @@ import com.ibm.icu.lang.UCharacter;
 import com.ibm.icu.lang.UCharacterCategory;
 import com.ibm.icu.lang.UProperty;
 import com.ibm.icu.text.Normalizer2;
+import com.ibm.icu.text.UnicodeSet;
 
 /**
  * String checks that are cheap enough for an event loop. The first call loads ICU's character properties, which a node
@@ -11,6 +12,17 @@ import com.ibm.icu.text.Normalizer2;
  */
 public final class UnicodeText {
     private static final Normalizer2 NFC = Normalizer2.getNFCInstance();
+
+    /**
+     * What shows nothing without another character: spaces, format characters other than the visible Arabic signs,
+     * marks, and the symbols that Unicode defines as empty but gives no property for that. Those are the blank Braille
+     * pattern, the half fill space, the object replacement character, two blank hieroglyphs and the null notehead.
+     */
+    private static final UnicodeSet BLANK = new UnicodeSet(
+                    "[[:White_Space:][:Default_Ignorable_Code_Point:][:Noncharacter_Code_Point:][:Mark:]"
+                            + "[[:Format:]-[:Prepended_Concatenation_Mark:]]"
+                            + "\\u2800\\u303F\\uFFFC\\U00013441\\U00013442\\U0001D159]")
+            .freeze();
 
     private UnicodeText() {}
 
@@ -23,16 +35,9 @@ public final class UnicodeText {
         });
     }
 
-    /**
-     * Returns whether a string has only white space and invisible characters, such as U+200B or the Hangul filler
-     * U+3164.
-     */
+    /** Returns whether a string has no visible character. */
     public static boolean isBlank(String text) {
-        return text.codePoints().allMatch(c -> UCharacter.isUWhiteSpace(c) || isInvisible(c));
-    }
-
-    private static boolean isInvisible(int c) {
-        return UCharacter.hasBinaryProperty(c, UProperty.DEFAULT_IGNORABLE_CODE_POINT);
+        return BLANK.containsAll(text);
     }
 
     /**

@@ -350,6 +350,7 @@ class ModerationTest extends SingleNodeFixture {
     @Test
     void commentOfInvisibleCharactersIsRejected() {
         alice.tryComment(post, "\u3164\u200b\u00a0").isProblem(400, "bad-request");
+        alice.tryComment(post, "\u2800\ufffc\u0301").isProblem(400, "bad-request");
     }
 
     @Test

@@ -31,8 +31,8 @@ public record CommentSettings(
                 range = "0 to 1000000",
                 nodeOnly = true,
                 help = "Comments, edits and reports per minute that one user may send to this node; 0 for no"
-                        + " limit. One IPv4 address or IPv6 /64 may send twelve times as many. Defaults to 0 with"
-                        + " auth none.")
+                        + " limit. A user may also save ten times as many kilobytes of hidden words. One IPv4 address"
+                        + " or IPv6 /64 may send twelve times as much. Defaults to 0 with auth none.")
         int userPerMinute,
 
         @Setting(

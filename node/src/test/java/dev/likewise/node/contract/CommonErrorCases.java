@@ -51,6 +51,13 @@ final class CommonErrorCases {
                             .after(CommonErrorCases::calledBefore)
                             .rejected(429, "too-many-requests")),
             new Rule(
+                    "above the user's rate limit",
+                    op -> !isAdmin(op) && !isGet(op),
+                    call -> call.on(TestNodes::withTwoRequestsPerUser)
+                            .with("Authorization", token("other"))
+                            .after(CommonErrorCases::calledBefore)
+                            .rejected(429, "too-many-requests")),
+            new Rule(
                     "without the admin port's token",
                     op -> isAdmin(op) && !op.isOpen(),
                     call -> call.on(TestNodes::withAdminToken).rejected(401, "unauthorized")),
@@ -147,10 +154,10 @@ final class CommonErrorCases {
                 && !List.of("/v1/likes:batch", "/v1/views").contains(operation.template());
     }
 
-    /** Sends the first requests from this address. */
+    /** Sends the first requests from this address and user. */
     private static void calledBefore(RunningNode running) {
-        running.get("/v1/ping");
-        running.get("/v1/ping");
+        running.get("/v1/me/likes", "Authorization", token("other"));
+        running.get("/v1/me/likes", "Authorization", token("other"));
     }
 
     private static String token(String scope) {

@@ -170,6 +170,12 @@ public final class TestNodes {
         return with(AuthSettings.NONE, TestSettings.rates(0, 1, List.of()));
     }
 
+    public static RunningNode withTwoRequestsPerUser() {
+        return with(
+                TestSettings.auth(Optional.of(JWT), LikersVisibility.SCOPE, Optional.empty()),
+                TestSettings.rates(1, 0, List.of()));
+    }
+
     private static RunningNode with(AuthSettings auth, RateSettings rates) {
         return new RunningNode(TestSettings.with(auth, rates));
     }

@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.comments;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
@@ -30,6 +31,7 @@ final class AuthorRoutes {
     private static final int USERS_PER_PAGE = 50;
 
     private final SharedServices shared;
+    private final CommentAdmission admission;
     private final Services services;
     private final RegisterReader reader;
     private final Cursor cursors;
@@ -41,8 +43,9 @@ final class AuthorRoutes {
 
     private record WordList(List<String> words) {}
 
-    AuthorRoutes(SharedServices shared) {
+    AuthorRoutes(SharedServices shared, CommentAdmission admission) {
         this.shared = shared;
+        this.admission = admission;
         this.services = shared.services();
         this.reader = shared.reader();
         this.cursors = new Cursor(services.view().cursorScope());
@@ -159,16 +162,17 @@ final class AuthorRoutes {
 
     /** {@code PUT /v1/me/hidden-words}. */
     void putHiddenWords(Request request, Responder responder) {
-        RegisterKey key = AuthorRules.wordsKey(services.credentials().requireAccount(request));
+        String author = services.credentials().requireAccount(request);
+        RegisterKey key = AuthorRules.wordsKey(author);
         // Validating the words needs ICU data, which must not be loaded or searched on an event loop.
         services.pool().run(responder, () -> {
             List<String> words = HiddenWords.parse(request.body());
+            Body body = HiddenWords.toBody(words);
+            admission.chargeHiddenWords(request, author, body.size());
             write(
                     request,
                     responder,
-                    words.isEmpty()
-                            ? RegisterUpdate.set(key, false)
-                            : RegisterUpdate.put(key, HiddenWords.toBody(words)),
+                    words.isEmpty() ? RegisterUpdate.set(key, false) : RegisterUpdate.put(key, body),
                     ok(new WordList(words)));
         });
     }

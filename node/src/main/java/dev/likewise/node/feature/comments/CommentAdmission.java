@@ -29,9 +29,13 @@ import java.util.function.Supplier;
  * Decides whether a user may comment, based on rate limits, the post's policy and the filter hook.
  */
 final class CommentAdmission {
+    private static final int KILOBYTE = 1_000;
+
     private final FilterHook filter;
     private final ObjIntConsumer<String> userLimit;
     private final ObjIntConsumer<Request> addressLimit;
+    private final ObjIntConsumer<String> userWordsLimit;
+    private final ObjIntConsumer<Request> addressWordsLimit;
     private final EnumCounters<CommentEvent> events;
 
     CommentAdmission(SharedServices shared, EnumCounters<CommentEvent> events) {
@@ -41,6 +45,12 @@ final class CommentAdmission {
         this.userLimit = rates.perMinute("comments of this user", settings.userPerMinute());
         this.addressLimit = rates.byAddress(
                 "rate-comments", rates.perMinute("comments of this address", settings.addressPerMinute()));
+        int longest = Comment.TEXT_BYTES_MAX / KILOBYTE;
+        this.userWordsLimit =
+                rates.perMinute("kilobytes of hidden words of this user", longest * settings.userPerMinute());
+        this.addressWordsLimit = rates.byAddress(
+                "rate-comments",
+                rates.perMinute("kilobytes of hidden words of this address", longest * settings.addressPerMinute()));
         this.events = events;
     }
 
@@ -53,6 +63,18 @@ final class CommentAdmission {
         // Check the user first, so that one rejected user cannot exhaust the limit of a shared address.
         userLimit.accept(user, 1);
         addressLimit.accept(request, 1);
+    }
+
+    /**
+     * Charges a list of hidden words, which is replicated in full whenever it changes. A user may write as many bytes
+     * of them as of comments, so a short list can be saved after each word.
+     *
+     * @throws ServiceException if the user or the address has exceeded its limit
+     */
+    void chargeHiddenWords(Request request, String user, int bytes) {
+        int kilobytes = Math.max(1, (bytes + KILOBYTE - 1) / KILOBYTE);
+        userWordsLimit.accept(user, kilobytes);
+        addressWordsLimit.accept(request, kilobytes);
     }
 
     /**

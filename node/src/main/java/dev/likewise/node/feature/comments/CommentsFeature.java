@@ -67,7 +67,7 @@ public final class CommentsFeature implements Feature, PostExtra {
                 services.settings().comments().editMillis());
         moderation = new ModerationRoutes(shared, admission, events);
         queue = new QueueRoutes(shared);
-        authors = new AuthorRoutes(shared);
+        authors = new AuthorRoutes(shared, admission);
     }
 
     /**

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -369,6 +370,27 @@ class ModerationTest extends SingleNodeFixture {
                             .isProblem(429, "too-many-requests"));
             assertThat(sent).hasValueBetween(24, 50);
             strict.as(limited, "a").call("PUT", "/v1/me/likes/p").is(201);
+        }
+    }
+
+    @Test
+    void hiddenWordsAreRateLimitedBySize(@TempDir Path dir) throws IOException {
+        List<String> longest =
+                IntStream.range(0, 99).mapToObj(i -> "x".repeat(97) + i).toList();
+        try (Site strict = new Site(dir)) {
+            Node limited = strict.start("us", "us-1", config -> config.with("rate-comments", "2"));
+            Site.UserClient flooder = strict.as(limited, "a");
+            flooder.call("PUT", "/v1/me/hidden-words", Map.of("words", longest)).is(200);
+            flooder.call("PUT", "/v1/me/hidden-words", Map.of("words", longest)).is(200);
+            flooder.call("PUT", "/v1/me/hidden-words", Map.of("words", longest)).isProblem(429, "too-many-requests");
+            flooder.comment("p", "comments have their own limit");
+
+            // Someone who adds one word at a time saves far more often, but sends little.
+            for (int words = 1; words <= 20; words++) {
+                strict.as(limited, "b")
+                        .call("PUT", "/v1/me/hidden-words", Map.of("words", longest.subList(0, 1 + words / 3)))
+                        .is(200);
+            }
         }
     }
 }

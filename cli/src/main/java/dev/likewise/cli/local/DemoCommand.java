@@ -66,7 +66,7 @@ public final class DemoCommand extends BaseCommand {
     }
 
     /** The four acts of the demo. They use the nodes' HTTP ports, as any client does. */
-    private static final class DemoPlay implements AutoCloseable {
+    static final class DemoPlay implements AutoCloseable {
         static final String POST = "sunrise";
 
         private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
@@ -75,6 +75,7 @@ public final class DemoCommand extends BaseCommand {
 
         private final List<LocalNode> nodes;
         private final List<NodeClient> clients;
+        private final List<AdminClient> admins;
         private final Output output;
         private final Time time;
         private final long start;
@@ -92,6 +93,11 @@ public final class DemoCommand extends BaseCommand {
                             .node(node.http())
                             .build())
                     .toList();
+            this.admins = nodes.stream()
+                    .map(node -> Connector.local(CALL_TIMEOUT, output::detail)
+                            .admin(node.admin())
+                            .build())
+                    .toList();
             this.output = output;
             this.time = time;
             this.start = start;
@@ -105,7 +111,7 @@ public final class DemoCommand extends BaseCommand {
                     tap(i % 3, person(i), true);
                 }
             }
-            awaitAgreement();
+            awaitConvergence();
             show();
 
             String isolated = nodes.get(1).region();
@@ -132,7 +138,7 @@ public final class DemoCommand extends BaseCommand {
 
             narrate("4. The partition heals.");
             setPartitioned(false);
-            Duration took = awaitAgreement();
+            Duration took = awaitConvergence();
             narrate("   " + Text.seconds(took) + " later:");
             show();
             return verdict(took);
@@ -142,7 +148,7 @@ public final class DemoCommand extends BaseCommand {
             return "person-" + number;
         }
 
-        private void tap(int region, String user, boolean like) {
+        void tap(int region, String user, boolean like) {
             history.acknowledged(
                     user,
                     like,
@@ -152,32 +158,37 @@ public final class DemoCommand extends BaseCommand {
                             .value());
         }
 
-        private void setPartitioned(boolean partitioned) {
-            try (AdminClient admin = Connector.local(CALL_TIMEOUT, output::detail)
-                    .admin(nodes.get(1).admin())
-                    .build()) {
-                for (LocalNode other : List.of(nodes.get(0), nodes.get(2))) {
-                    if (partitioned) {
-                        admin.setLinkFault(other.region(), Admin.LinkFault.PARTITION);
-                    } else {
-                        admin.healLink(other.region());
-                    }
+        void setPartitioned(boolean partitioned) {
+            for (LocalNode other : List.of(nodes.get(0), nodes.get(2))) {
+                if (partitioned) {
+                    admins.get(1).setLinkFault(other.region(), Admin.LinkFault.PARTITION);
+                } else {
+                    admins.get(1).healLink(other.region());
                 }
             }
         }
 
-        /** Waits until all regions show the expected count. After a timeout the verdict reports the difference. */
-        private Duration awaitAgreement() {
+        /** Waits until all regions have converged and show the expected count. The verdict reports a timeout. */
+        private Duration awaitConvergence() {
             long start = time.nanos();
             long expected = history.likers().size();
-            while (!counts().values().stream().allMatch(count -> count == expected)
+            while (!(hasConverged() && counts().values().stream().allMatch(count -> count == expected))
                     && time.nanos() - start < HEAL_TIME_MAX.toNanos()) {
                 time.pause(POLL_INTERVAL);
             }
             return Duration.ofNanos(time.nanos() - start);
         }
 
-        private Map<String, Long> counts() {
+        /** Compares digests, because the counts also pass through the right value while corrections are in flight. */
+        boolean hasConverged() {
+            return admins.stream()
+                            .map(admin -> admin.digests().value().shards())
+                            .distinct()
+                            .count()
+                    == 1;
+        }
+
+        Map<String, Long> counts() {
             Map<String, Long> counts = new LinkedHashMap<>();
             for (int i = 0; i < nodes.size(); i++) {
                 counts.put(
@@ -218,12 +229,19 @@ public final class DemoCommand extends BaseCommand {
                         .count();
             }
             return new DemoVerdict(
-                    history.taps(), likers.size(), counts(), wrong, history.plain(), healTime.toMillis());
+                    hasConverged(),
+                    history.taps(),
+                    likers.size(),
+                    counts(),
+                    wrong,
+                    history.plain(),
+                    healTime.toMillis());
         }
 
         @Override
         public void close() {
             clients.forEach(NodeClient::close);
+            admins.forEach(AdminClient::close);
         }
     }
 
@@ -280,6 +298,7 @@ public final class DemoCommand extends BaseCommand {
     /**
      * The result of the demo.
      *
+     * @param converged whether all regions have the same state
      * @param taps the number of acknowledged taps
      * @param expected the count that follows from the history
      * @param regions the final count of each region
@@ -289,10 +308,16 @@ public final class DemoCommand extends BaseCommand {
      */
     @JsonPropertyOrder("correct")
     record DemoVerdict(
-            long taps, long expected, Map<String, Long> regions, long wrongElements, long plainPnCounter, long healMs) {
+            boolean converged,
+            long taps,
+            long expected,
+            Map<String, Long> regions,
+            long wrongElements,
+            long plainPnCounter,
+            long healMs) {
         @JsonProperty
         boolean isCorrect() {
-            return wrongElements == 0 && regions.values().stream().allMatch(count -> count == expected);
+            return converged && wrongElements == 0 && regions.values().stream().allMatch(count -> count == expected);
         }
 
         void print(Output output) {
@@ -311,7 +336,7 @@ public final class DemoCommand extends BaseCommand {
                     isCorrect()
                             ? "All regions converged to the exact count " + Text.seconds(healMs / 1e3)
                                     + " after the partition healed."
-                            : "The regions do not match the acknowledged taps: see the counts above. The state is wrong for "
+                            : "The regions have not converged to the acknowledged taps: see the counts above. The state is wrong for "
                                     + Text.count(wrongElements, "user") + ".");
         }
 

@@ -15,6 +15,8 @@ class DemoVerdictTest {
         assertThat(verdict(70, 0).isCorrect()).isTrue();
         assertThat(verdict(71, 0).isCorrect()).isFalse();
         assertThat(verdict(70, 1).isCorrect()).isFalse();
+        assertThat(new DemoVerdict(false, 156, 70, Map.of("us", 70L), 0, 90, 300).isCorrect())
+                .isFalse();
     }
 
     @Test
@@ -22,10 +24,17 @@ class DemoVerdictTest {
         assertThat(new JsonMapper().readTree(CommandJson.text(verdict(71, 2))).fieldNames())
                 .toIterable()
                 .containsExactly(
-                        "correct", "taps", "expected", "regions", "wrong_elements", "plain_pn_counter", "heal_ms");
+                        "correct",
+                        "converged",
+                        "taps",
+                        "expected",
+                        "regions",
+                        "wrong_elements",
+                        "plain_pn_counter",
+                        "heal_ms");
     }
 
     private static DemoVerdict verdict(long count, long wrongMembers) {
-        return new DemoVerdict(156, 70, Map.of("us", count), wrongMembers, 90, 300);
+        return new DemoVerdict(true, 156, 70, Map.of("us", count), wrongMembers, 90, 300);
     }
 }

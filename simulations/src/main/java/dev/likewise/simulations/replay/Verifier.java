@@ -21,11 +21,12 @@ import java.util.Set;
 /**
  * Waits until the regions agree, and then compares every post in every region with the trace.
  *
- * <p>Regions can agree by chance while deltas are in flight, so a wrong count must persist for a while before it is
- * reported.
+ * <p>Regions can agree by chance while deltas are in flight, so a count must persist for a while before it is
+ * reported, even if it is right.
  */
 final class Verifier {
     private static final Duration PAUSE = Duration.ofMillis(250);
+    private static final Duration CONFIRMATION = Duration.ofSeconds(1);
 
     private final List<NodeClient> nodes;
     private final Time time;
@@ -62,8 +63,8 @@ final class Verifier {
                 }
                 Verification result =
                         Verification.of(expected, NodeNames.labels(responses), shown, Duration.ofNanos(now - start));
-                boolean settled = result.agree() && now - unchangedSince >= settle.toNanos();
-                if (result.isCorrect() || settled || timeIsUp) {
+                Duration needed = result.isCorrect() ? CONFIRMATION : settle;
+                if ((result.agree() && now - unchangedSince >= needed.toNanos()) || timeIsUp) {
                     return result;
                 }
             }

@@ -21,6 +21,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -174,6 +175,24 @@ class ReplayCommandTest {
                         "p1    us             2       1",
                         "p1    eu             2       1");
         assertThat(run.out()).contains("mismatch: the regions agree, but with 2 differences from the file");
+    }
+
+    @Test
+    void countThatIsRightOnlyInPassingIsAMismatch() throws IOException {
+        Path file = Files.writeString(directory.resolve("t.csv"), "1,u1,p1,like\n");
+        AtomicInteger lookups = new AtomicInteger();
+        Function<FakeNode.Request, Reply> losesTheLike = request -> {
+            if (request.path().equals("/v1/likes:lookup") && lookups.incrementAndGet() == 3) {
+                likes.count("us", "p1", 0, 1);
+            }
+            return null;
+        };
+        us.responding(losesTheLike);
+        eu.responding(losesTheLike);
+
+        CommandRun run = replay(file, "--verify");
+
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
     }
 
     @Test

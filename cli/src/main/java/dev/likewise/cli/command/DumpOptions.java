@@ -4,6 +4,7 @@ import dev.likewise.cli.dump.Columns;
 import dev.likewise.cli.dump.Dates;
 import dev.likewise.cli.dump.Dump;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.crdt.Relation;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -22,10 +23,16 @@ final class DumpOptions {
     String asOf;
 
     @Option(
+            names = "--relation",
+            paramLabel = "NAME",
+            description = "Import the rows into this relation, such as follows or saves, instead of as likes.")
+    String relation;
+
+    @Option(
             names = "--column",
             paramLabel = "NAME=ROLE",
             description = "What a column is: post, user, date, action, base_count, total, record_type, reaction_kind,"
-                    + " record_key or record_value; repeatable.")
+                    + " record_key or record_value, or with --relation user, target or date; repeatable.")
     Map<String, String> roles = new LinkedHashMap<>();
 
     @Option(
@@ -57,15 +64,17 @@ final class DumpOptions {
      *
      * @param made the time of the dump, unless {@code --as-of} gives one
      * @param latestMicros a later date is in the future
+     * @param rows what each row is
      * @throws Failure if an option is invalid
      */
-    Dump.Options resolve(Instant made, long latestMicros) {
+    Dump.Options resolve(Instant made, long latestMicros, Relation rows) {
         long dumped = asOf == null ? Dates.micros(made) : micros("--as-of", asOf);
         if (dumped < 0 || dumped > latestMicros) {
             throw Failure.usage(
                     "the time of the dump is in the future or before 1970: specify the correct time with --as-of");
         }
-        return new Dump.Options(new Columns(roles, conditions, ignored), trustsIds, zoneId(), dumped, latestMicros);
+        return new Dump.Options(
+                new Columns(roles, conditions, ignored, rows), trustsIds, zoneId(), dumped, latestMicros);
     }
 
     /** Parses the date in an option, in the time zone of {@code --zone}, as microseconds since 1970. */

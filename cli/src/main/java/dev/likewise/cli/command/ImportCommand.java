@@ -25,6 +25,7 @@ import dev.likewise.client.CellNodes;
 import dev.likewise.client.ChangeFeed;
 import dev.likewise.client.ChangeFeed.FeedPage;
 import dev.likewise.client.NodeResponse;
+import dev.likewise.crdt.Relation;
 import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -71,6 +72,7 @@ import picocli.CommandLine.Parameters;
             "  likewise import likes.csv --dry-run",
             "  likewise import likes.csv.gz --admin 127.0.0.1:7080 --admin 127.0.0.1:7081",
             "  likewise import votes.csv --where votable_type=Post --where vote_flag=t --ignore id",
+            "  likewise import follows.csv --relation follows",
             "  likewise import log.csv --column status=action",
             "  likewise import likes.tsv --zone Europe/Berlin --as-of 2026-01-31T09:30:00Z",
             "  likewise import s3://cold/likes --s3-region eu-west-1"
@@ -150,6 +152,7 @@ public final class ImportCommand extends ClientCommand {
             throw Failure.usage("--until is only for an archive: specify a directory, or s3://BUCKET/PREFIX");
         }
         rejectUnless(archived, "without an archive", "--merge");
+        rejectUnless(!archived, "with an archive", "--relation");
         rejectUnless(input.startsWith("s3://"), "without an s3:// archive", ArchiveOptions.names());
         Path file = Path.of(input);
         // Like standard input, a named pipe has no useful modification time.
@@ -157,8 +160,8 @@ public final class ImportCommand extends ClientCommand {
         try (Scratch directory = new Scratch(scratch, shell, output)) {
             Instant made =
                     copied ? Instant.now() : Files.getLastModifiedTime(file).toInstant();
-            // Invalid options fail before a long copy.
-            dumpOptions.resolve(made, latestMicros());
+            // Invalid options fail before a long copy, and before any node is called.
+            dumpOptions.resolve(made, latestMicros(), candidates().get(0));
             List<AdminClient> given = admins.clients();
             List<NodeResponse<NodeStatus>> statuses = Unreachable.callAll(given, AdminClient::status);
             List<CellNodes> nodes = given.stream().map(admins::discoverCells).toList();
@@ -166,6 +169,7 @@ public final class ImportCommand extends ClientCommand {
             NodeNames.requireDistinct(statuses, NodeResponse::label);
             List<String> names = NodeNames.labels(statuses);
             nodes.get(0).parts().forEach(part -> output.target(NodeNames.describe(part.node())));
+            Relation relation = declaredRelation(nodes.get(0));
             Path source = copied ? directory.resolve("lines") : file;
             if (archived) {
                 made = rebuild(source, nodes.get(0), output);
@@ -173,7 +177,7 @@ public final class ImportCommand extends ClientCommand {
                 copyInput(source);
             }
             // The nodes validate the dates of an archive, because the clocks of its cluster may have been ahead.
-            Dump.Options options = dumpOptions.resolve(made, archived ? Long.MAX_VALUE : latestMicros());
+            Dump.Options options = dumpOptions.resolve(made, archived ? Long.MAX_VALUE : latestMicros(), relation);
             try (Dump dump = open(source, options, directory, output)) {
                 describe(dump, options.dumpedMicros(), output);
                 return transfer(dump, options.dumpedMicros(), nodes, names, output);
@@ -182,6 +186,28 @@ public final class ImportCommand extends ClientCommand {
             String what = copied ? "cannot copy the input to a temporary file" : "cannot read " + file;
             throw Failure.usage(what + " (" + Failure.fileReason(e) + ")", e);
         }
+    }
+
+    /** Returns what the rows may be. Only the nodes know whether the targets of a relation are users or posts. */
+    private List<Relation> candidates() {
+        String name = dumpOptions.relation;
+        if (name != null
+                && (name.equals("likes") || !Relation.NAME.matcher(name).matches())) {
+            throw Failure.usage("--relation: '" + name + "' (expected: a name such as follows; omit it for likes)");
+        }
+        return name == null
+                ? List.of(Relation.LIKE)
+                : List.of(Relation.named(name, Relation.IdType.USER), Relation.named(name, Relation.IdType.POST));
+    }
+
+    private Relation declaredRelation(CellNodes node) {
+        String name = dumpOptions.relation;
+        return candidates().stream()
+                .filter(relation -> !relation.isNamed() || Transfer.isDeclared(node, relation))
+                .findFirst()
+                .orElseThrow(() -> Failure.rejected("the relation " + name + " is not declared: correct its name, or"
+                        + " start the nodes with --relation " + name + ":target=user or --relation " + name
+                        + ":target=post"));
     }
 
     /** Compares the first cells, because the cells of one installation may have different ids. */

@@ -44,6 +44,7 @@ record ImportReport(Dump dump, long added, List<String> names, Comparison found,
             return "base count of " + Text.grouped(line.baseCount());
         }
         return (line.isLike() ? "like" : line.recordType())
+                + (line.relation().isNamed() && line.post().isEmpty() ? " " + line.recordKey() : "")
                 + (line.reactionKind() == 0 ? "" : " with reaction " + line.reactionKind());
     }
 

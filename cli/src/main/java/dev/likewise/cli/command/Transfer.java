@@ -1,5 +1,6 @@
 package dev.likewise.cli.command;
 
+import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.dump.Dump;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -13,6 +14,7 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -107,6 +109,19 @@ final class Transfer {
                     }
                 })
                 .run(dump::forEachUnresolved);
+    }
+
+    /** Whether a node declares a named relation with this type of target. It writes nothing. */
+    static boolean isDeclared(CellNodes node, Relation relation) {
+        try {
+            importLines(node.parts(), List.of(DumpLine.of(relation, "a", "b", 0)), true, OptionalLong.empty());
+            return true;
+        } catch (Rejected e) {
+            if (e.status() == HttpURLConnection.HTTP_BAD_REQUEST) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     /** Throws the node's rejection if it does not declare a relation in the file. It writes nothing. */

@@ -4,6 +4,7 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.crdt.Relation;
 import dev.likewise.node.feature.transfer.DumpLine;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,6 +30,10 @@ public final class Columns {
     private static final Pattern DELETION =
             Pattern.compile("(?i)deleted|removed|discarded|unliked|cancell?ed|revoked|trashed");
 
+    private static final Pattern ABOUT_FOLLOWS = Pattern.compile("(?i)follow");
+    private static final Pattern REMOVAL =
+            Pattern.compile("(?i)un(like|follow|save|share|bookmark|subscribe|mute)e?d?");
+
     /** The options do not fit the columns. The user needs {@link #table} to correct them. */
     public static final class MismatchException extends Failure {
         private static final long serialVersionUID = 1L;
@@ -41,6 +46,7 @@ public final class Columns {
     private final Map<String, Role> assigned = new LinkedHashMap<>();
     private final Map<String, Filter> filters;
     private final List<String> ignored;
+    private final Relation relation;
     private final Map<String, Column> columns = new LinkedHashMap<>();
     private boolean unresolved;
 
@@ -52,13 +58,21 @@ public final class Columns {
      * @param roles the labels of roles by column name, from {@code --column}
      * @param conditions {@code NAME=VALUE} or {@code NAME!=VALUE}, from {@code --where}
      * @param ignored column names, from {@code --ignore}
+     * @param relation what each row is, from {@code --relation}; {@link Relation#LIKE} without it
      * @throws Failure if an option is malformed or contradicts another
      */
-    public Columns(Map<String, String> roles, List<String> conditions, List<String> ignored) {
+    public Columns(Map<String, String> roles, List<String> conditions, List<String> ignored, Relation relation) {
+        this.relation = relation;
         this.filters = Filter.parse(conditions);
         this.ignored = List.copyOf(ignored);
         roles.forEach((name, label) -> {
             Role role = Role.labeled(label);
+            if (relation.isNamed() && !Role.OF_RELATIONS.contains(role)) {
+                throw Failure.usage("--column: no role " + label + " with --relation (expected: user, target or date)");
+            }
+            if (!relation.isNamed() && role == Role.TARGET) {
+                throw Failure.usage("--column: only a relation has a target: name it with --relation NAME");
+            }
             if (role == Role.ACTION && DELETION.matcher(name).find()) {
                 throw Failure.usage("an action of true is a like, but in " + name
                         + " it marks a deleted row: select the other rows with --where instead");
@@ -102,7 +116,9 @@ public final class Columns {
                     + " columns: dump only the post, the user and the date");
         }
         Optional<Filter> filter = Optional.ofNullable(filters.get(name));
-        Optional<Role> suggested = Role.suggestedBy(name)
+        Optional<Role> suggested = (relation.isNamed()
+                        ? Role.suggestedBy(name, relation)
+                        : Role.suggestedBy(name).filter(role -> role != Role.TARGET))
                 .filter(role -> !ignored.contains(name) && !assigned.containsValue(role))
                 .filter(role -> role != Role.RECORD_TYPE
                         || filter.filter(Columns::selectsForeignTypes).isEmpty());
@@ -119,6 +135,10 @@ public final class Columns {
     private static boolean selectsForeignTypes(Filter filter) {
         List<String> types = filter.selected();
         return !types.isEmpty() && !types.contains("") && types.stream().noneMatch(DumpLine::isRecordType);
+    }
+
+    Relation relation() {
+        return relation;
     }
 
     boolean has(Role role) {
@@ -148,6 +168,11 @@ public final class Columns {
         failed.removeIf(name -> filters.get(name).accepts(row.get(name)));
         if (failed.size() == 1) {
             String name = failed.get(0);
+            if (relation.isNamed() && REMOVAL.matcher(row.get(name)).matches()) {
+                throw new Rejection(
+                        "--where would exclude this removal, and keep what it removes",
+                        "--relation cannot read a log, so dump only the rows that are still in effect");
+            }
             boolean isAction = columns.containsKey(name) && columns.get(name).is(Role.ACTION);
             if (LineParser.isUnlikeWord(row.get(name)) || (isAction && Column.isFalse(row.get(name)))) {
                 throw new Rejection(
@@ -167,13 +192,7 @@ public final class Columns {
         requireColumns("--column", assigned.keySet());
         requireColumns("--where", filters.keySet());
         requireColumns("--ignore", ignored);
-        boolean hasLikers = has(Role.USER) || has(Role.TOTAL) || has(Role.BASE_COUNT);
-        if (!has(Role.RECORD_TYPE) && !(has(Role.POST) && hasLikers)) {
-            String role = has(Role.POST) ? "user" : "post";
-            throw new MismatchException("no column is recognized as the " + role + ": choose one with --column NAME="
-                    + role + ". Follows and other relations need a column record_type instead; see"
-                    + " docs/how-to/integrate/relations.md. If the file has no header, " + Format.RECIPES);
-        }
+        requireIds();
         for (Role role : Role.values()) {
             List<String> rivals = names(column -> column.is(role));
             if (rivals.size() > 1) {
@@ -185,11 +204,35 @@ public final class Columns {
         if (!unknown.isEmpty()) {
             throw new MismatchException("nothing was imported because of "
                     + Text.count(unknown.size(), "unknown column") + ": " + listed(unknown)
-                    + ". If a column says which rows are likes of posts, select them with --where NAME=VALUE."
-                    + " If it is the post, user, date, action or total, say so with --column NAME=ROLE."
+                    + ". If a column says which rows are " + (relation.isNamed() ? relation.name() : "likes of posts")
+                    + ", select them with --where NAME=VALUE. If it is the "
+                    + (relation.isNamed() ? "target, user or date" : "post, user, date, action or total")
+                    + ", say so with --column NAME=ROLE."
                     + " If it does not matter, add --ignore NAME");
         }
         filters.values().forEach(filter -> filter.report(findings));
+    }
+
+    /** No hint may lead to an import of the wrong relation, or of the right one in the wrong direction. */
+    private void requireIds() {
+        Role subject = relation.isNamed() ? Role.TARGET : Role.POST;
+        if (has(Role.RECORD_TYPE) || (has(subject) && (has(Role.USER) || has(Role.TOTAL) || has(Role.BASE_COUNT)))) {
+            return;
+        }
+        if (!relation.isNamed()
+                && !names(column -> column.isUnknown()
+                                && ABOUT_FOLLOWS.matcher(column.name()).find())
+                        .isEmpty()) {
+            throw new MismatchException("the columns suggest follows, not likes: import them with --relation follows");
+        }
+        String role = (has(subject) ? Role.USER : subject).label();
+        String choose = "choose one with --column NAME=" + role;
+        throw new MismatchException("no column is recognized as the " + role + ": "
+                + (relation.isNamed()
+                        ? choose + ". The user is the one who acts, such as the follower"
+                        : "if the rows are follows, saves or another relation, add --relation NAME; if they are likes, "
+                                + choose)
+                + ". If the file has no header, " + Format.RECIPES);
     }
 
     private void requireColumns(String option, Iterable<String> names) {

@@ -3,6 +3,7 @@ package dev.likewise.cli.dump;
 import dev.likewise.cli.dump.IdDamage.LongIds;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.Relation;
 import dev.likewise.node.feature.transfer.DumpLine;
 import java.time.Instant;
 import java.util.EnumMap;
@@ -73,6 +74,12 @@ final class LineParser {
 
     /** The line of a row; empty if the row has only a total. */
     Optional<DumpLine> line(Row row) {
+        Relation relation = options.columns().relation();
+        if (relation.isNamed()) {
+            DumpLine line = DumpLine.of(relation, id(row, Role.USER), id(row, Role.TARGET), date(row));
+            warnAbout(row, line);
+            return Optional.of(line);
+        }
         boolean isBase = isGiven(row, Role.BASE_COUNT);
         String recordType = isGiven(row, Role.RECORD_TYPE) ? row.get(Role.RECORD_TYPE) : "";
         boolean isLike = !isBase && recordType.isEmpty();

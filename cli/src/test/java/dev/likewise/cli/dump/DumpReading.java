@@ -2,6 +2,7 @@ package dev.likewise.cli.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.Relation;
 import dev.likewise.node.feature.transfer.DumpLine;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -38,7 +39,8 @@ final class DumpReading {
 
     List<DumpLine> lines(Path file) {
         long dumped = Dates.parse(DUMPED, BERLIN);
-        Dump.Options options = new Dump.Options(new Columns(roles, where, ignored), trustsIds, BERLIN, dumped, dumped);
+        Dump.Options options =
+                new Dump.Options(new Columns(roles, where, ignored, Relation.LIKE), trustsIds, BERLIN, dumped, dumped);
         rejected.clear();
         List<DumpLine> lines = new ArrayList<>();
         try (Dump dump = Dump.open(

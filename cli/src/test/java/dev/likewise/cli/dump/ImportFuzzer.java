@@ -3,6 +3,7 @@ package dev.likewise.cli.dump;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.crdt.Relation;
 import dev.likewise.node.feature.transfer.DumpLine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,7 +90,11 @@ public final class ImportFuzzer {
 
     private static Dump open(Path file, char option, boolean withStore) {
         Dump.Options options = new Dump.Options(
-                new Columns(Map.of(), List.of(), List.of()), option == TRUST_IDS, ZONE, DUMPED_MICROS, DUMPED_MICROS);
+                new Columns(Map.of(), List.of(), List.of(), Relation.LIKE),
+                option == TRUST_IDS,
+                ZONE,
+                DUMPED_MICROS,
+                DUMPED_MICROS);
         return Dump.open(
                 file,
                 options,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.RunningCommand;
+import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Named relations in {@code import} and {@code erase}. */
 @Slow
@@ -65,11 +68,76 @@ class RelationDataCommandsTest {
                 .doesNotContain("--relation");
     }
 
-    @Test
-    void tableOfFollowsIsNotMistakenForLikesWithOddColumnNames() throws IOException {
-        Path table = Files.writeString(dir.resolve("follows.csv"), "follower_id,followee_id\nbob,ann\n");
+    private static CommandRun importTable(String text, String options) throws IOException {
+        return admin("import " + Files.writeString(dir.resolve("table.csv"), text) + options);
+    }
 
-        assertThat(admin("import " + table).err()).contains("record_type", "docs/how-to/integrate/relations.md");
+    /** Whether the node has these lines, which name their relation themselves. */
+    private static boolean has(String lines) throws IOException {
+        return importing(lines, " --check").exitCode() == ExitCode.OK;
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            follower,followee             | FAN,STAR
+            followee_id,follower_id       | STAR,FAN
+            followerId,followingId        | FAN,STAR
+            user_id,followed_user_id      | FAN,STAR
+            follower_id,target_id,created | FAN,STAR,2024-01-31
+            """)
+    void followingTheHintImportsATableOfFollowsInTheRightDirection(String header, String row) throws IOException {
+        String fan = "fan-" + header.replace(',', '-');
+        String table = header + "\n" + row.replace("FAN", fan).replace("STAR", "star") + "\n";
+
+        CommandRun withoutOption = importTable(table, "");
+        assertThat(withoutOption.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(withoutOption.err()).contains("--relation follows").doesNotContain("--column");
+
+        assertThat(importTable(table, " --relation follows --dry-run").out()).contains("relation:follows star");
+        assertThat(importTable(table, " --relation follows").out()).contains("added 1 line");
+        assertThat(has("relation:follows,," + fan + ",star\n")).isTrue();
+        assertThat(has("relation:follows,,star," + fan + "\n")).isFalse();
+        assertThat(has(",star," + fan + ",\n")).isFalse();
+    }
+
+    @Test
+    void directionIsNotGuessed() throws IOException {
+        String table = "user_id,follower_id\nidol,dan\n";
+
+        assertThat(importTable(table, " --relation follows").err()).contains("--column NAME=target");
+        importTable(table, " --relation follows --column user_id=target");
+
+        assertThat(has("relation:follows,,dan,idol\n")).isTrue();
+    }
+
+    @Test
+    void relationOfPostsIsImportedFromATableLikeThatOfLikes() throws IOException {
+        String table = "post_id,user_id\nrecipe,eve\n";
+
+        assertThat(importTable(table, " --relation follows").err()).contains("no column is recognized as the target");
+        importTable(table, " --relation saves");
+
+        assertThat(has("relation:saves,recipe,eve,\n")).isTrue();
+        assertThat(has(",recipe,eve,\n")).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a,b                      | x,y          |                                            | add --relation NAME
+            a,b                      | x,y          | --column a=target                          | --relation NAME
+            a,b                      | x,y          | --relation follows --column a=post         | expected: user, target or date
+            follower,followee        | x,y          | --relation folows                          | --relation folows:target=user
+            follower,followee        | x,y          | --relation likes                           | omit it for likes
+            follower,followee        | x,           | --relation follows                         | target:
+            follower,followee,action | x,y,unfollow | --relation follows                         | unknown column: action
+            follower,followee,action | x,y,unfollow | --relation follows --where action=follow   | cannot read a log
+            """)
+    void tableThatCannotBeImportedNamesTheRemedy(String header, String row, String options, String remedy)
+            throws IOException {
+        CommandRun run = importTable(header + "\n" + row + "\n", options == null ? "" : " " + options);
+
+        assertThat(run.exitCode()).isNotEqualTo(ExitCode.OK);
+        assertThat(run.err()).contains(remedy);
     }
 
     @Test

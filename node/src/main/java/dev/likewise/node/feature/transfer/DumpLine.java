@@ -121,6 +121,14 @@ public record DumpLine(
         return new DumpLine(post, user, dateMicros, NO_BASE, RecordType.UNLIKE.label());
     }
 
+    /** Returns a line of a named relation. */
+    public static DumpLine of(Relation relation, String user, String target, long dateMicros) {
+        Ids.checkUnreserved("target", target);
+        boolean isPost = relation.subject() == Relation.IdType.POST;
+        String type = relation.recordType().orElseThrow();
+        return new DumpLine(isPost ? target : "", user, dateMicros, NO_BASE, type, 0, isPost ? "" : target, "");
+    }
+
     /** Creates a line without a reaction, key or value. */
     public DumpLine(String post, String user, long dateMicros, long baseCount, String recordType) {
         this(post, user, dateMicros, baseCount, recordType, 0, "", "");

@@ -58,6 +58,7 @@ export class Likewise {
       count: (frame) => this.#onPushedCount(frame),
       missed: () => this.#reader.invalidate(posts.inFocus()),
       expired: () => transport.expireToken(),
+      unsubscribed: () => this.#reader.schedule([]),
       lost: () => this.#reader.schedule(posts.inFocus()),
     });
     const reader = this.#reader = new Reader(options, { posts, regions, transport, live });
@@ -114,7 +115,7 @@ export class Likewise {
     if (!this.#closed && focus.size === 0) {
       this.#idleTimer = this.#options.setTimeout(() => this.#live.restart(), STABLE_MS);
     }
-    this.#reader.schedule([]);
+    this.#reader.refocus(post);
     this.#reader.addLikersIfHidden(post);
   }
 

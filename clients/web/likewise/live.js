@@ -80,6 +80,7 @@ export class LiveSocket {
     const added = [...wanted].filter((id) => !(isSame && this.#subscribed.has(id)));
     if (this.#subscribed.size === 0) this.#expectMessage(this.#silenceMaxMs);
     for (const id of removed) this.#confirmed.delete(id);
+    this.#hooks.unsubscribed();
     this.#sendPosts({ type: 'unsubscribe', posts: [] }, removed);
     this.#sendPosts({ type: 'subscribe', posts: [], on: this.#options.on, ...(this.#extras[0] && { with: this.#extras }) }, added);
     this.#subscribed = wanted;
@@ -194,6 +195,7 @@ export class LiveSocket {
     this.#helloAt = null;
     this.#subscribed = new Set();
     this.#confirmed = new Set();
+    this.#hooks.unsubscribed();
     old?.close(1000);
   }
 

@@ -49,6 +49,13 @@ export class Reader {
     this.#timer = this.#options.setTimeout(() => this.#readDue(), Math.max(0, at - this.#options.now()));
   }
 
+  /** Schedules the next poll after a change of focus. A pushed count is current, and a failed read keeps its delay. */
+  refocus(post) {
+    const at = this.#options.now() + this.#interval(post);
+    if (this.#isPushed(post) || (post.failedReads === 0 && at < post.dueAt)) post.dueAt = at;
+    this.schedule([]);
+  }
+
   /** Schedules a read of these posts as the user, whose likes may have changed elsewhere. */
   invalidate(posts) {
     for (const post of posts) {
@@ -75,9 +82,16 @@ export class Reader {
     this.#options.clearTimeout(this.#timer);
   }
 
+  #interval(post) {
+    return this.#posts.focus.has(post.id) ? this.#options.livePollMs : this.#options.pollMs;
+  }
+
+  #isPushed(post) {
+    return post.isLikeKnown && !post.isAheadOfRegion && this.#live.isSubscribed(post.id);
+  }
+
   #readable() {
-    const isPushed = (post) => post.isLikeKnown && !post.isAheadOfRegion && this.#live.isSubscribed(post.id);
-    return this.#posts.all().filter((post) => post.isValid && post.listeners.size > 0 && !post.reading && !isPushed(post));
+    return this.#posts.all().filter((post) => post.isValid && post.listeners.size > 0 && !post.reading && !this.#isPushed(post));
   }
 
   /**
@@ -182,8 +196,7 @@ export class Reader {
       post.reading = false;
       if (response?.status === 200 && apply(post, response.body, before[i])) {
         post.failedReads = 0;
-        const interval = this.#posts.focus.has(post.id) ? options.livePollMs : options.pollMs;
-        post.dueAt = options.now() + (post.isLikeKnown ? interval * (0.8 + 0.4 * options.random()) : 0);
+        post.dueAt = options.now() + (post.isLikeKnown ? this.#interval(post) * (0.8 + 0.4 * options.random()) : 0);
         post.emit();
         this.addLikersIfHidden(post);
       } else {

@@ -26,7 +26,73 @@ async function greeted(options) {
 
 const count = (post, n, more) => ({ type: 'count', post, count: n, display: `${n}`, approx: false, ...more });
 
+/** Returns all sequences of this many items. */
+const sequences = (items, length) => (length === 0 ? [[]] : sequences(items, length - 1).flatMap((rest) => items.map((item) => [...rest, item])));
+
+/**
+ * Performs the steps on one post, and checks that a new count then appears within the documented interval.
+ * `socket` is 'off', 'working', or 'full' for a node that allows no subscription.
+ */
+async function checkFreshness(steps, socket) {
+  const { opened, FakeSocket } = sockets();
+  const { clock, net, client } = world({ sockets: socket !== 'off', WebSocket: FakeSocket });
+  let [shown, unwatch, isFocused, hidden] = [null, null, false, false];
+  Object.defineProperty(document, 'hidden', { get: () => hidden, configurable: true });
+  const pass = async (ms) => {
+    for (let left = ms; left > 0; left -= 500) {
+      await clock.advance(500);
+      const open = opened.find(({ closed }) => !closed);
+      if (open && !open.isGreeted) open.say({ ...hello, posts_max: socket === 'full' ? 0 : 500 });
+      if (open) open.isGreeted = true;
+      if (open?.sent.findLast(({ posts }) => posts)?.type === 'subscribe') open.say(count('p', net.counts.p));
+    }
+  };
+  const actions = {
+    watch: () => {
+      unwatch?.();
+      unwatch = unwatch ? null : client.watch('p', (state) => { shown = state.count; });
+    },
+    focus: () => client.focus('p', isFocused = !isFocused),
+    hide: () => {
+      hidden = !hidden;
+      document.dispatchEvent(new Event('visibilitychange'));
+    },
+    wait: () => pass(1_500),
+  };
+  try {
+    net.counts.p = 1;
+    for (const step of steps) await actions[step]();
+    if (!unwatch || hidden) return;
+    net.counts.p = 2;
+    await pass(isFocused ? 3_500 : 31_000);
+    equal(shown, 2, `count after ${steps} with the socket ${socket}`);
+  } finally {
+    delete document.hidden;
+    client.close();
+  }
+}
+
 export const tests = {
+  async watchedPostStaysFreshAfterAnyOrderOfChanges() {
+    for (const socket of ['off', 'working', 'full']) {
+      for (const steps of sequences(['watch', 'focus', 'hide', 'wait'], 5)) await checkFreshness(steps, socket);
+    }
+  },
+
+  async scrollingPastAPostCausesNoPoll() {
+    const { clock, net, client, opened } = await greeted();
+    opened[0].say(count('p', 7));
+    await clock.advance(60_000);
+    net.requests.length = 0;
+    client.focus('p', false);
+    await clock.advance(10_000);
+    client.focus('p');
+    await clock.advance(500);
+    opened[0].say(count('p', 7));
+    await clock.advance(60_000);
+    equal(net.requests.length, 0, 'requests');
+  },
+
   async subscribesToPostInFocus() {
     const { opened, states } = await greeted();
     equal([opened[0].url, opened[0].protocols], ['ws://us.test/v1/live?user=u1', ['likewise.v1']]);

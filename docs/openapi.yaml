@@ -5636,6 +5636,8 @@ components:
             - /problems/not-readable
             - /problems/outcome-unknown
             - /problems/clock-rejected
+            - /problems/register-full
+            - /problems/dependency-unavailable
             - /problems/backup-failed
             - /problems/version-not-supported
         title:

@@ -148,7 +148,7 @@ public final class TestCluster implements AutoCloseable {
                 .onCompletion(
                         Runnable::run,
                         (result, durability) -> response.complete(result),
-                        reason -> response.completeExceptionally(new IllegalStateException(reason)));
+                        reason -> response.completeExceptionally(new IllegalStateException(reason.getMessage())));
         SubmitResult accepted = node.writes().submit(pending);
         if (accepted != SubmitResult.ACCEPTED) {
             throw new AssertionError(accepted + " " + node.writes().rejection());

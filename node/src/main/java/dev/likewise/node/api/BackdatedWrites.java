@@ -56,12 +56,7 @@ public final class BackdatedWrites {
                 throw new NotWrittenException(writes.rejection().orElse("too many writes are waiting"));
             }
             for (CompletableFuture<WriteResult> future : futures.subList(from, from + accepted)) {
-                WriteResult result = await(future);
-                if (result.kind() == WriteResult.Kind.CLOCK_REJECTED) {
-                    throw new NotWrittenException(
-                            "a register cannot get a later timestamp, or has no room for more credits");
-                }
-                results.add(result);
+                results.add(await(future));
             }
         }
         return results;
@@ -73,12 +68,12 @@ public final class BackdatedWrites {
         write.onCompletion(
                 CALLER,
                 (result, durability) -> future.complete(result),
-                reason -> future.completeExceptionally(new NotWrittenException(reason)));
+                problem -> future.completeExceptionally(new NotWrittenException(problem.getMessage())));
         return future;
     }
 
     /** Waits for a future from {@link #futureOf}. */
-    public static WriteResult await(CompletableFuture<WriteResult> future) throws InterruptedException {
+    private static WriteResult await(CompletableFuture<WriteResult> future) throws InterruptedException {
         try {
             return future.get();
         } catch (ExecutionException e) {

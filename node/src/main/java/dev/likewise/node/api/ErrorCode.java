@@ -37,12 +37,21 @@ public enum ErrorCode {
     NOT_READABLE,
     OUTCOME_UNKNOWN,
     CLOCK_REJECTED,
+    REGISTER_FULL,
+    DEPENDENCY_UNAVAILABLE,
     BACKUP_FAILED;
 
     /** Returns whether the server is unavailable, so that the same request may succeed later or on another node. */
     public boolean isUnavailable() {
         return switch (this) {
-            case OVERLOADED, NOT_WRITABLE, NOT_READABLE, OUTCOME_UNKNOWN, CLOCK_REJECTED, BACKUP_FAILED -> true;
+            case OVERLOADED,
+                    NOT_WRITABLE,
+                    NOT_READABLE,
+                    OUTCOME_UNKNOWN,
+                    CLOCK_REJECTED,
+                    REGISTER_FULL,
+                    DEPENDENCY_UNAVAILABLE,
+                    BACKUP_FAILED -> true;
             default -> false;
         };
     }

@@ -28,7 +28,7 @@ public final class PendingWrite extends Input.LocalWrite {
     private Function<WriteResult, Optional<IdempotencyRecord>> idempotencyRecord;
     private Executor executor;
     private BiConsumer<WriteResult, Durability> onDurable;
-    private Consumer<String> onFailure;
+    private Consumer<ServiceException> onFailure;
 
     private PendingWrite(TapRequest request, Optional<RegisterMutator> change, boolean portable) {
         super(
@@ -95,31 +95,23 @@ public final class PendingWrite extends Input.LocalWrite {
      * Sets the completion handlers. The engine batches all completions for one executor into a single task.
      *
      * @param durable receives the result once it is durable, either on this node alone or also on a sibling
-     * @param failure receives the reason if the outcome is unknown, for example because the store has failed or the
-     *     node is shutting down
+     * @param failure receives the error for the client if the write was rejected, or if its outcome is unknown, for
+     *     example because the store has failed
      */
     public PendingWrite onCompletion(
-            Executor on, BiConsumer<WriteResult, Durability> durable, Consumer<String> failure) {
+            Executor on, BiConsumer<WriteResult, Durability> durable, Consumer<ServiceException> failure) {
         executor = on;
         onDurable = durable;
         onFailure = failure;
         return this;
     }
 
-    /** Like {@link #onCompletion}, but reports failures, clock errors and the handler's exceptions to the client. */
+    /** Like {@link #onCompletion}, but reports failures and the handler's exceptions to the client. */
     public PendingWrite replyTo(Requester client, BiConsumer<WriteResult, Durability> durable) {
         return onCompletion(
                 client.executor(),
-                (result, durability) -> client.guard(() -> {
-                    if (!barrier && result.kind() == WriteResult.Kind.CLOCK_REJECTED) {
-                        throw WriteErrors.clockRejected();
-                    }
-                    if (result.kind() == WriteResult.Kind.EXPIRED) {
-                        throw WriteErrors.expired();
-                    }
-                    durable.accept(result, durability);
-                }),
-                reason -> client.reject(WriteErrors.outcomeUnknown(reason)));
+                (result, durability) -> client.guard(() -> durable.accept(result, durability)),
+                client::reject);
     }
 
     public TapRequest request() {
@@ -175,8 +167,10 @@ public final class PendingWrite extends Input.LocalWrite {
 
     /** Reports a durable result. Call it on the {@link #executor}. */
     public void complete(WriteResult result, Durability durability) {
-        if (result.kind() == WriteResult.Kind.MISDIRECTED && recovered().isEmpty()) {
-            fail("this user now belongs to another cell");
+        // A recovery reports the result of each write itself.
+        Optional<ServiceException> rejection = recovered().isEmpty() ? WriteErrors.of(result) : Optional.empty();
+        if (rejection.isPresent()) {
+            fail(rejection.get());
         } else {
             onDurable.accept(result, durability);
         }
@@ -184,6 +178,11 @@ public final class PendingWrite extends Input.LocalWrite {
 
     /** Reports that the outcome is unknown. Call it on the {@link #executor}. */
     public void fail(String reason) {
-        onFailure.accept(reason);
+        fail(WriteErrors.outcomeUnknown(reason));
+    }
+
+    /** Reports an error. Call it on the {@link #executor}. */
+    public void fail(ServiceException problem) {
+        onFailure.accept(problem);
     }
 }

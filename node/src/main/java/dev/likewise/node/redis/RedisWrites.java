@@ -2,9 +2,9 @@ package dev.likewise.node.redis;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.PendingWrite;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.api.TapRequest;
-import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.WriteWindow;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.host.Services;
@@ -147,14 +147,13 @@ final class RedisWrites {
                 case CHANGED -> complete(TapStatus.CHANGED, null);
                 case UNCHANGED -> complete(TapStatus.UNCHANGED, null);
                 case SUPERSEDED -> complete(TapStatus.SUPERSEDED, null);
-                case CLOCK_REJECTED, FENCED -> complete(TapStatus.REJECTED, RedisError.of(WriteErrors.clockRejected()));
-                case MISDIRECTED, EXPIRED -> throw new IllegalStateException("unexpected result: " + result.kind());
+                default -> throw new IllegalStateException("invariant broken: a rejected write completes as a failure");
             }
             onEngineCompletion();
         }
 
-        void failed(String reason) {
-            complete(TapStatus.REJECTED, RedisError.of(WriteErrors.outcomeUnknown(reason)));
+        void failed(ServiceException problem) {
+            complete(TapStatus.REJECTED, RedisError.of(problem));
             onEngineCompletion();
         }
 

@@ -175,7 +175,8 @@ public final class FilterHook implements AutoCloseable {
                                         ? new ServiceException(
                                                 ErrorCode.REJECTED_BY_FILTER, "the site's filter rejected this")
                                         : new ServiceException(
-                                                ErrorCode.OVERLOADED, "the site's filter did not respond in time");
+                                                ErrorCode.DEPENDENCY_UNAVAILABLE,
+                                                "the site's filter gave no verdict in time");
                             }
                             onVerdict.accept(verdict);
                         })));

@@ -5,7 +5,6 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest;
-import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.link.ForwardedTaps;
 import dev.likewise.node.cells.link.GatewayWrites;
@@ -44,7 +43,7 @@ record TapsFromGateways(Services services, LocalTapExecutor taps) implements Gat
                                         .addRegisters(CellFrames.bytes(result.register()))
                                         .addRegisters(CellFrames.bytes(result.before()))
                                         .setInRegion(durability == Durability.REGION)),
-                                reason -> gateway.reject(WriteErrors.outcomeUnknown(reason))));
+                                gateway::reject));
     }
 
     private PendingWrite pending(WriteCall call, TapRequest tap) {

@@ -143,7 +143,7 @@ class ApiThroughGatewayTest {
                 // them.
                 "a batch while the node is busy",
                 "a batch that cannot be written",
-                // A gateway lets settings and reactions wait for capacity, and then responds with "outcome-unknown".
+                // A gateway lets settings and reactions wait for capacity, for longer than a case may take.
                 "a call while the node is overloaded",
                 // These break the fake disk, but the cell responds from memory.
                 "a call that hits an internal error: GET /v1/me/settings",

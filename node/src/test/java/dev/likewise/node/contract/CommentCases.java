@@ -161,7 +161,7 @@ public final class CommentCases {
                         .rejected(403, "rejected-by-filter"),
                 add.named("a comment while the filter does not respond")
                         .on(() -> TestNodes.withSilentFilter("reject"))
-                        .rejected(503, "overloaded"),
+                        .rejected(503, "dependency-unavailable"),
                 add.named("a comment whose write fails")
                         .after(NodeFixtures::failing)
                         .rejected(503, "outcome-unknown"),

@@ -110,6 +110,11 @@ final class CommonErrorCases {
                     CommonErrorCases::taps,
                     call -> call.after(NodeFixtures::overloaded).rejected(503, "overloaded")),
             new Rule(
+                    "whose register is full",
+                    CommonErrorCases::taps,
+                    call -> call.after(running -> running.node.registersFull = true)
+                            .rejected(503, "register-full")),
+            new Rule(
                     "while the body budget is exhausted",
                     CommonErrorCases::takesJson,
                     call -> call.on(TestNodes::withSmallBodyBudget)

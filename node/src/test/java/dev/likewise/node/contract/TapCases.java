@@ -94,6 +94,9 @@ final class TapCases {
                 like.named("a like while the clock is wrong")
                         .after(NodeFixtures::clockWrong)
                         .rejected(503, "clock-rejected"),
+                like.named("a like whose register is full")
+                        .after(running -> running.node.registersFull = true)
+                        .rejected(503, "register-full"),
                 like.named("a like that cannot be written")
                         .after(NodeFixtures::notWritable)
                         .rejected(503, "not-writable"),

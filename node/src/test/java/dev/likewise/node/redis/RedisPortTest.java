@@ -146,6 +146,8 @@ public class RedisPortTest {
         RedisSocket client = start(new RunningNode());
         running.node.clockWrong = true;
         client.send("SADD p a").expect("-READONLY this node's clock is wrong");
+        running.node.registersFull = true;
+        assertThat(client.send("SADD p a").line()).startsWith("-TRYAGAIN this register has too many credits");
         running.node.failing = true;
         client.send("SADD p a b").expect("-TRYAGAIN the command may or may not have been applied: the store failed");
         running.node.accepted = Writes.SubmitResult.NOT_WRITABLE;

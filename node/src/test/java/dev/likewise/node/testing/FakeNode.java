@@ -103,6 +103,7 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
     public volatile SubmitResult accepted = SubmitResult.ACCEPTED;
     public final AtomicInteger memberScans = new AtomicInteger();
     public volatile boolean clockWrong;
+    public volatile boolean registersFull;
     public volatile boolean busy;
     public volatile boolean failing;
     public volatile boolean published = true;
@@ -153,7 +154,7 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
         WriteResult result = tap.writes()
                 ? apply(tap, range)
                 : new WriteResult(WriteResult.Kind.SUPERSEDED, LwwRegister.NEVER, LwwRegister.NEVER, PnVector.EMPTY);
-        if (result.kind() != WriteResult.Kind.CLOCK_REJECTED) {
+        if (!result.kind().isRejection()) {
             tap.idempotencyRecord(result).ifPresent(this::save);
         }
         delivery.deliver(tap, () -> tap.complete(result, Durability.NODE));
@@ -173,6 +174,9 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
     private synchronized WriteResult apply(Input.LocalWrite tap, UserRange range) {
         LwwRegister old = registers.getOrDefault(tap.key(), LwwRegister.NEVER);
         PnVector before = sum(tap.key().subject(), range);
+        if (registersFull) {
+            return new WriteResult(WriteResult.Kind.REGISTER_FULL, old, old, before);
+        }
         if (clockWrong) {
             return new WriteResult(WriteResult.Kind.CLOCK_REJECTED, old, old, before);
         }

@@ -114,17 +114,21 @@ public record StepOutcome(
             UNCHANGED,
             /** The register or the session has a newer write, or the change does not apply. Nothing was written. */
             SUPERSEDED,
-            /**
-             * The wall clock is outside 2020 to 2100, or no timestamp is left. Nothing was written. This also covers a
-             * register whose credits are at their limit, which normal use never reaches.
-             */
+            /** The wall clock is outside 2020 to 2100. Nothing was written. */
             CLOCK_REJECTED,
             /** The stated time is so old that a newer unlike may have been purged. Nothing was written. */
             EXPIRED,
+            /** The register's credits or timestamp are at their limit, which normal use never reaches. Nothing was written. */
+            REGISTER_FULL,
             /** The write cannot be stamped within its {@link Fence}. Nothing was written. */
             FENCED,
             /** The register belongs to another cell. Nothing was written. */
-            MISDIRECTED
+            MISDIRECTED;
+
+            /** Whether the replica has rejected the write, so that its idempotency key is not recorded. */
+            public boolean isRejection() {
+                return this != CHANGED && this != UNCHANGED && this != SUPERSEDED;
+            }
         }
     }
 }

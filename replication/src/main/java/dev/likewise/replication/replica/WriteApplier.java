@@ -77,9 +77,7 @@ final class WriteApplier {
         boolean writes =
                 tap.writes() && (tap.backdated().isPresent() || !tap.key().isBase());
         WriteResult result = writes ? write(step, tap, old) : result(step, tap, WriteResult.Kind.SUPERSEDED, old, old);
-        if (result.kind() != WriteResult.Kind.CLOCK_REJECTED
-                && result.kind() != WriteResult.Kind.FENCED
-                && result.kind() != WriteResult.Kind.EXPIRED) {
+        if (!result.kind().isRejection()) {
             tap.idempotencyRecord(result)
                     .ifPresent(idempotencyRecord -> storeIdempotencyRecord(step, idempotencyRecord));
         }
@@ -129,7 +127,10 @@ final class WriteApplier {
                 throw new ArithmeticException("credits of more replicas than a register may carry");
             }
         } catch (ArithmeticException outOfRange) {
-            return result(step, tap, WriteResult.Kind.CLOCK_REJECTED, old, old);
+            WriteResult.Kind cause = isPlausible(step.now.wallMicros())
+                    ? WriteResult.Kind.REGISTER_FULL
+                    : WriteResult.Kind.CLOCK_REJECTED;
+            return result(step, tap, cause, old, old);
         }
         counting.replace(step, tap.key(), StoredRegister.of(register, log.openSeq()));
         log.addRegister(tap.key(), register);

@@ -160,7 +160,7 @@ class LocalTapsTest {
     void tapAfterTheMaximumTimestampIsRejected() {
         receive(register(new HybridTimestamp(Long.MAX_VALUE), true, Credits.of(B, 1)));
         WriteResult result = take(1, Steps.unlike("p", "u"));
-        assertThat(result.kind()).isEqualTo(WriteResult.Kind.CLOCK_REJECTED);
+        assertThat(result.kind()).isEqualTo(WriteResult.Kind.REGISTER_FULL);
         assertThat(result.register().present()).isTrue();
         assertThat(take(1, Steps.like("q", "u")).kind()).isEqualTo(WriteResult.Kind.CHANGED);
     }
@@ -180,7 +180,7 @@ class LocalTapsTest {
     void registerWithTheLargestCreditsRejectsTheTapInsteadOfFailing() {
         Credits largest = Credits.of(a.id, Credits.MAX_AMOUNT).plus(B, -Credits.MAX_AMOUNT);
         receive(register(HybridTimestamp.ofMicros(1), false, largest));
-        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.Kind.CLOCK_REJECTED);
+        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.Kind.REGISTER_FULL);
         assertThat(a.register(KEY).present()).isFalse();
         a.audit();
     }
@@ -193,7 +193,7 @@ class LocalTapsTest {
         }
         receive(register(HybridTimestamp.ofMicros(1), false, many));
         assertThat(take(1, Steps.unlike("p", "u")).kind()).isEqualTo(WriteResult.Kind.UNCHANGED);
-        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.Kind.CLOCK_REJECTED);
+        assertThat(take(1, Steps.like("p", "u")).kind()).isEqualTo(WriteResult.Kind.REGISTER_FULL);
     }
 
     @Test

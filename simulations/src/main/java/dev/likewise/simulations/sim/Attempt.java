@@ -124,9 +124,7 @@ final class Attempt extends Input.LocalWrite {
 
     /** Returns whether the replica rejected the tap because it could not assign a stamp. */
     boolean isRejected() {
-        return result.kind() == WriteResult.Kind.CLOCK_REJECTED
-                || result.kind() == WriteResult.Kind.FENCED
-                || result.kind() == WriteResult.Kind.EXPIRED;
+        return result.kind().isRejection() && result.kind() != WriteResult.Kind.MISDIRECTED;
     }
 
     Durability durability() {

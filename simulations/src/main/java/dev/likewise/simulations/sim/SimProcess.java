@@ -22,7 +22,6 @@ import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
-import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.wire.Message;
@@ -359,9 +358,7 @@ final class SimProcess implements LinkDriver {
         };
         for (PendingWrite write : writes) {
             deliver(write.onCompletion(
-                    Runnable::run,
-                    (result, durability) -> ended.accept(result.kind() != WriteResult.Kind.CLOCK_REJECTED),
-                    reason -> ended.accept(false)));
+                    Runnable::run, (result, durability) -> ended.accept(true), reason -> ended.accept(false)));
         }
         if (writes.isEmpty()) {
             done.accept(true);

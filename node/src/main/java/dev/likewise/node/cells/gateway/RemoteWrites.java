@@ -298,8 +298,10 @@ public final class RemoteWrites implements Writes {
             pending.executor().execute(() -> {
                 if (failure == null) {
                     pending.complete(result(reply), reply.getInRegion() ? Durability.REGION : Durability.NODE);
+                } else if (CellResponses.is(failure, ErrorCode.MISDIRECTED)) {
+                    pending.fail(WriteErrors.notWritable("the cell map has just changed"));
                 } else {
-                    pending.fail(problem(failure).getMessage());
+                    pending.fail(problem(failure));
                 }
             });
         });

@@ -7,7 +7,6 @@ import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.api.TapRequest;
-import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.WriteWindow;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.JsonBody;
@@ -297,8 +296,8 @@ final class BatchRoute implements Route {
                         onDurable(line, result, durability);
                         completed();
                     },
-                    reason -> {
-                        onFailure(line, WriteErrors.outcomeUnknown(reason));
+                    problem -> {
+                        onFailure(line, problem);
                         completed();
                     });
         }
@@ -306,10 +305,6 @@ final class BatchRoute implements Route {
         private void onDurable(Line line, WriteResult result, Durability durability) {
             if (line.originalOutcome() != null) {
                 accept(line, TapStatus.REPLAYED, line.originalOutcome(), durability);
-            } else if (result.kind() == WriteResult.Kind.CLOCK_REJECTED) {
-                onFailure(line, WriteErrors.clockRejected());
-            } else if (result.kind() == WriteResult.Kind.EXPIRED) {
-                onFailure(line, WriteErrors.expired());
             } else if (!replaced.containsKey(line.number())) {
                 TapOutcome outcome = line.tap().outcome(result, result.counterEntries());
                 accept(line, TapStatus.of(outcome.kind()), outcome, durability);

@@ -6,7 +6,6 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.replica.StepOutcome.WriteReply;
-import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import java.time.Instant;
@@ -101,9 +100,7 @@ public final class TrendCounter implements HotPosts {
 
     private static boolean isTap(WriteReply reply) {
         return reply.write().writes()
-                && reply.result().kind() != WriteResult.Kind.FENCED
-                && reply.result().kind() != WriteResult.Kind.EXPIRED
-                && reply.result().kind() != WriteResult.Kind.CLOCK_REJECTED
+                && !reply.result().kind().isRejection()
                 && reply.write().key().subject().relation() == Relation.LIKE;
     }
 

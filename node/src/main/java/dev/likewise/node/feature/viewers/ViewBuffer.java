@@ -86,7 +86,7 @@ final class ViewBuffer implements AutoCloseable {
     synchronized void add(Client client, List<View> views) {
         if (finishing) {
             throw new ServiceException(
-                    ErrorCode.OVERLOADED, "the node is shutting down; send the views to another node");
+                    ErrorCode.NOT_WRITABLE, "the node is shutting down; send the views to another node");
         }
         HybridTimestamp now = HybridTimestamp.ofMicros(TimeUnit.MILLISECONDS.toMicros(clock.millis()));
         for (int accepted = 0; accepted < views.size(); accepted++) {

@@ -12,7 +12,6 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.api.TapRequest;
-import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.config.RelationDeclaration;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.VisitorTokens;
@@ -30,7 +29,6 @@ import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.replication.replica.Input;
-import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -338,9 +336,7 @@ final class AdoptRoute implements Route {
             return write.onCompletion(
                     responder.executor(),
                     (result, durability) -> {
-                        if (result.kind() == WriteResult.Kind.CLOCK_REJECTED) {
-                            failure = WriteErrors.clockRejected();
-                        } else if (write.backdated().isPresent() && isLike(write.key())) {
+                        if (write.backdated().isPresent() && isLike(write.key())) {
                             LwwRegister now = result.register();
                             session = session.after(new Session.Tap(
                                     Session.hashOf(write.key().subject()),
@@ -350,8 +346,8 @@ final class AdoptRoute implements Route {
                         }
                         finishOne();
                     },
-                    reason -> {
-                        failure = WriteErrors.outcomeUnknown(reason);
+                    problem -> {
+                        failure = problem;
                         finishOne();
                     });
         }

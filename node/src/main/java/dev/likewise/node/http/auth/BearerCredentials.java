@@ -178,8 +178,8 @@ public final class BearerCredentials implements Credentials {
                 if (unknown.isPresent() && !hasWaited) {
                     awaitKey(unknown.get(), e);
                 } else if (unknown.isPresent() && provider.get().areStale()) {
-                    fail(() ->
-                            new ServiceException(ErrorCode.OVERLOADED, KEYS_UNAVAILABLE).retryAfter(KEY_RETRY_SECONDS));
+                    fail(() -> new ServiceException(ErrorCode.DEPENDENCY_UNAVAILABLE, KEYS_UNAVAILABLE)
+                            .retryAfter(KEY_RETRY_SECONDS));
                 } else {
                     fail(() -> rejected(e));
                 }

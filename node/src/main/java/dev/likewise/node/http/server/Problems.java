@@ -89,6 +89,8 @@ public final class Problems {
             case NOT_READABLE -> type(code, 503, "This node is not serving reads");
             case OUTCOME_UNKNOWN -> type(code, 503, "The outcome of the write is unknown; retry it");
             case CLOCK_REJECTED -> type(code, 503, "This node's clock is wrong");
+            case REGISTER_FULL -> type(code, 503, "The record has no room for this write");
+            case DEPENDENCY_UNAVAILABLE -> type(code, 503, "A service that this request needs is unavailable");
             case BACKUP_FAILED -> type(code, 503, "The backup failed");
         };
     }

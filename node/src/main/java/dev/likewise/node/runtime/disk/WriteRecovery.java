@@ -374,7 +374,8 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
         private boolean resubmit(LostWrites.LostWrite tap, Optional<String> importLine) throws InterruptedException {
             permits.acquire();
             PendingWrite again = PendingWrite.of(tap)
-                    .onCompletion(Runnable::run, (result, durability) -> report(tap, result, importLine), this::fail);
+                    .onCompletion(
+                            Runnable::run, (result, durability) -> report(tap, result, importLine), problem -> fail());
             while (engine.writes().submitRecovered(again) == SubmitResult.OVERLOADED) {
                 if (failed || stopping.await(1, TimeUnit.MILLISECONDS)) {
                     return false;
@@ -405,7 +406,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
             }
         }
 
-        private void fail(String reason) {
+        private void fail() {
             failed = true;
             permits.release();
         }

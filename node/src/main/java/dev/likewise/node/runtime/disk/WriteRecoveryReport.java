@@ -141,7 +141,7 @@ final class WriteRecoveryReport implements AutoCloseable {
             importLine.ifPresent(this::unreplicated);
         } else if (tap.isWithheld(result)) {
             withheld(tap);
-        } else if (result.kind() == WriteResult.Kind.SUPERSEDED || result.kind() == WriteResult.Kind.CLOCK_REJECTED) {
+        } else if (result.kind() == WriteResult.Kind.SUPERSEDED || result.kind().isRejection()) {
             superseded++;
             line(describe(tap, SUPERSEDED));
         } else {

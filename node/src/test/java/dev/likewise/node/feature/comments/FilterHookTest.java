@@ -112,7 +112,7 @@ class FilterHookTest {
                                     "http://127.0.0.1:" + filter.getAddress().getPort())
                             .with("filter-on-timeout", "reject"));
 
-            strict.as(other, "alice").tryComment("p", "nonsense").isProblem(503, "overloaded");
+            strict.as(other, "alice").tryComment("p", "nonsense").isProblem(503, "dependency-unavailable");
             assertThat(strict.as(other, "alice").texts("p")).isEmpty();
         }
     }

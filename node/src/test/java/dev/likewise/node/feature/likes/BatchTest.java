@@ -239,6 +239,12 @@ public class BatchTest {
         running.node.clockWrong = true;
         assertThat(rejectedLines(result(batch(line("u", "p", "like"))))).containsExactly(1L);
         running.node.clockWrong = false;
+        running.node.registersFull = true;
+        assertThat(batch(line("u", "p", "like")).body()).contains("/problems/register-full", "too many credits");
+        running.node.registersFull = false;
+        running.node.accepted = Writes.SubmitResult.NOT_WRITABLE;
+        assertThat(batch(line("u", "p", "like")).body()).contains("/problems/not-writable");
+        running.node.accepted = Writes.SubmitResult.ACCEPTED;
         running.node.failing = true;
         Map<String, Object> unknown = result(batch(line("u", "p", "like")));
         assertThat(unknown.get("rejected").toString()).contains("/problems/outcome-unknown", "status=503");

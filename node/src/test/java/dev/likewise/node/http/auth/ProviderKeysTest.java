@@ -416,6 +416,7 @@ class ProviderKeysTest {
         assertThat(like(token(FIRST)).status()).isEqualTo(201);
         ReceivedResponse unknown = like(token(SECOND));
         assertThat(unknown.status()).isEqualTo(503);
+        assertThat(unknown.body()).contains("/problems/dependency-unavailable");
         assertThat(unknown.header("Retry-After")).isEqualTo("5");
         await().until(() -> alerts().contains("LikewiseProviderKeysStale"));
 

@@ -30,7 +30,8 @@ final class TestTap {
                 .onCompletion(
                         executor,
                         (result, durability) -> require(response.complete(result)),
-                        reason -> require(response.completeExceptionally(new IllegalStateException(reason))));
+                        reason -> require(
+                                response.completeExceptionally(new IllegalStateException(reason.getMessage()))));
     }
 
     private static void require(boolean first) {

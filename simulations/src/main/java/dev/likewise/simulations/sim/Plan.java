@@ -11,6 +11,7 @@ import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The parameters of one schedule. Everything else is drawn at random during the run.
@@ -125,134 +126,40 @@ record Plan(
         return regions.count() < nodes();
     }
 
-    Plan with(Regions other) {
-        return new Plan(
-                bootstrapNodes,
-                joiners,
-                placement,
-                replicas,
-                links,
-                driver,
-                network,
-                work,
-                faults,
-                faultPhaseMillis,
-                other);
-    }
-
     Plan withBootstrapNodes(int others) {
-        return new Plan(
-                others, joiners, placement, replicas, links, driver, network, work, faults, faultPhaseMillis, regions);
+        return copy(others, joiners, faultPhaseMillis, work);
     }
 
     Plan withJoiners(int others) {
-        return new Plan(
-                bootstrapNodes,
-                others,
-                placement,
-                replicas,
-                links,
-                driver,
-                network,
-                work,
-                faults,
-                faultPhaseMillis,
-                regions);
-    }
-
-    Plan with(ShardPlacement other) {
-        return new Plan(
-                bootstrapNodes,
-                joiners,
-                other,
-                replicas,
-                links,
-                driver,
-                network,
-                work,
-                faults,
-                faultPhaseMillis,
-                regions);
-    }
-
-    Plan with(ReplicaSettings other) {
-        return new Plan(
-                bootstrapNodes,
-                joiners,
-                placement,
-                other,
-                links,
-                driver,
-                network,
-                work,
-                faults,
-                faultPhaseMillis,
-                regions);
-    }
-
-    Plan with(Links other) {
-        return new Plan(
-                bootstrapNodes,
-                joiners,
-                placement,
-                replicas,
-                other,
-                driver,
-                network,
-                work,
-                faults,
-                faultPhaseMillis,
-                regions);
-    }
-
-    Plan with(Network other) {
-        return new Plan(
-                bootstrapNodes,
-                joiners,
-                placement,
-                replicas,
-                links,
-                driver,
-                other,
-                work,
-                faults,
-                faultPhaseMillis,
-                regions);
-    }
-
-    Plan with(Driver other) {
-        return new Plan(
-                bootstrapNodes,
-                joiners,
-                placement,
-                replicas,
-                links,
-                other,
-                network,
-                work,
-                faults,
-                faultPhaseMillis,
-                regions);
+        return copy(bootstrapNodes, others, faultPhaseMillis, work);
     }
 
     Plan with(Work other, long millis) {
-        return new Plan(
-                bootstrapNodes, joiners, placement, replicas, links, driver, network, other, faults, millis, regions);
+        return copy(bootstrapNodes, joiners, millis, other);
     }
 
-    Plan with(Faults other) {
+    /** Replaces the component that has the type of {@code part}. */
+    Plan with(Record part) {
+        return copy(bootstrapNodes, joiners, faultPhaseMillis, part);
+    }
+
+    private Plan copy(int newBootstrapNodes, int newJoiners, long newMillis, Record part) {
+        if (Stream.of(Plan.class.getRecordComponents())
+                .noneMatch(known -> known.getType().isInstance(part))) {
+            throw new IllegalArgumentException("not a component of a plan: " + part);
+        }
         return new Plan(
-                bootstrapNodes,
-                joiners,
-                placement,
-                replicas,
-                links,
-                driver,
-                network,
-                work,
-                other,
-                faultPhaseMillis,
-                regions);
+                newBootstrapNodes,
+                newJoiners,
+                part instanceof ShardPlacement other ? other : placement,
+                part instanceof ReplicaSettings other ? other : replicas,
+                part instanceof Links other ? other : links,
+                part instanceof Driver other ? other : driver,
+                part instanceof Network other ? other : network,
+                part instanceof Work other ? other : work,
+                part instanceof Faults other ? other : faults,
+                newMillis,
+                part instanceof Regions other ? other : regions);
     }
 
     /**

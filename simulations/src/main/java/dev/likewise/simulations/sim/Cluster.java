@@ -8,9 +8,7 @@ import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.simulations.sim.Simulation.Mode;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -226,24 +224,5 @@ final class Cluster {
                 .forEach(node -> require(
                         "the count is " + expected + " at " + node.id + ", and not " + count(node.index),
                         count(node.index) == expected));
-    }
-
-    /** Counts how often a node's published count decreases. */
-    static final class CountObserver {
-        private final Map<String, Long> last = new HashMap<>();
-        private int decreases;
-
-        CountObserver(Cluster cluster) {
-            cluster.world.invariants.observe((node, outcome) -> outcome.counts().forEach((subject, entries) -> {
-                Long before = last.put(node.index + "/" + outcome.view().shard() + "/" + subject, entries.count());
-                if (before != null && before > entries.count()) {
-                    decreases++;
-                }
-            }));
-        }
-
-        int decreases() {
-            return decreases;
-        }
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.testkit.Slow;
+import java.util.HashMap;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,7 +26,7 @@ class CountingCasesTest {
     @Test
     void countsConvergeAfterTwentyPartitionsAndNeverDecrease() {
         Cluster cluster = Cluster.connected(Plan.faultFree(3));
-        Cluster.CountObserver seen = new Cluster.CountObserver(cluster);
+        CountObserver seen = new CountObserver(cluster);
         for (int round = 0; round < 20; round++) {
             cluster.isolate(round % 3);
             for (int node = 0; node < 3; node++) {
@@ -112,5 +114,24 @@ class CountingCasesTest {
         cluster.run(100);
         cluster.converge();
         assertThat(cluster.counts()).containsOnly(24L);
+    }
+
+    /** Counts how often a node's published count decreases. */
+    private static final class CountObserver {
+        private final Map<String, Long> last = new HashMap<>();
+        private int decreases;
+
+        CountObserver(Cluster cluster) {
+            cluster.world.invariants.observe((node, outcome) -> outcome.counts().forEach((subject, entries) -> {
+                Long before = last.put(node.index + "/" + outcome.view().shard() + "/" + subject, entries.count());
+                if (before != null && before > entries.count()) {
+                    decreases++;
+                }
+            }));
+        }
+
+        int decreases() {
+            return decreases;
+        }
     }
 }

@@ -105,10 +105,6 @@ public final class IndexedHistory {
                 .orElse(Clocks.ACCURATE);
     }
 
-    List<HistoryEvent.DiskLost> losses() {
-        return losses;
-    }
-
     /**
      * Returns whether a destroyed disk may have had the only copy of a tap. A region loses one disk at a time, so a tap
      * on two disks is never at risk.

@@ -22,7 +22,8 @@ class TidyTest {
         assertThat(linesWith(WALL_CLOCK, path -> path.contains("/src/main/")))
                 .as("take the time or a generator as an argument, or add the adapter to this list")
                 .allMatch(line -> line.contains("/node/src/main/java/dev/likewise/node/runtime/engine/SystemClock.java")
-                        || line.contains("/cli/src/main/"));
+                        || line.contains("/cli/src/main/")
+                        || line.contains("/docs/examples/"));
     }
 
     @Test

@@ -161,7 +161,8 @@ final class RegionInvariants {
             require(
                     request.attempts.stream()
                             .filter(copy -> copy.isWritten() && copy.stamp().isAfter(response.stamp()))
-                            .allMatch(copy -> copy.statedMicros() > 0 && copy.time().equals(response.time())),
+                            .allMatch(copy ->
+                                    copy.statedMicros() > 0 && copy.time().equals(response.time())),
                     "a late copy of a forwarded tap never wins over the acknowledged copy",
                     request);
         }

@@ -244,7 +244,8 @@ public final class CommentCases {
         return List.of(
                 like.after(written("u2", top)).gives(201),
                 like.named("a second like").after(written("u2", top)).after(liked),
-                like.named("a like that keeps the reaction in the session")
+                call("a like that keeps the reaction in the session", "PUT", "/like")
+                        .with("X-User-Id", "u1")
                         .after(written("u2", top))
                         .with(SESSION, SessionToken.encode("u1", Session.EMPTY.after(reacted))),
                 like.named("a like by a user who hides counts")

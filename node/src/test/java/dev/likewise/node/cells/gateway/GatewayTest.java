@@ -233,21 +233,17 @@ class GatewayTest {
     void theLastTapOfAPipelineWinsAcrossAFailover() throws Exception {
         TestCluster a = cells.cell("a", "us", "eu");
         Node us = a.get("us");
-        Gateway gateway = cells.gateway("us");
-        String like = "{\"user\":\"ann\",\"post\":\"p\",\"action\":\"like\"}\n";
-        HttpRequest batch = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + gateway.httpAddress().getPort() + "/v1/likes:batch"))
-                .header("Content-Type", "application/x-ndjson")
-                .POST(HttpRequest.BodyPublishers.ofString(like.repeat(699) + like.replace("like", "unlike")))
-                .build();
+        Gateway gateway = cells.gateway(cells.config("us").with("redis", "127.0.0.1:0"));
 
-        CompletableFuture<HttpResponse<String>> response = HTTP.sendAsync(batch, HttpResponse.BodyHandlers.ofString());
-        await().pollInterval(Duration.ofMillis(5))
-                .until(() -> us.view().shards().stream()
-                        .anyMatch(shard -> shard.applied().seq(us.view().self()) > 300));
-        a.stop("us");
+        try (RedisSocket redis = new RedisSocket(gateway.redisAddress().orElseThrow())) {
+            redis.send("SADD p ann|".repeat(699) + "SREM p ann");
+            await().pollInterval(Duration.ofMillis(5))
+                    .until(() -> us.view().shards().stream()
+                            .anyMatch(shard -> shard.applied().seq(us.view().self()) > 300));
+            a.stop("us");
 
-        assertThat(response.join().body()).contains("\"accepted\":700", "\"changed\":2");
+            redis.expect(":1|" + ":0|".repeat(698) + ":1");
+        }
         assertThat(TestJson.members(count(gateway, "p", "ann").json())).containsEntry("liked", false);
     }
 

@@ -44,6 +44,8 @@ final class WireValues {
             case "array" -> list(text);
             case "integer" ->
                 text.matches("-?\\d{1,18}") ? NODES.numberNode(Long.parseLong(text)) : NODES.textNode(text);
+            case "number" ->
+                text.matches("-?\\d+(\\.\\d+)?") ? NODES.numberNode(Double.parseDouble(text)) : NODES.textNode(text);
             default -> NODES.textNode(text);
         };
     }

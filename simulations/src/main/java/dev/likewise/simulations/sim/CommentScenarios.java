@@ -5,6 +5,7 @@ import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.simulations.sim.Counters.Counter;
@@ -72,6 +73,19 @@ final class CommentScenarios extends Scenarios {
         requireCounts(post, 1, 0);
         requireCounts(post, 2, 0);
         requireCounts(post, 3, 1);
+    }
+
+    @Script("a reaction arrives after the replica that accepted it has been retired")
+    void reactionOfARetiredReplica() {
+        startWithDisasters(Plan.faultFree(3));
+        ReplicaId lost = cluster.world.node(2).id;
+        cluster.isolate(0);
+        react(2, 1);
+        cluster.lose(2);
+        cluster.retire(0, lost);
+        cluster.run(2_000);
+        cluster.converge();
+        requireCounts(Subject.post(Cluster.POST), 1, 1);
     }
 
     @Script("the tombstone of a comment is settled and purged; then the request that added the comment is retried")

@@ -73,7 +73,7 @@ enum ReplicaMutation implements Mutation {
     RETIRED_ENTRY_ACCEPTED(BrokenRule.RETIRED_ENTRY_ACCEPTED, Detector.disasters()),
     RETIRED_ENTRY_NOT_UPDATED(BrokenRule.RETIRED_ENTRY_NOT_UPDATED, Detector.disasters()),
     RETIRED_ENTRY_NOT_DERIVED(BrokenRule.RETIRED_ENTRY_NOT_DERIVED, Detector.disasters()),
-    RETIRED_KIND_NOT_UPDATED(BrokenRule.RETIRED_KIND_NOT_UPDATED, Detector.disasters()),
+    RETIRED_KIND_NOT_UPDATED(BrokenRule.RETIRED_KIND_NOT_UPDATED, Detector.scenario("reaction-of-a-retired-replica")),
     RECOVERY_IGNORES_RANK(BrokenRule.RECOVERY_IGNORES_RANK, Detector.scenario("deletion-on-a-retired-disk")),
     FORKS_NOT_DETECTED(BrokenRule.FORKS_NOT_DETECTED, Detector.scenario("fork-whose-writers-are-lost")),
     TIE_NOT_BROKEN(BrokenRule.TIE_NOT_BROKEN, Detector.scenario("branches-with-the-same-stamp")),

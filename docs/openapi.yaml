@@ -246,7 +246,8 @@ paths:
       description: >-
         Shows the LWW register as this node stores it: its version in readable parts, and how much each replica has
         counted for it. `version` is null if the user never liked the post, or if the tombstone of an old unlike was
-        garbage-collected. Requires the scope `inspect`.
+        garbage-collected. Requires the scope `inspect`. Another user's like also requires `likers:read` if the count is
+        hidden, or if `likers-visibility` is `scope`.
       parameters:
         - $ref: "#/components/parameters/post"
         - name: user
@@ -1371,7 +1372,7 @@ paths:
       summary: Add a target, for example follow a user
       description: >-
         Each user counts once per target. Retries, sessions and durability work as for a like. The status is 201 if the
-        target is new.
+        target is new. A user cannot add themselves, and a follow of a user who has blocked them returns `active: false`.
       parameters:
         - $ref: "#/components/parameters/relation"
         - $ref: "#/components/parameters/target"
@@ -1578,7 +1579,8 @@ paths:
       summary: List any user's targets, for example whom they follow
       description: >-
         Newest first. A public list follows the setting `likers-visibility`, and a private one requires the scope
-        `relations:read`, except for the user's own list.
+        `relations:read`, except for the user's own list. Without that scope, other users do not see the posts whose
+        counts are hidden from them.
       parameters:
         - $ref: "#/components/parameters/actor"
         - $ref: "#/components/parameters/relation"
@@ -1607,8 +1609,8 @@ paths:
       tags: [Relations]
       summary: Count any user's targets
       description: >-
-        The node counts the list, up to 10,000 targets. A private count is hidden from other users unless the token has
-        the scope `relations:read`.
+        The node counts the list, up to 10,000 targets. The count would tell who has just added a target, so it is hidden
+        from other users if the list is private, or if `likers-visibility` requires a scope that the token lacks.
       parameters:
         - $ref: "#/components/parameters/actor"
         - $ref: "#/components/parameters/relation"
@@ -1919,7 +1921,8 @@ paths:
       summary: Report a comment
       description: >-
         The node keeps a copy of the reported text for the moderators. Each user counts once: a second report only
-        replaces the reason, unless the comment was edited in between, in which case it is queued again.
+        replaces the reason, unless the comment was edited in between, in which case it is queued again. Blocks have no
+        effect on reports.
       parameters:
         - $ref: "#/components/parameters/post"
         - $ref: "#/components/parameters/commentId"
@@ -2113,8 +2116,8 @@ paths:
       tags: [Moderation]
       summary: Block a user
       description: >-
-        Hides the user from the caller everywhere, and from everybody under the caller's posts. The user's requests
-        still succeed, so that they do not reveal the block. See `docs/how-to/integrate/blocks.md`.
+        Hides the user from the caller everywhere, and from everybody under the caller's posts, and removes them from
+        the caller's followers. The user gets no error that would reveal the block. See `docs/how-to/integrate/blocks.md`.
       responses:
         "204":
           description: The change is durable.
@@ -2137,6 +2140,31 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/NeedsAccount"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/me/followers/{other}:
+    delete:
+      operationId: removeFollower
+      tags: [Relations]
+      summary: Remove a follower
+      description: >-
+        Removes the other user from the caller's followers, and from every other relation between users that has a
+        public list. Succeeds even if they do not follow the caller. They can follow again, unless they are blocked.
+      parameters:
+        - $ref: "#/components/parameters/other"
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+      responses:
+        "204":
+          description: The change is durable.
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/NeedsAccount"
+        "404":
+          $ref: "#/components/responses/NoRelation"
         "503":
           $ref: "#/components/responses/TryAgain"
         default:
@@ -6312,7 +6340,7 @@ components:
           type: array
           items:
             type: string
-            enum: [added, missing, unchanged, other_date, superseded, conflict, erased, too_old, future, orphan]
+            enum: [added, missing, unchanged, other_date, superseded, conflict, erased, too_old, future, orphan, not_allowed]
     BackupName:
       type: object
       required: [name]

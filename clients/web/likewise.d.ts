@@ -154,6 +154,8 @@ export interface Relation {
     Promise<{ targets: { target: string; at: string }[]; next_cursor: string | null }>;
   /** `more` means that the user has more than the 10,000 targets that a node counts. */
   countTargets(user: string): Promise<{ count?: number; more?: boolean; hidden?: true }>;
+  /** Removes another user from the followers of the client's user, whichever relation this is. */
+  removeFollower(user: string): Promise<void>;
 }
 
 /** Returns the display name for a user id, if there is one. */

@@ -48,6 +48,10 @@ export class Relation {
     return this.#read(`/v1/users/${encode(user)}/relations/${this.#name}/count`);
   }
 
+  async removeFollower(user) {
+    await this.#requests.call('DELETE', `/v1/me/followers/${encode(user)}`);
+  }
+
   #read(path, expects, { limit, cursor } = {}) {
     const query = String(new URLSearchParams({ ...(limit && { limit }), ...(cursor && { cursor }) }));
     return this.#requests.call('GET', query ? `${path}?${query}` : path, { expects });

@@ -51,11 +51,13 @@ export const tests = {
     await follows.targets({ cursor: null });
     await follows.targets({ user: 'bob' });
     await follows.countTargets('bob');
+    await follows.removeFollower('a/b');
     equal(net.requests.map(({ path, search }) => path + search), [
       '/v1/relations/follows/a%2Fb/users?limit=2&cursor=c',
       '/v1/me/relations/follows',
       '/v1/users/bob/relations/follows',
       '/v1/users/bob/relations/follows/count',
+      '/v1/me/followers/a%2Fb',
     ]);
   },
 };

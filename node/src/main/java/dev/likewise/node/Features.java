@@ -99,14 +99,7 @@ public final class Features {
                     sample,
                     new TrendingFeature(shared, hotPosts),
                     new ChangesFeature(events, view, cell, shared),
-                    new ImportRoute(
-                            services.writes().delegate(),
-                            cell,
-                            services.reads(),
-                            view,
-                            shared.relations(),
-                            services.clock(),
-                            services.pool()),
+                    new ImportRoute(shared, cell, view),
                     local.siblings(),
                     new GatewayLinks(
                             new GatewayLinks.NodeParts(view, cell, idempotencyRecords, local.gateways()), services)));

@@ -240,6 +240,8 @@ class ArchitectureTest {
                     "SiblingForwarding",
                     "TapsFromGateways",
                     "StoredSketches",
+                    // This removes what a block forbids.
+                    "Followers",
                     // These serve only back ends and operators.
                     "BatchRoute",
                     "RedisWrites",

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
                 + " wins and why. Exits with status 1 if the nodes disagree.",
         footer = {
             "",
-            "Nodes with auth jwt need a token with the scope inspect.",
+            "Nodes with auth jwt need a token with the scopes inspect and likers:read.",
             "",
             "Examples:",
             "  likewise explain p1 u1",

@@ -72,6 +72,7 @@ record ImportReport(Dump dump, long added, List<String> names, Comparison found,
             case TOO_OLD -> "too old to add";
             case FUTURE -> "rejected: in the future";
             case ORPHAN -> "rejected: no such comment";
+            case NOT_ALLOWED -> "skipped: blocked, or the user's own id";
         };
     }
 

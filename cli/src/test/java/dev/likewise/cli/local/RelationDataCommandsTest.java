@@ -62,6 +62,17 @@ class RelationDataCommandsTest {
     }
 
     @Test
+    void importSkipsFollowsOfOneselfAndOfABlocker() throws IOException {
+        assertThat(importing("block,,vera,walt\n", "").out()).contains("added 1 line");
+
+        String out = importing(
+                        "relation:follows,,walt,vera\nrelation:follows,,vera,vera\nrelation:follows,,xia,vera\n", "")
+                .out();
+
+        assertThat(out).contains("added 1 line").containsPattern("skipped: blocked, or the user's own id +2");
+    }
+
+    @Test
     void targetInTheWrongColumnIsNotBlamedOnTheDeclaration() throws IOException {
         assertThat(importing("relation:follows,ann,bob,\n", "").err())
                 .contains("column record_key")

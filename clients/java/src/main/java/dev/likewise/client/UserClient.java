@@ -113,7 +113,10 @@ public final class UserClient {
         return new CommentClient(transport, user, post);
     }
 
-    /** Blocks or unblocks another user, which hides them from this user, and from everybody under this user's posts. */
+    /**
+     * Blocks or unblocks another user. A block hides them from this user and from everybody under this user's posts, and
+     * removes them from this user's followers.
+     */
     public void setBlocked(String other, boolean blocked) {
         await(setBlockedAsync(other, blocked));
     }
@@ -122,6 +125,17 @@ public final class UserClient {
     public CompletableFuture<Void> setBlockedAsync(String other, boolean blocked) {
         return transport.send(Request.write(blocked ? "PUT" : "DELETE", "/v1/me/blocked/{}", other)
                 .as(user));
+    }
+
+    /** Removes one of this user's followers, who can follow again unless they are blocked. */
+    public void removeFollower(String other) {
+        await(removeFollowerAsync(other));
+    }
+
+    /** The asynchronous form of {@link #removeFollower}. */
+    public CompletableFuture<Void> removeFollowerAsync(String other) {
+        return transport.send(
+                Request.write("DELETE", "/v1/me/followers/{}", other).as(user));
     }
 
     /** Lists the users whom this user has blocked, by id. */

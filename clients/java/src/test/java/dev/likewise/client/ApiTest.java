@@ -291,6 +291,19 @@ class ApiTest {
     }
 
     @Test
+    void removedFollowerCanReturnUntilBlocked() {
+        RelationClient follows = likes.as("ivo").relation("follows");
+        follows.add("jo");
+
+        likes.as("jo").removeFollower("ivo");
+        assertThat(follows.add("jo").changed()).isTrue();
+        likes.as("jo").setBlocked("ivo", true);
+
+        assertThat(follows.add("jo").active()).isFalse();
+        assertThat(follows.lookup(List.of("jo")).get("jo").count()).hasValue(0);
+    }
+
+    @Test
     void blockHidesALiker() {
         likes.as("tom").like("picnic");
         UserClient eve = likes.as("eve");

@@ -6,10 +6,10 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Reads.Watched;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.config.ApiSettings.LiveSettings;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Relations;
-import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Visibility;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
 import java.time.Duration;
@@ -44,6 +44,7 @@ final class Publisher implements CountWatch, AutoCloseable {
 
     private final RegisterReader reader;
     private final Relations relations;
+    private final Visibility visibility;
     private final Map<Subject, Set<Subscriber>> bySubject = new ConcurrentHashMap<>();
     private final Set<Subscriber> byPattern = ConcurrentHashMap.newKeySet();
     private final Set<Subject> changed = ConcurrentHashMap.newKeySet();
@@ -51,11 +52,12 @@ final class Publisher implements CountWatch, AutoCloseable {
     private final Worker ticker;
     private final Duration tick;
 
-    Publisher(RegisterReader reader, Relations relations, LiveSettings settings, Supervisor supervisor) {
-        this.reader = reader;
-        this.relations = relations;
-        this.ticker = supervisor.worker("redis-publish");
-        this.tick = Duration.ofMillis(settings.tickMillis());
+    Publisher(SharedServices shared) {
+        this.reader = shared.reader();
+        this.relations = shared.relations();
+        this.visibility = shared.visibility();
+        this.ticker = shared.services().supervisor().worker("redis-publish");
+        this.tick = Duration.ofMillis(shared.services().settings().live().tickMillis());
     }
 
     void start() {
@@ -70,7 +72,7 @@ final class Publisher implements CountWatch, AutoCloseable {
         String[] parts = channel.split(":", 2);
         Relation relation = relations
                 .find(parts[0])
-                .filter(found -> parts.length == 2 && relations.hasPublicCount(found))
+                .filter(found -> parts.length == 2 && visibility.hasPublicCount(found))
                 .orElseThrow(() -> new RedisError("ERR no such channel (expected: " + PREFIX
                         + "POST, or RELATION:TARGET for a declared relation with a public count)"));
         return Command.target(relation, parts[1]);
@@ -102,11 +104,11 @@ final class Publisher implements CountWatch, AutoCloseable {
     @Override
     public void changed(Subject subject) {
         Relation relation = subject.relation();
-        if (relation == Relation.LIKE || (relation.isNamed() && relations.hasPublicCount(relation))) {
+        if (relation == Relation.LIKE || (relation.isNamed() && visibility.hasPublicCount(relation))) {
             markChanged(subject);
         } else if (relation == Relation.HIDES_COUNT) {
             markChanged(Subject.post(subject.id()));
-            relations.publicSubjectsOf(subject.id()).forEach(this::markChanged);
+            visibility.publicSubjectsOf(subject.id()).forEach(this::markChanged);
         }
     }
 

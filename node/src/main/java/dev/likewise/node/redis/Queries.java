@@ -3,10 +3,12 @@ package dev.likewise.node.redis;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Writes;
-import dev.likewise.node.config.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Relations;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Visibility;
+import dev.likewise.node.service.Visibility.View;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -35,17 +37,17 @@ final class Queries {
 
     private record Position(Subject subject, String after) {}
 
-    private final LikersVisibility visibility;
+    private final Visibility visibility;
     private final Writes writes;
     private final Relations relations;
 
     /** Scan positions by cursor, oldest first. Clients parse a cursor as a number, so it cannot contain a user id. */
     private final Map<Long, Position> cursors = new LinkedHashMap<>();
 
-    Queries(LikersVisibility visibility, Writes writes, Relations relations) {
-        this.relations = relations;
-        this.writes = writes;
-        this.visibility = visibility;
+    Queries(SharedServices shared) {
+        this.relations = shared.relations();
+        this.writes = shared.services().writes().delegate();
+        this.visibility = shared.visibility();
     }
 
     /** Returns the reply to a command, which may be an error. This is a read in the sense of {@link RegisterReader#run}. */
@@ -76,22 +78,20 @@ final class Queries {
     }
 
     /** Parses a key, and checks that the caller may read what the command reveals of it. */
-    private Subject subject(Command command, int index, Caller caller) {
+    Subject subject(Command command, int index, Caller caller) {
         Subject subject = command.subject(index, relations);
-        boolean isPublic = switch (command.verb()) {
-            case SCARD, GET, MGET, EXISTS, TYPE -> relations.hasPublicCount(subject.relation());
-            default -> relations.hasPublicList(subject.relation());
+        View view = switch (command.verb()) {
+            case SCARD, GET, MGET, EXISTS, TYPE -> View.USER_COUNT;
+            case SISMEMBER, SMISMEMBER, SADD, SREM -> View.MEMBERSHIP;
+            default -> View.LIST;
         };
-        if (!isPublic) {
-            requireScope(caller, Relations.READ_SCOPE);
+        // The scope of this port is the one that writes likes, which includes learning whether a write changed one.
+        if (!(command.isWrite() && subject.isLikesOfPost())) {
+            visibility.missingScope(caller, subject.relation(), view).ifPresent(scope -> {
+                throw new RedisError("NOPERM the token lacks the scope " + scope);
+            });
         }
         return subject;
-    }
-
-    private static void requireScope(Caller caller, String scope) {
-        if (!caller.has(scope)) {
-            throw new RedisError("NOPERM the token lacks the scope " + scope);
-        }
     }
 
     private List<Integer> liked(Command command, Caller caller, RegisterReader reader) {
@@ -104,7 +104,7 @@ final class Queries {
 
     private static Optional<Long> count(Subject subject, RegisterReader reader) {
         long count = reader.counterEntries(subject).count();
-        return reader.isHidden(subject, null) ? Optional.empty() : Optional.of(count);
+        return Visibility.isHidden(reader, subject, null) ? Optional.empty() : Optional.of(count);
     }
 
     /** A post with a hidden count always exists, because anything else would reveal whether the count is 0. */
@@ -135,18 +135,14 @@ final class Queries {
         return new RedisError("HIDDEN the author hides the count of this post");
     }
 
-    private List<String> likers(Position from, int max, Caller caller, RegisterReader reader) {
-        return likerIds(from, max, caller, reader).stream().map(Command::wordOf).toList();
+    private List<String> likers(Position from, int max, RegisterReader reader) {
+        return likerIds(from, max, reader).stream().map(Command::wordOf).toList();
     }
 
-    private List<String> likerIds(Position from, int max, Caller caller, RegisterReader reader) {
-        if (visibility == LikersVisibility.SCOPE
-                && !(from.subject().relation().isNamed() && caller.has(Relations.READ_SCOPE))) {
-            requireScope(caller, LikersVisibility.SCOPE_NAME);
-        }
+    private List<String> likerIds(Position from, int max, RegisterReader reader) {
         List<PresentElement> found = reader.elementsAfter(from.subject(), from.after(), max);
         // A list of likers would reveal their number.
-        if (reader.isHidden(from.subject(), null)) {
+        if (Visibility.isHidden(reader, from.subject(), null)) {
             throw hidden();
         }
         return found.stream().map(PresentElement::element).toList();
@@ -156,7 +152,7 @@ final class Queries {
         Set<String> common = null;
         int remaining = FULL_READ_LIKERS_MAX;
         for (Subject subject : subjects(command, caller)) {
-            Set<String> likers = allLikers(subject, remaining, caller, reader);
+            Set<String> likers = allLikers(subject, remaining, reader);
             remaining -= likers.size();
             if (common != null) {
                 likers.retainAll(common);
@@ -170,11 +166,11 @@ final class Queries {
     }
 
     /** Reads in pages, because a cell returns at most one page for each call of a gateway. */
-    private Set<String> allLikers(Subject subject, int max, Caller caller, RegisterReader reader) {
+    private Set<String> allLikers(Subject subject, int max, RegisterReader reader) {
         Set<String> all = new LinkedHashSet<>();
         String after = "";
         while (true) {
-            List<String> page = likerIds(new Position(subject, after), LIKERS_MAX, caller, reader);
+            List<String> page = likerIds(new Position(subject, after), LIKERS_MAX, reader);
             page.forEach(id -> all.add(Command.wordOf(id)));
             if (all.size() > max) {
                 throw RedisError.tooLarge("SMEMBERS and SINTER read at most " + FULL_READ_LIKERS_MAX
@@ -195,7 +191,7 @@ final class Queries {
         if (count < -LIKERS_MAX || count > LIKERS_MAX) {
             throw new RedisError("ERR value is out of range, must be between " + -LIKERS_MAX + " and " + LIKERS_MAX);
         }
-        List<String> likers = likers(new Position(subject(command, 1, caller), ""), LIKERS_MAX, caller, reader);
+        List<String> likers = likers(new Position(subject(command, 1, caller), ""), LIKERS_MAX, reader);
         if (likers.isEmpty()) {
             return command.size() == 3 ? likers : null;
         }
@@ -220,7 +216,7 @@ final class Queries {
                 throw RedisError.syntax();
             }
         }
-        List<String> found = likers(from, size + 1, caller, reader);
+        List<String> found = likers(from, size + 1, reader);
         long next = found.size() > size ? cursor(new Position(from.subject(), Command.userId(found.get(size - 1)))) : 0;
         return List.of(
                 Long.toString(next),

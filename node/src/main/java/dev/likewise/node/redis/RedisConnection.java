@@ -104,7 +104,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
         this.budget = budget;
         replies = new Replies(channel);
         handshake = new Handshake(services, server.counters, this, replies, budget, id);
-        writes = new RedisWrites(server.shared, this);
+        writes = new RedisWrites(server, this, handshake);
         subscriber =
                 new Subscriber(server.publisher, server.counters, server.pushes, this, replies, budget.subscriptions);
     }
@@ -316,7 +316,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
             if (transaction == null || NEVER_QUEUED.contains(verb)) {
                 run(command);
             } else {
-                transaction.add(command, server.shared.relations());
+                transaction.add(command, writes);
                 replies.add(Replies.Status.QUEUED);
             }
         } catch (RedisError e) {
@@ -434,6 +434,12 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
     void await(Runnable work) {
         awaiting = true;
         guard(work);
+    }
+
+    /** Ends {@link #await} for a write, whose reply follows those of the earlier writes. */
+    void resumeAfterWrite() {
+        awaiting = false;
+        advanceSoon();
     }
 
     /** Supplies the awaited reply. May be called from any thread. */

@@ -59,10 +59,8 @@ public final class RedisServer implements Feature {
         this.services = shared.services();
         this.pushes = pushes;
         this.configured = address;
-        queries = new Queries(
-                services.settings().auth().likersVisibility(), services.writes().delegate(), shared.relations());
-        publisher = new Publisher(
-                shared.reader(), shared.relations(), services.settings().live(), services.supervisor());
+        queries = new Queries(shared);
+        publisher = new Publisher(shared);
     }
 
     @Override

@@ -9,14 +9,15 @@ import dev.likewise.node.api.WriteWindow;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.redis.Command.Verb;
-import dev.likewise.node.service.Relations;
-import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Admission;
+import dev.likewise.node.service.Followers;
 import dev.likewise.node.service.TapCounters;
 import dev.likewise.node.service.TapCounters.TapStatus;
 import dev.likewise.node.service.TapCounters.Via;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import java.util.LinkedList;
+import java.util.List;
 import java.util.Queue;
 
 /**
@@ -32,7 +33,9 @@ final class RedisWrites {
     private static final int TAP_BYTES = 512;
 
     private final Services services;
-    private final Relations relations;
+    private final Queries queries;
+    private final Followers followers;
+    private final Handshake handshake;
     private final TapCounters counters;
     private final WriteWindow<UserTap> window;
     private final RedisConnection connection;
@@ -51,10 +54,12 @@ final class RedisWrites {
         private RedisError error;
     }
 
-    RedisWrites(SharedServices shared, RedisConnection connection) {
-        this.services = shared.services();
-        this.relations = shared.relations();
-        this.counters = shared.counters();
+    RedisWrites(RedisServer server, RedisConnection connection, Handshake handshake) {
+        this.services = server.services;
+        this.queries = server.queries;
+        this.followers = server.shared.followers();
+        this.handshake = handshake;
+        this.counters = server.shared.counters();
         this.connection = connection;
         // The window yields so that mailbox capacity remains for taps from HTTP. hasRoom() bounds its size.
         this.window = new WriteWindow<>(
@@ -84,23 +89,49 @@ final class RedisWrites {
         return (long) TAP_BYTES * Math.max(1, command.size() - 2);
     }
 
-    /** Adds a command for the next {@link #submit}. If any of its ids is invalid, none of its taps is submitted. */
+    /** @throws RedisError if an id is invalid, or if the write or its reply is not allowed */
+    List<RegisterKey> checkedKeys(Command command) {
+        List<RegisterKey> keys = command.registerKeys(queries.subject(command, 1, handshake.caller()));
+        try {
+            if (command.is(Verb.SADD)) {
+                keys.forEach(Admission::requireAnotherUser);
+            }
+        } catch (ServiceException e) {
+            throw new RedisError("ERR " + e.getMessage());
+        }
+        return keys;
+    }
+
+    /** Adds a command for the next {@link #submit}. If it is rejected, none of its taps is submitted. */
     void add(Command command) {
         Write write = new Write();
         unacknowledged.add(write);
         try {
-            boolean like = command.verb() == Verb.SADD;
-            for (RegisterKey key : command.registerKeys(command.subject(1, relations))) {
-                UserTap tap = new UserTap(like, write);
-                window.add(
-                        tap,
-                        PendingWrite.of(TapRequest.plain(key, like, command.age()))
-                                .onCompletion(connection.executor(), tap::durable, tap::failed));
-                write.taps++;
-            }
+            List<RegisterKey> keys = checkedKeys(command);
+            write.taps = keys.size();
             unacknowledgedTaps += write.taps;
+            if (command.is(Verb.SADD) && followers.guards(keys.get(0).subject())) {
+                connection.await(() -> followers.admit(keys, connection, admitted -> {
+                    write.completed = keys.size() - admitted.size();
+                    addTaps(command, write, admitted);
+                    connection.resumeAfterWrite();
+                }));
+            } else {
+                addTaps(command, write, keys);
+            }
         } catch (RedisError e) {
             write.error = e;
+        }
+    }
+
+    private void addTaps(Command command, Write write, List<RegisterKey> keys) {
+        boolean like = command.is(Verb.SADD);
+        for (RegisterKey key : keys) {
+            UserTap tap = new UserTap(like, write);
+            window.add(
+                    tap,
+                    PendingWrite.of(TapRequest.plain(key, like, command.age()))
+                            .onCompletion(connection.executor(), tap::durable, tap::failed));
         }
     }
 

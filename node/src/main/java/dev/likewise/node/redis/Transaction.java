@@ -2,7 +2,6 @@ package dev.likewise.node.redis;
 
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.redis.Command.Verb;
-import dev.likewise.node.service.Relations;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -27,14 +26,14 @@ final class Transaction {
     /**
      * @throws RedisError if the command cannot run, in which case the caller must call {@link #abort()}
      */
-    void add(Command command, Relations relations) {
+    void add(Command command, RedisWrites writes) {
         Verb verb = command.verb();
         if (verb.kind == Command.Kind.SUBSCRIPTION || verb == Verb.HELLO || verb == Verb.AUTH) {
             throw new RedisError("ERR Command not allowed inside a transaction");
         }
         if (command.isWrite()) {
-            // Validates the ids now, before any command of the transaction has run.
-            command.registerKeys(command.subject(1, relations));
+            // Validates the write now, before any command of the transaction has run.
+            writes.checkedKeys(command);
         }
         if (abort != null) {
             return;

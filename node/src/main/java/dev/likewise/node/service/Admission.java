@@ -32,7 +32,7 @@ import java.util.SortedMap;
  * cell that receives the parsed write does not check it again.
  *
  * <p>Back ends, which use the admin port or a scope such as {@link #BATCH_SCOPE}, are exempt. They are the authority on
- * posts and users, and the filter service releases held likes through them.
+ * posts and users, and the filter service releases held likes through them. The rules of {@link Followers} bind them too.
  *
  * <p>Thread-safe. A continuation runs on the calling thread, a read thread or the requester's executor, so it must not
  * block. A rejection is thrown as a {@link ServiceException} or passed to the requester.
@@ -44,15 +44,15 @@ public final class Admission {
     private final NewPosts newPosts;
     private final FilterHook filter;
     private final Reactions reactions;
-    private final Relations relations;
+    private final Visibility visibility;
     private final EnumCounters<NewPostOutcome> newPostCounters = new EnumCounters<>(NewPostOutcome.class);
     private final EnumCounters<FilterOutcome> filterCounters = new EnumCounters<>(FilterOutcome.class);
 
     /** @throws IOException if the token file of the filter hook cannot be used */
-    Admission(Services services, RegisterReader reader, Reactions reactions, Relations relations) throws IOException {
+    Admission(Services services, RegisterReader reader, Reactions reactions, Visibility visibility) throws IOException {
         ApiSettings settings = services.settings();
         this.reactions = reactions;
-        this.relations = relations;
+        this.visibility = visibility;
         this.newPosts =
                 new NewPosts(settings.rates().newPosts(), services.rates(), reader, newPostCounters, services.nanos());
         this.filter = new FilterHook(
@@ -118,8 +118,19 @@ public final class Admission {
         return filter.checksTaps();
     }
 
-    /** Admits a like or an unlike of a post or a comment. Never blocks. */
+    /** @throws ServiceException 400 if the register relates a user to themselves, which not even a back end may add */
+    public static void requireAnotherUser(RegisterKey key) {
+        if (Followers.isReflexive(key)) {
+            String field = key.subject().relation().isNamed() ? "target" : "other";
+            throw ServiceException.field(field, field + ": the user's own id (expected: another user)");
+        }
+    }
+
+    /** Admits a tap on a post, a comment or the target of a named relation. Never blocks. */
     public void admitTap(Request request, TapRequest tap, Requester requester, Runnable admitted) {
+        if (tap.like()) {
+            requireAnotherUser(tap.key());
+        }
         int reaction = tap.reaction() == TapRequest.NO_REACTION ? reactionInSession(tap) : tap.reaction();
         admitUserWrite(request, tap.key(), tap.like(), reaction, requester, admitted);
     }
@@ -166,7 +177,12 @@ public final class Admission {
         if (relation.access() == Relation.Access.INTERNAL) {
             throw new IllegalStateException("invariant broken: no route may write " + relation.label());
         }
-        if (relation.access() == Relation.Access.AUTHORIZED) {
+
+        // Users may remove others from their own followers, and no limit must keep them from it.
+        boolean removesFollower = !write.present()
+                && relation.subject() == Relation.IdType.USER
+                && key.subject().id().equals(request.caller().user());
+        if (relation.access() == Relation.Access.AUTHORIZED || removesFollower) {
             admitted.run();
         } else if (relation.element() == Relation.IdType.USER) {
             admitUserWrite(request, key, write.present(), TapRequest.NO_REACTION, requester, admitted);
@@ -200,7 +216,7 @@ public final class Admission {
             newPosts.admitSubject(
                     request,
                     key.subject(),
-                    relations.hasPublicCount(key.subject().relation()),
+                    visibility.hasPublicCount(key.subject().relation()),
                     requester,
                     filtered);
         }

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  * <p>An instance serves one read, and may block as its {@link RegisterReader} does.
  */
 public final class Blocks {
+    private static final int LOOKUPS_MAX = 1_001;
+
     private final RegisterReader reader;
     private final String viewer;
     private final List<String> blockers;
@@ -30,18 +32,6 @@ public final class Blocks {
                 .toList();
     }
 
-    /** Returns the blocks that apply to the users in a subject, whose owner follows from the schema. */
-    static Blocks in(RegisterReader reader, Subject subject, String viewer) {
-        Optional<String> owner = switch (subject.relation().subject()) {
-            case POST -> reader.author(subject.id());
-            case USER -> Optional.of(subject.id());
-            case COMMENT_ID, SINGLETON, OPAQUE ->
-                throw new IllegalStateException("invariant broken: no route may list "
-                        + subject.relation().label());
-        };
-        return new Blocks(reader, owner, viewer);
-    }
-
     /** Returns whether one user has blocked another. */
     public static boolean exists(RegisterReader reader, String blocker, String user) {
         return reader.register(new RegisterKey(new Subject(Relation.BLOCKS, blocker), user))
@@ -53,18 +43,18 @@ public final class Blocks {
         return !user.equals(viewer) && blockers.stream().anyMatch(blocker -> exists(reader, blocker, user));
     }
 
-    /** Removes the rows whose user {@link #hides} would hide, from at most 1,001 rows. */
+    /** Removes the rows whose user {@link #hides} would hide. */
     <T> List<T> visible(List<T> rows, Function<T, String> userOf) {
         List<String> others =
                 rows.stream().map(userOf).filter(user -> !user.equals(viewer)).toList();
-        if (others.isEmpty()) {
-            return rows;
-        }
         Set<String> hidden = new HashSet<>();
         for (String blocker : blockers) {
-            reader.reads()
-                    .elementsAmong(new Subject(Relation.BLOCKS, blocker), others)
-                    .forEach(blocked -> hidden.add(blocked.element()));
+            for (int from = 0; from < others.size(); from += LOOKUPS_MAX) {
+                List<String> some = others.subList(from, Math.min(others.size(), from + LOOKUPS_MAX));
+                reader.reads()
+                        .elementsAmong(new Subject(Relation.BLOCKS, blocker), some)
+                        .forEach(blocked -> hidden.add(blocked.element()));
+            }
         }
         return rows.stream().filter(row -> !hidden.contains(userOf.apply(row))).toList();
     }

@@ -119,7 +119,7 @@ final class LocalTapExecutor implements TapExecutor {
     private TapResponse response(TapRequest tap, WriteResult result, Durability durability, RegisterReader from) {
         PnVector entries =
                 partialCounts.getAsBoolean() ? from.counterEntries(tap.key().subject()) : result.counterEntries();
-        boolean hidden = from.isHidden(tap.key().subject(), tap.user());
+        boolean hidden = Visibility.isHidden(from, tap.key().subject(), tap.user());
         TapOutcome outcome = tap.outcome(result, entries);
         if (outcome.kind() == TapOutcome.Effect.NOT_LIKED) {
             // Another unlike by the same user arrived after checkAndSubmit had read the register.
@@ -152,7 +152,7 @@ final class LocalTapExecutor implements TapExecutor {
         PnVector entries = reader.counterEntries(tap.key().subject());
         TapOutcome outcome =
                 original.count() != TapOutcome.COUNT_UNKNOWN ? original : original.withCount(entries.count());
-        boolean hidden = reader.isHidden(tap.key().subject(), tap.user());
+        boolean hidden = Visibility.isHidden(reader, tap.key().subject(), tap.user());
         Optional<Boolean> current = changedSince ? Optional.of(currentLike.liked()) : Optional.empty();
         Optional<Reactions.Tally> tally = tally(tap, entries, register, tap.lastTap());
         Consumer<Durability> respond = durability -> callback.complete(

@@ -2,12 +2,12 @@ package dev.likewise.node.service;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
-import dev.likewise.node.config.AuthSettings.LikersVisibility;
-import dev.likewise.node.host.Services;
+import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.replication.store.ElementRow;
@@ -17,23 +17,27 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Paginates both directions of a relation between users and subjects, such as likes. Each method parses the request,
- * and returns a read in the sense of {@link RegisterReader#runCold}. The read takes one row more than the limit to find out
- * whether another page follows. Thread-safe.
+ * asks {@link Visibility}, and returns a read in the sense of {@link RegisterReader#runCold}. Thread-safe.
  */
 public final class Pages {
     private static final int LIMIT_DEFAULT = 50;
 
-    /** A page ends early once it has skipped this many blocked users. */
+    /** A page ends early once it has skipped this many hidden rows. */
     private static final int SKIPPED_MAX = 1_000;
 
     private static final int REFILL_ROWS = 250;
 
-    private final Services services;
+    /** A user's subjects have no counter, so they are counted by a scan, which this bounds. */
+    private static final int COUNTED_MAX = 10_000;
+
+    private final SharedServices shared;
     private final Cursor cursors;
 
     /** @param nextCursor empty on the last page */
@@ -46,18 +50,35 @@ public final class Pages {
         }
     }
 
-    public Pages(Services services) {
-        this.services = services;
-        this.cursors = new Cursor(services.view().cursorScope());
+    public Pages(SharedServices shared) {
+        this.shared = shared;
+        this.cursors = new Cursor(shared.services().view().cursorScope());
     }
 
-    /** @throws ServiceException if {@code likers-visibility} does not let the caller list what other users did */
-    public void requireVisible(Request request) {
-        switch (services.settings().auth().likersVisibility()) {
-            case SCOPE -> services.credentials().requireScope(request, LikersVisibility.SCOPE_NAME);
-            case USERS -> services.credentials().requireAccount(request);
-            case EVERYONE -> {}
-        }
+    /** @param last the row after which the next page starts; empty on the last page */
+    private record Scan<R>(List<R> rows, Optional<R> last) {}
+
+    /**
+     * Reads until it has a page of visible rows, so that neither the length of the page nor its cursor depends on the others.
+     *
+     * @param rowsAfter reads up to a number of rows, from the start of the page or after a row
+     */
+    private static <R> Scan<R> scan(
+            int limit, BiFunction<Optional<R>, Integer, List<R>> rowsAfter, UnaryOperator<List<R>> visible) {
+        List<R> found = new ArrayList<>();
+        Optional<R> last = Optional.empty();
+        int scanned = 0;
+        do {
+            int size =
+                    Math.min(Cursor.LIMIT_MAX + 1, Math.max(limit + 1 - found.size(), scanned == 0 ? 0 : REFILL_ROWS));
+            List<R> rows = rowsAfter.apply(last, size);
+            found.addAll(visible.apply(rows));
+            scanned += rows.size();
+            last = rows.size() < size ? Optional.empty() : Optional.of(rows.get(size - 1));
+        } while (last.isPresent() && found.size() <= limit && scanned - found.size() < SKIPPED_MAX);
+        return found.size() > limit
+                ? new Scan<>(found.subList(0, limit), Optional.of(found.get(limit - 1)))
+                : new Scan<>(found, last);
     }
 
     /**
@@ -67,32 +88,36 @@ public final class Pages {
         int limit = Cursor.limit(request, LIMIT_DEFAULT);
         String list = "users in " + subject;
         String after = cursors.of(request, list, Cursor::id).orElse("");
+        shared.visibility().require(request, subject.relation(), Visibility.View.LIST);
         return from -> {
-            Blocks blocks = Blocks.in(from, subject, request.caller().user());
-            List<PresentElement> found = new ArrayList<>();
-            Optional<String> position = Optional.of(after);
-            int scanned = 0;
-            while (position.isPresent() && found.size() <= limit && scanned - found.size() < SKIPPED_MAX) {
-                int size = scanned == 0 ? limit + 1 : REFILL_ROWS;
-                List<PresentElement> rows = from.likersExcludingVisitors(subject, position.get(), size);
-                found.addAll(blocks.visible(rows, PresentElement::element));
-                scanned += rows.size();
-                position = rows.size() < size
-                        ? Optional.empty()
-                        : Optional.of(rows.get(size - 1).element());
-            }
-            Optional<String> last =
-                    found.size() > limit ? Optional.of(found.get(limit - 1).element()) : position;
+            Blocks blocks =
+                    shared.visibility().blocksIn(from, subject, request.caller().user());
+            Scan<PresentElement> page = scan(
+                    limit,
+                    (last, size) -> from.likersExcludingVisitors(
+                            subject, last.map(PresentElement::element).orElse(after), size),
+                    rows -> withoutBlocked(subject, rows, blocks));
             return new Page<>(
-                    found.stream().limit(limit).map(UserEntry::of).toList(),
-                    last.map(id -> cursors.encode(list, Ids.utf8(id))));
+                    page.rows().stream().map(UserEntry::of).toList(),
+                    page.last().map(row -> cursors.encode(list, Ids.utf8(row.element()))));
         };
+    }
+
+    private List<PresentElement> withoutBlocked(Subject subject, List<PresentElement> rows, Blocks blocks) {
+        List<PresentElement> visible = blocks.visible(rows, PresentElement::element);
+        if (visible.size() < rows.size()) {
+            Set<PresentElement> shown = Set.copyOf(visible);
+            rows.stream()
+                    .filter(row -> !shown.contains(row))
+                    .forEach(row ->
+                            shared.followers().recheck(new RegisterKey(subject, row.element()), HybridTimestamp.ZERO));
+        }
+        return visible;
     }
 
     /**
      * Pages through the subjects of a user, newest first. The list omits those that the session has removed. It cannot
-     * add those that only the session has, because a session holds only hashes. Another user's list is subject to the
-     * viewer's blocks, whereas one's own is complete, so that every entry can be removed.
+     * add those that only the session has, because a session holds only hashes.
      *
      * @param entry creates an entry from the id of a subject and the time of the write
      */
@@ -101,20 +126,43 @@ public final class Pages {
         int limit = Cursor.limit(request, LIMIT_DEFAULT);
         String list = relation.label() + " of " + user;
         Optional<ElementRow> after = cursors.of(request, list, position -> row(user, relation, position));
-        String viewer = request.caller().user();
-        boolean listsOthers = relation.subject() == Relation.IdType.USER && !user.equals(viewer);
+        Caller caller = request.caller();
+        if (!user.equals(caller.user())) {
+            shared.visibility().require(request, relation, Visibility.View.LIST);
+        }
         return from -> {
-            Blocks blocks = new Blocks(from, Optional.empty(), viewer);
-            List<ElementRow> found = blocks.hides(user) ? List.of() : from.rowsOf(user, relation, after, limit + 1);
-            List<ElementRow> page = found.stream().limit(limit).toList();
-            List<ElementRow> shown =
-                    listsOthers ? blocks.visible(page, row -> row.subject().id()) : page;
-            List<T> entries = shown.stream()
+            if (new Blocks(from, Optional.empty(), caller.user()).hides(user)) {
+                return new Page<>(List.of(), Optional.empty());
+            }
+            Scan<ElementRow> page = subjects(from, caller, relation, user, after, limit);
+            List<T> entries = page.rows().stream()
                     .filter(row -> !isUnlikedInSession(from, session, row))
                     .map(row -> entry.apply(row.subject().id(), instant(row.time())))
                     .toList();
-            return new Page<>(entries, nextCursor(list, found, limit));
+            return new Page<>(entries, page.last().map(row -> cursors.encode(list, position(row))));
         };
+    }
+
+    /** @param more whether the user may have more subjects than were counted */
+    public record SubjectCount(int count, boolean more) {}
+
+    /** Counts the subjects of a user that a caller may see, or returns empty if that number is hidden from the caller. */
+    public Optional<SubjectCount> countSubjects(RegisterReader from, Caller caller, Relation relation, String user) {
+        boolean allowed = user.equals(caller.user())
+                || shared.visibility().allows(caller, relation, Visibility.View.SUBJECT_COUNT);
+        if (!allowed || Visibility.hidesAllCounts(from, caller.user())) {
+            return Optional.empty();
+        }
+        Scan<ElementRow> all = subjects(from, caller, relation, user, Optional.empty(), COUNTED_MAX);
+        return Optional.of(new SubjectCount(all.rows().size(), all.last().isPresent()));
+    }
+
+    private static Scan<ElementRow> subjects(
+            RegisterReader from, Caller caller, Relation relation, String user, Optional<ElementRow> after, int limit) {
+        return scan(
+                limit,
+                (last, size) -> from.rowsOf(user, relation, last.or(() -> after), size),
+                rows -> Visibility.visibleSubjects(from, caller, rows));
     }
 
     /**
@@ -143,12 +191,5 @@ public final class Pages {
 
     private static Instant instant(HybridTimestamp time) {
         return Instant.ofEpochMilli(time.millis());
-    }
-
-    /** Returns a cursor after the page's last row, or empty if {@code found} has no row beyond the limit. */
-    private Optional<String> nextCursor(String list, List<ElementRow> found, int limit) {
-        return found.size() > limit
-                ? Optional.of(cursors.encode(list, position(found.get(limit - 1))))
-                : Optional.empty();
     }
 }

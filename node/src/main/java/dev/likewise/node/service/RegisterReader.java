@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads what users see: counts, likes, likers, authors, and whether a count is hidden.
+ * Reads what users see: counts, likes, likers and authors. {@link Visibility} decides who may see them.
  *
  * <p>A route expresses each read once, as a function of a reader, and passes it to {@link #run}. The {@link ReadRunner}
  * decides on which thread and how often it runs. Outside such a function, all methods except those that take one may
@@ -254,57 +254,5 @@ public final class RegisterReader {
     /** Returns every user whose author register for this post is present. */
     public List<PresentElement> authorRegisters(String post) {
         return elementsAfter(new Subject(Relation.AUTHOR, post), "", AUTHORS_MAX);
-    }
-
-    /**
-     * Returns whether a post's count is hidden from a viewer. Call this after {@link #counterEntries}, which guarantees
-     * that any count that is shown was read before the post was hidden.
-     *
-     * @param viewer {@code null} for an anonymous read
-     */
-    public boolean isHidden(String post, String viewer) {
-        return areHidden(List.of(post), viewer)[0];
-    }
-
-    /** Like {@link #isHidden}, for several posts. */
-    public boolean[] areHidden(List<String> posts, String viewer) {
-        List<RegisterKey> keys = new ArrayList<>(posts.size() + 1);
-        for (int i = 0; i < posts.size(); i++) {
-            keys.add(RegisterKey.hideCount(posts.get(i)));
-        }
-        if (viewer != null) {
-            keys.add(RegisterKey.hideAllCounts(viewer));
-        }
-        List<StoredRegister> flags = reads.registers(keys);
-        boolean hidesAll = viewer != null && flags.get(posts.size()).register().present();
-        boolean[] hidden = new boolean[posts.size()];
-        for (int i = 0; i < hidden.length; i++) {
-            // Authors see their own hidden counts. Finding the author needs a scan, but few counts are hidden.
-            hidden[i] = hidesAll || (flags.get(i).register().present() && !isAuthor(posts.get(i), viewer));
-        }
-        return hidden;
-    }
-
-    /** Like {@link #isHidden(Subject, String)}, but ignores the viewer's own choice to hide all counts. */
-    public boolean isHiddenByAuthor(Subject subject, String viewer) {
-        return subject.relation().subject() == Relation.IdType.POST
-                && register(RegisterKey.hideCount(subject.id())).present()
-                && !isAuthor(subject.id(), viewer);
-    }
-
-    /** Returns whether a viewer has chosen to hide all counts; false for an anonymous viewer ({@code null}). */
-    public boolean hidesAllCounts(String viewer) {
-        return viewer != null && register(RegisterKey.hideAllCounts(viewer)).present();
-    }
-
-    private boolean isAuthor(String post, String viewer) {
-        return viewer != null && author(post).equals(Optional.of(viewer));
-    }
-
-    /** Like {@link #isHidden(String, String)}, for any count. An author hides all counts of a post together. */
-    public boolean isHidden(Subject subject, String viewer) {
-        return subject.relation().subject() == Relation.IdType.POST
-                ? isHidden(subject.id(), viewer)
-                : hidesAllCounts(viewer);
     }
 }

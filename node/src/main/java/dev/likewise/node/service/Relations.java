@@ -14,11 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** Resolves the names of relations in requests, and decides who may read them, for all protocols. Immutable. */
+/** Resolves the names of relations in requests, for all protocols. Immutable. */
 public final class Relations {
-    /** The scope that allows reading private counts and lists. */
-    public static final String READ_SCOPE = "relations:read";
-
     /** The parameter that holds a name. */
     public static final String FIELD = "relation";
 
@@ -61,46 +58,16 @@ public final class Relations {
                                 + "; operators add others with --relation NAME)"));
     }
 
-    /**
-     * Returns a relation whose counts may be pushed. Subscribers share their messages, so no scope unlocks a private
-     * count.
-     *
-     * @throws ServiceException 404 if no relation has this name, or 400 if its count is private
-     */
-    public Relation requireLive(String name) {
-        Relation relation = require(name);
-        if (!hasPublicCount(relation)) {
-            throw ServiceException.field(
-                    FIELD,
-                    "relation: the counts of " + name
-                            + " are private, so they are not pushed (expected: a relation with count=public)");
-        }
-        return relation;
+    /** Returns the declaration of a named relation, unless it has none with the same type of target. */
+    public Optional<RelationDeclaration> declaration(Relation relation) {
+        return Optional.ofNullable(byName.get(relation.name())).filter(found -> found.relation() == relation);
     }
 
-    /** Whether a named relation is declared, with the same type of target. */
-    public boolean isDeclared(Relation relation) {
-        RelationDeclaration declaration = byName.get(relation.name());
-        return declaration != null && declaration.relation() == relation;
-    }
-
-    /** Whether these are likes, or a relation that is declared with a public count. */
-    public boolean hasPublicCount(Relation relation) {
-        return relation.isLike()
-                || (isDeclared(relation) && byName.get(relation.name()).publicCount());
-    }
-
-    /** Whether these are likes, or a relation that is declared with a public list. */
-    public boolean hasPublicList(Relation relation) {
-        return relation.isLike()
-                || (isDeclared(relation) && byName.get(relation.name()).publicList());
-    }
-
-    /** Returns the subjects of a post in the named relations with a public count, which its author can hide. */
-    public List<Subject> publicSubjectsOf(String post) {
+    /** Returns the relations whose targets are of this type, ordered by name. */
+    public List<Relation> about(IdType target) {
         return declarations().stream()
-                .filter(each -> each.publicCount() && each.relation().subject() == IdType.POST)
-                .map(each -> new Subject(each.relation(), post))
+                .map(RelationDeclaration::relation)
+                .filter(relation -> relation.subject() == target)
                 .toList();
     }
 }

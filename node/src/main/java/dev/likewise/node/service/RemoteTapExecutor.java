@@ -72,7 +72,7 @@ final class RemoteTapExecutor implements TapExecutor {
         PnVector entries = from.counterEntries(tap.key().subject());
         return fromCell.withCounts(
                 shown.count(entries),
-                from.isHiddenByAuthor(tap.key().subject(), tap.user()),
+                Visibility.isHiddenByAuthor(from, tap.key().subject(), tap.user()),
                 fromCell.reactions().isEmpty() && !entries.hasKinds()
                         ? Optional.empty()
                         : Optional.of(reactions.tally(entries, counted, shown)));

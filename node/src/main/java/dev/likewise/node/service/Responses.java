@@ -115,7 +115,9 @@ public final class Responses {
                 .plain(response.durability().label())
                 .raw('"');
         response.current().ifPresent(liked -> json.raw(CURRENT).bool(liked));
+        // That other users have reacted is part of a hidden count.
         response.reactions()
+                .filter(tally -> !response.hidden() || response.reaction() != 0)
                 .ifPresent(tally -> reactions.appendMine(
                         response.showsCounts() ? reactions.appendCounts(json, tally) : json, tally));
         return json;

@@ -2,6 +2,7 @@ package dev.likewise.node.service;
 
 import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.api.ReadRunner;
+import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Siblings;
 import dev.likewise.node.cells.gateway.RemoteWrites;
 import dev.likewise.node.cells.gateway.ResumableReads;
@@ -11,6 +12,7 @@ import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.telemetry.MetricWriter;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -22,6 +24,8 @@ public final class SharedServices implements Feature {
     private final RegisterReader reader;
     private final Reactions reactions;
     private final Relations relations;
+    private final Visibility visibility;
+    private final Followers followers;
     private final Admission admission;
     private final IdempotencyKeys keys;
     private final TapExecutor executor;
@@ -42,10 +46,12 @@ public final class SharedServices implements Feature {
                 services.reads(), readRunner, services.supervisor().unreadableRows());
         reactions = new Reactions(services.settings().comments().reactionNames());
         relations = new Relations(services.settings().relations());
-        admission = new Admission(services, reader, reactions, relations);
+        visibility = new Visibility(services, relations);
+        admission = new Admission(services, reader, reactions, visibility);
+        followers = new Followers(services, reader, relations, visibility);
         keys = new IdempotencyKeys(records, services.nanos());
         executor = executors.create(keys, reader, reactions);
-        taps = new TapService(services.writes(), admission, executor);
+        taps = new TapService(services.writes(), admission, followers, executor);
         writer = new RegisterWriter(services.writes(), admission);
         ages = new TapAges(services.view(), services.clock());
     }
@@ -105,6 +111,14 @@ public final class SharedServices implements Feature {
         return relations;
     }
 
+    public Visibility visibility() {
+        return visibility;
+    }
+
+    public Followers followers() {
+        return followers;
+    }
+
     public Admission admission() {
         return admission;
     }
@@ -145,7 +159,13 @@ public final class SharedServices implements Feature {
     }
 
     @Override
+    public Optional<Reads.CountWatch> countWatch() {
+        return Optional.of(followers);
+    }
+
+    @Override
     public void close() {
+        followers.close();
         admission.filter().close();
     }
 }

@@ -72,7 +72,7 @@ public final class TapRoute implements Route {
     private final TapAges ages;
     private final TapCounters counters;
     private final Reactions reactions;
-    private final Relations relations;
+    private final Visibility visibility;
     private final boolean like;
 
     /**
@@ -80,7 +80,7 @@ public final class TapRoute implements Route {
      */
     public TapRoute(SharedServices shared, boolean like) {
         this.reactions = shared.reactions();
-        this.relations = shared.relations();
+        this.visibility = shared.visibility();
         this.credentials = shared.services().credentials();
         this.taps = shared.taps();
         this.ages = shared.ages();
@@ -119,7 +119,7 @@ public final class TapRoute implements Route {
                         age(request),
                         idempotencyKey(request))
                 .withReaction(reaction(request));
-        boolean hidesCounts = request.hidesCounts() || !relations.hasPublicCount(subject.relation());
+        boolean hidesCounts = request.hidesCounts() || !visibility.hasPublicCount(subject.relation());
         HttpCallback callback = new HttpCallback(tap, session, responder, counters, reactions, hidesCounts);
         return () -> callback.guard(() -> taps.submit(request, tap, callback));
     }

@@ -2,6 +2,7 @@ package dev.likewise.node.contract;
 
 import dev.likewise.node.testing.NodeFixtures;
 import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestNodes;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -13,7 +14,8 @@ final class RelationCases {
         return Stream.of(
                         List.of(ApiCase.of("the names of reactions", "GET", "/v1/reactions", "/v1/reactions")),
                         namedWrites(),
-                        namedReads())
+                        namedReads(),
+                        followers())
                 .flatMap(List::stream);
     }
 
@@ -58,6 +60,15 @@ final class RelationCases {
                         .rejected(503, "outcome-unknown"),
                 in("unknown", put).rejected(404, "not-found"),
                 in("unknown", delete).rejected(404, "not-found"));
+    }
+
+    private static List<ApiCase> followers() {
+        ApiCase removal = ApiCase.of(
+                        "removing a follower", "DELETE", "/v1/me/followers/{other}", "/v1/me/followers/u2?user=u1")
+                .with("X-User-Id", "u1");
+        return List.of(
+                removal.on(TestNodes::withFollows).gives(204),
+                removal.named("a follower on a node without follows").rejected(404, "not-found"));
     }
 
     private static List<ApiCase> namedReads() {

@@ -8,6 +8,7 @@ import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.config.AuthSettings.LikersVisibility;
 import dev.likewise.node.config.CommentSettings;
+import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.Limits.Timeouts;
 import dev.likewise.node.config.MemoryShares;
@@ -41,6 +42,12 @@ public final class TestNodes {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Creates a node that declares the relation {@code follows}. */
+    public static RunningNode withFollows() {
+        return new RunningNode(TestSettings.with(
+                GatewayConfig.of("us").with("relation", "follows").api().relations()));
     }
 
     /** Creates a node that is not in chaos mode. */

@@ -117,7 +117,9 @@ public final class TestSettings {
                         auth.jwtSettings(),
                         auth.visitorSettings()),
                 new RateSettings(0, 0, List.of(), 0, gateway.rates().newPosts()),
-                gateway.comments());
+                gateway.comments(),
+                gateway.relations(),
+                gateway.viewers());
     }
 
     /** Returns the default settings of {@code auth jwt} with these key files. */

@@ -2,44 +2,32 @@ package dev.likewise.node.feature.comments;
 
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment.CommentStatus;
-import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
-import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Caller;
-import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.KeyedLock;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.http.server.Route;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SharedServices;
-import dev.likewise.replication.store.ShardReader.PresentElement;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
-import java.util.Optional;
 
-/** The routes for the authors of posts: comment settings, pins, blocked and restricted users, and hidden words. */
+/** The routes for the authors of posts: comment settings, pins and hidden words. */
 final class AuthorRoutes {
-    private static final int USERS_PER_PAGE = 50;
-
     private final SharedServices shared;
     private final CommentAdmission admission;
     private final Services services;
     private final RegisterReader reader;
-    private final Cursor cursors;
 
     /** Without this lock, concurrent requests could each find room for one more pin. */
     private final KeyedLock<String> pinLock = new KeyedLock<>();
-
-    private record UsersPage(List<String> users, Optional<String> nextCursor) {}
 
     private record WordList(List<String> words) {}
 
@@ -48,7 +36,6 @@ final class AuthorRoutes {
         this.admission = admission;
         this.services = shared.services();
         this.reader = shared.reader();
-        this.cursors = new Cursor(services.view().cursorScope());
     }
 
     /** {@code GET /v1/posts/{post}/comment-settings}. */
@@ -114,42 +101,6 @@ final class AuthorRoutes {
                     "the post has " + Discussion.PINS_MAX + " pinned comments; unpin one first: "
                             + String.join(", ", discussion.pins()));
         }
-    }
-
-    /** {@code PUT} and {@code DELETE} of {@code /v1/me/blocked/{user}} or {@code /v1/me/restricted/{user}}. */
-    Route updateUserList(Relation relation) {
-        return (request, responder) -> {
-            String author = services.credentials().requireAccount(request);
-            String user = request.pathId("other");
-            if (user.equals(author)) {
-                throw ServiceException.field("other", "other: same as the caller (expected: another user)");
-            }
-            RegisterKey key = new RegisterKey(new Subject(relation, author), user);
-            write(
-                    request,
-                    responder,
-                    RegisterUpdate.set(key, request.method().equals(HttpMethod.PUT)),
-                    Responses.noContent());
-        };
-    }
-
-    /** {@code GET /v1/me/blocked} or {@code /v1/me/restricted}, ordered by user id. */
-    Route list(Relation relation) {
-        return (request, responder) -> {
-            Subject subject = new Subject(relation, services.credentials().requireAccount(request));
-            int limit = Cursor.limit(request, USERS_PER_PAGE);
-            String list = relation + " of " + subject.id();
-            String after = cursors.of(request, list, Cursor::id).orElse("");
-            services.respondFromDisk(responder, () -> {
-                List<String> users = reader.elementsAfter(subject, after, limit + 1).stream()
-                        .map(PresentElement::element)
-                        .toList();
-                Optional<String> next = users.size() > limit
-                        ? Optional.of(cursors.encode(list, Ids.utf8(users.get(limit - 1))))
-                        : Optional.empty();
-                return ok(new UsersPage(users.stream().limit(limit).toList(), next));
-            });
-        };
     }
 
     /** {@code GET /v1/me/hidden-words}. */

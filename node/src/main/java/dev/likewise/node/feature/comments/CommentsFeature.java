@@ -5,7 +5,6 @@ import static io.netty.handler.codec.http.HttpMethod.PATCH;
 import static io.netty.handler.codec.http.HttpMethod.POST;
 import static io.netty.handler.codec.http.HttpMethod.PUT;
 
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.api.Reads.CountWatch;
@@ -95,24 +94,6 @@ public final class CommentsFeature implements Feature, PostExtra {
                 RouteSpec.get("/v1/posts/{post}/comment-settings", bind.apply(feature -> feature.authors::getPolicy)),
                 RouteSpec.changeWithBody(
                         PUT, "/v1/posts/{post}/comment-settings", bind.apply(feature -> feature.authors::putPolicy)),
-                RouteSpec.get("/v1/me/blocked", bind.apply(feature -> feature.authors.list(Relation.BLOCKS))),
-                RouteSpec.change(
-                        PUT,
-                        "/v1/me/blocked/{other}",
-                        bind.apply(feature -> feature.authors.updateUserList(Relation.BLOCKS))),
-                RouteSpec.change(
-                        DELETE,
-                        "/v1/me/blocked/{other}",
-                        bind.apply(feature -> feature.authors.updateUserList(Relation.BLOCKS))),
-                RouteSpec.get("/v1/me/restricted", bind.apply(feature -> feature.authors.list(Relation.RESTRICTS))),
-                RouteSpec.change(
-                        PUT,
-                        "/v1/me/restricted/{other}",
-                        bind.apply(feature -> feature.authors.updateUserList(Relation.RESTRICTS))),
-                RouteSpec.change(
-                        DELETE,
-                        "/v1/me/restricted/{other}",
-                        bind.apply(feature -> feature.authors.updateUserList(Relation.RESTRICTS))),
                 RouteSpec.get("/v1/me/hidden-words", bind.apply(feature -> feature.authors::words)),
                 RouteSpec.changeWithBody(
                         PUT, "/v1/me/hidden-words", bind.apply(feature -> feature.authors::putHiddenWords)));

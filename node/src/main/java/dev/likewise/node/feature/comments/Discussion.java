@@ -13,6 +13,7 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.service.Blocks;
 import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Visibility;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.UnreadableRowException;
@@ -87,7 +88,7 @@ public final class Discussion {
     }
 
     /**
-     * @param last the id of the last row scanned; empty if no rows follow
+     * @param last the id of the row after which the next page starts; empty if no rows follow
      */
     record Page(List<CommentRow> rows, Optional<String> last) {}
 
@@ -231,24 +232,27 @@ public final class Discussion {
 
     /**
      * Returns whether the viewer is blocked by someone whom a comment would address: the author of the post, of the
-     * thread, or of the reply that it responds to.
+     * thread, or of the reply that it responds to. Nobody can silence the post's author, and a commenter cannot keep a
+     * user from answering a reply that was addressed to that user.
      *
      * @param replyTo the id of that reply, or ""
      */
     boolean isViewerBlocked(RegisterKey key, String replyTo) {
-        Stream<CommentRow> parents = key.subject().relation() == Relation.REPLY
-                ? Stream.concat(findTopLevel(key.subject().id()).stream(), replyIn(key.subject(), replyTo).stream())
-                : Stream.empty();
-        return Stream.concat(
-                        author().stream(),
-                        parents.filter(row -> row.status() != CommentStatus.DELETED)
-                                .map(row -> row.comment().author()))
-                .anyMatch(this::isViewerBlockedBy);
-    }
-
-    /** Returns whether a user's block restricts what the viewer writes here. Nobody can silence the post's author. */
-    boolean isViewerBlockedBy(String user) {
-        return Blocks.exists(reader, user, viewer) && !isViewerPostAuthor();
+        Optional<CommentRow> thread = key.subject().relation() == Relation.REPLY
+                ? findTopLevel(key.subject().id())
+                : Optional.empty();
+        Optional<CommentRow> parent = replyIn(key.subject(), replyTo);
+        Optional<String> answered = parent.filter(reply -> Stream.concat(
+                                thread.stream(),
+                                replyIn(key.subject(), reply.comment().replyTo()).stream())
+                        .anyMatch(this::isWrittenByViewer))
+                .map(reply -> reply.comment().author());
+        Stream<String> commenters = Stream.concat(thread.stream(), parent.stream())
+                .filter(row -> row.status() != CommentStatus.DELETED)
+                .map(row -> row.comment().author())
+                .filter(user -> !answered.equals(Optional.of(user)));
+        return !isViewerPostAuthor()
+                && Stream.concat(author().stream(), commenters).anyMatch(user -> Blocks.exists(reader, user, viewer));
     }
 
     private Optional<CommentRow> replyIn(Subject thread, String id) {
@@ -326,6 +330,13 @@ public final class Discussion {
         return row.status() != CommentStatus.DELETED && canSee(row);
     }
 
+    /** Returns whether the viewer could see a row if nobody had blocked anybody. No block may prevent a report. */
+    boolean canReport(CommentRow row) {
+        return canSeeUndeleted(row)
+                || row.status().apparent() == CommentStatus.VISIBLE
+                || (row.status() == CommentStatus.RESTRICTED && isViewerPostAuthor());
+    }
+
     /** Returns whether a row is listed for the viewer on a page of its own subject. */
     boolean isListed(CommentRow row) {
         Session.Tap own = session.taps().isEmpty() ? null : session.tapOn(sessionKey(row.id()));
@@ -366,7 +377,13 @@ public final class Discussion {
                 Optional<CommentRow> row = CommentRow.of(reader, subject, stored);
                 if (row.isPresent() && !skipped.test(stored.element()) && isListed(row.get())) {
                     if (rows.size() == limit) {
-                        return new Page(rows, Optional.of(last));
+                        // The cursor must not name a row that the viewer cannot see.
+                        return new Page(
+                                rows,
+                                Optional.of(
+                                        rows.isEmpty()
+                                                ? after
+                                                : rows.get(limit - 1).id()));
                     }
                     rows.add(row.get());
                 }
@@ -388,6 +405,6 @@ public final class Discussion {
     /** Returns the number of a comment's likes, or empty if the viewer hides counts. */
     Optional<Long> likeCount(Subject likes, SessionOverlay own) {
         long count = own.count(reader.counterEntries(likes));
-        return hidesCounts || reader.hidesAllCounts(viewer) ? Optional.empty() : Optional.of(count);
+        return hidesCounts || Visibility.hidesAllCounts(reader, viewer) ? Optional.empty() : Optional.of(count);
     }
 }

@@ -23,6 +23,7 @@ import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.service.TapRoute;
+import dev.likewise.node.service.Visibility;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
 import java.util.List;
@@ -80,7 +81,7 @@ public final class GatewayComments implements Feature, Route, PostExtra {
         boolean dependsOnKey = !request.isSafe() && dependsOnKey(request);
         shared.reader().run(responder, reader -> {
             ForwardedRead.Builder call =
-                    request.toCell(rates.clientOf(request)).setHidesCounts(reader.hidesAllCounts(user));
+                    request.toCell(rates.clientOf(request)).setHidesCounts(Visibility.hidesAllCounts(reader, user));
             followedAuthor(request, reader).ifPresent(author -> call.addScopes(WriteRoutes.FOLLOWER_SCOPE + author));
             CompletableFuture<Response> response = request.isSafe()
                     ? callFirstCell(user, call).thenApply(Response::of)
@@ -117,7 +118,7 @@ public final class GatewayComments implements Feature, Route, PostExtra {
         ForwardedRead.Builder call =
                 InternalRoutes.call(CommentsFeature.PREVIEWS, posts).setClient(ByteString.copyFrom(client.address()));
         if (user != null) {
-            call.setSession(SessionToken.encode(user, session)).setHidesCounts(reader.hidesAllCounts(user));
+            call.setSession(SessionToken.encode(user, session)).setHidesCounts(Visibility.hidesAllCounts(reader, user));
         }
         long bytes = (long) posts.size() * PREVIEW_BYTES;
         ByPost previews = FetchedValues.of(reader.reads())

@@ -11,7 +11,6 @@ import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.service.Blocks;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.service.Responses;
@@ -241,20 +240,10 @@ final class ModerationRoutes {
         String id = CommentRequests.id(request);
         String reason = reason(request);
         services.pool().run(responder, () -> {
-            // People often block first and report afterward.
-            CommentRow row = discussion.require(
-                    id,
-                    found -> discussion.canSeeUndeleted(found)
-                            || (found.status() == CommentStatus.VISIBLE
-                                    && Blocks.exists(
-                                            reader, user, found.comment().author())));
-            boolean discarded = discussion.isViewerBlockedBy(row.comment().author());
+            CommentRow row = discussion.require(id, discussion::canReport);
             CommentWrites planner = new CommentWrites(discussion);
-            boolean first = !discarded && !planner.hasReported(row);
-            // A discarded report still passes through the writer, so that it fails whenever a real one would.
-            List<RegisterUpdate> writes = discarded
-                    ? List.of(RegisterUpdate.change(row.key(), (old, stamp) -> Optional.empty()))
-                    : planner.report(row, reason);
+            boolean first = !planner.hasReported(row);
+            List<RegisterUpdate> writes = planner.report(row, reason);
             admission.chargeRateLimits(request, user);
             shared.writer().write(request, responder, writes, result -> {
                 if (first) {

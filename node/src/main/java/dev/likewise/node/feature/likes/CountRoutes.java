@@ -25,6 +25,7 @@ import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Visibility;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
 import java.util.List;
@@ -132,7 +133,7 @@ final class CountRoutes {
         PnVector entries = reader.counterEntries(post);
         List<PostExtra.Appender> extras =
                 readExtras(reader, with, List.of(post.id()), user, session, request.chargedTo());
-        boolean hidden = reader.isHidden(post.id(), user);
+        boolean hidden = Visibility.isHidden(reader, post, user);
 
         JsonBytes json = new JsonBytes(TYPICAL_BYTES + post.id().length());
         Responses.count(json.raw(POST).string(post.id()).raw(','), like.count(entries), hidden);
@@ -199,7 +200,7 @@ final class CountRoutes {
         PnVector[] entries = new PnVector[posts.size()];
         Arrays.setAll(entries, i -> reader.counterEntries(Subject.post(posts.get(i))));
         List<PostExtra.Appender> extras = readExtras(reader, with, posts, user, session, client);
-        boolean[] hidden = reader.areHidden(posts, user);
+        boolean[] hidden = Visibility.areHidden(reader, posts, user);
         extras.forEach(extra -> extra.prepare(hidden));
 
         JsonBytes json = new JsonBytes(TYPICAL_BYTES_PER_POST * posts.size()).raw(POSTS);
@@ -263,7 +264,7 @@ final class CountRoutes {
         }
         long count = like.count(reader.counterEntries(key.subject()));
         JsonBytes json = Responses.subjectAndUser(new JsonBytes(TYPICAL_BYTES).raw('{'), key);
-        Responses.count(Responses.liked(json, true).raw(','), count, reader.isHidden(post, user));
+        Responses.count(Responses.liked(json, true).raw(','), count, Visibility.isHidden(reader, key.subject(), user));
         // A like that exists only in the session has no version on this node yet.
         if (!like.bySession()) {
             Responses.version(json, register.stamp());

@@ -23,6 +23,7 @@ import dev.likewise.node.http.server.Response;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Visibility;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -100,7 +101,7 @@ final class InspectRoutes {
     private VectorView readVector(RegisterReader reader, Subject post, String viewer, Map<String, Long> lagMillis) {
         boolean joining = view.isJoining();
         Map<String, String> applied = view.applied(post, reader.reads());
-        boolean hidden = reader.isHidden(post.id(), viewer);
+        boolean hidden = Visibility.isHidden(reader, post, viewer);
         Optional<PnVector> entries = hidden ? Optional.empty() : Optional.of(reader.counterEntries(post));
         return new VectorView(
                 post.id(),
@@ -140,7 +141,10 @@ final class InspectRoutes {
                 request.pathId("post"), Query.checkedAccountOrVisitor("user", request.pathText("user")));
         services.writes().requireInThisCell(key);
         services.credentials().requireScope(request, SCOPE);
-        shared.reader().respondCold(responder, reader -> Response.json(readRegister(reader, key)));
+        shared.reader().respondCold(responder, reader -> {
+            shared.visibility().requireLike(request, reader, key);
+            return Response.json(readRegister(reader, key));
+        });
     }
 
     private static RegisterView readRegister(RegisterReader reader, RegisterKey key) {

@@ -15,6 +15,7 @@ import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Visibility;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +37,7 @@ final class ListRoutes {
     ListRoutes(SharedServices shared, LikerSample sample) {
         this.services = shared.services();
         this.reader = shared.reader();
-        this.pages = new Pages(services);
+        this.pages = new Pages(shared);
         this.sample = sample;
     }
 
@@ -44,11 +45,11 @@ final class ListRoutes {
     void likers(Request request, Responder responder) {
         Subject post = Subject.post(request.pathId("post"));
         Function<RegisterReader, Page<UserEntry>> read = pages.usersOf(request, post);
-        pages.requireVisible(request);
         reader.respondCold(responder, from -> {
-            Page<UserEntry> page = from.isHidden(post, request.caller().user())
-                    ? new Page<>(sample.ofHiddenCount(from, request, post.id()), Optional.empty())
-                    : read.apply(from);
+            Page<UserEntry> page =
+                    Visibility.isHidden(from, post, request.caller().user())
+                            ? new Page<>(sample.ofHiddenCount(from, request, post.id()), Optional.empty())
+                            : read.apply(from);
             return Responses.ok(Responses.PRIVATE, new LikersPage(page.entries(), page.nextCursor()));
         });
     }

@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.likes;
 
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.server.Request;
@@ -9,6 +10,7 @@ import dev.likewise.node.service.Reactions;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Visibility;
 import java.util.List;
 
 /** Provides {@code with=reactions}, and the names of the reactions. */
@@ -37,7 +39,7 @@ final class ReactionsExtra implements PostExtra {
         return (json, index, hidden) -> {
             String post = posts.get(index);
             Reactions.Tally tally = reactions.read(reader, post, user, session);
-            if (!reader.isHidden(post, user)) {
+            if (!Visibility.isHidden(reader, Subject.post(post), user)) {
                 reactions.appendCounts(json, tally);
             }
             if (user != null) {

@@ -7,6 +7,7 @@ import dev.likewise.node.feature.live.LiveHub.Cohort;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Sink;
 import dev.likewise.node.service.RegisterReader;
+import dev.likewise.node.service.Visibility;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -266,7 +267,7 @@ final class LiveClient {
             sendIfChanged(subscription, subscription.latest.hidden());
             return;
         }
-        Boolean hidden = reader.inMemory(memory -> memory.isHidden(subscription.topic.subject(), user));
+        Boolean hidden = reader.inMemory(memory -> Visibility.isHidden(memory, subscription.topic.subject(), user));
         if (hidden == null) {
             checkHidden(subscription);
         } else {
@@ -286,7 +287,7 @@ final class LiveClient {
         Subject subject = subscription.topic.subject();
         String user = request.caller().user();
         Optional<CompletableFuture<Boolean>> check =
-                reader.offer(request.chargedTo(), loop, from -> from.isHidden(subject, user));
+                reader.offer(request.chargedTo(), loop, from -> Visibility.isHidden(from, subject, user));
         subscription.checkingHidden = check.isPresent();
 
         check.ifPresentOrElse(

@@ -9,6 +9,7 @@ import dev.likewise.node.service.Reactions;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Visibility;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -83,7 +84,8 @@ final class LiveCount {
         Reactions names = shared.reactions();
         Reactions.Tally reactions =
                 with.contains(REACTIONS) ? names.read(reader, post, null, Session.EMPTY) : NO_REACTIONS;
-        return new LiveCount(names, subject, count, reader.isHidden(subject, null), with, comments, reactions);
+        return new LiveCount(
+                names, subject, count, Visibility.isHidden(reader, subject, null), with, comments, reactions);
     }
 
     /** Like {@link #read}, for several subjects, whose values a gateway fetches together. */

@@ -86,7 +86,7 @@ public final class LiveFeature implements Feature {
     }
 
     private void streamTarget(Request request, Responder responder) {
-        Relation relation = hub.shared().relations().requireLive(request.pathText(Relations.FIELD));
+        Relation relation = hub.shared().visibility().requireLive(request.pathText(Relations.FIELD));
         stream(request, responder, List.of(new Subject(relation, request.pathId("target"))), Set.of());
     }
 

@@ -118,7 +118,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
                 topics.get(relation == Relation.LIKE || relation.isNamed() ? subject : Subject.post(subject.id())),
                 relation);
         if (relation == Relation.HIDES_COUNT) {
-            shared.relations().publicSubjectsOf(subject.id()).forEach(hidden -> changed(topics.get(hidden), relation));
+            shared.visibility().publicSubjectsOf(subject.id()).forEach(hidden -> changed(topics.get(hidden), relation));
         }
     }
 

@@ -240,7 +240,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         }
         String field = named ? "targets" : "posts";
         List<String> ids = JsonBody.require(field, named ? targets : postIds);
-        Relation relation = name.map(shared.relations()::requireLive).orElse(Relation.LIKE);
+        Relation relation = name.map(shared.visibility()::requireLive).orElse(Relation.LIKE);
         return JsonBody.checkedIds(field, ids, postsMax()).stream()
                 .map(id -> new Subject(relation, id))
                 .toList();

@@ -9,17 +9,16 @@ import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.budget.Client;
-import dev.likewise.node.config.RelationDeclaration;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.service.PostExtra;
 import dev.likewise.node.service.RegisterReader;
-import dev.likewise.node.service.Relations;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Visibility;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +31,7 @@ final class RelationCounts implements PostExtra {
     private static final int TYPICAL_BYTES = 128;
 
     private final SharedServices shared;
-    private final Relations relations;
+    private final Visibility visibility;
     private final List<Relation> ofPosts;
 
     /**
@@ -51,11 +50,8 @@ final class RelationCounts implements PostExtra {
 
     RelationCounts(SharedServices shared) {
         this.shared = shared;
-        this.relations = shared.relations();
-        this.ofPosts = relations.declarations().stream()
-                .map(RelationDeclaration::relation)
-                .filter(relation -> relation.subject() == IdType.POST)
-                .toList();
+        this.visibility = shared.visibility();
+        this.ofPosts = shared.relations().about(IdType.POST);
     }
 
     /** {@code GET /v1/relations/{relation}/{target}}. */
@@ -92,7 +88,7 @@ final class RelationCounts implements PostExtra {
             BiConsumer<JsonBytes, ObjIntConsumer<JsonBytes>> body) {
         String user = request.caller().user();
         Session session = SessionToken.of(request, user);
-        boolean counted = relations.hasPublicCount(relation) || request.caller().has(Relations.READ_SCOPE);
+        boolean counted = visibility.allows(request.caller(), relation, Visibility.View.USER_COUNT);
         List<Subject> subjects =
                 targets.stream().map(target -> new Subject(relation, target)).toList();
         Freshness freshness = shared.services().view().freshness();
@@ -104,7 +100,9 @@ final class RelationCounts implements PostExtra {
                     .toList();
             JsonBytes json = new JsonBytes(TYPICAL_BYTES * targets.size()).raw('{');
             body.accept(
-                    json, (out, i) -> states.get(i).appendTo(out, counted && reader.isHidden(subjects.get(i), user)));
+                    json,
+                    (out, i) ->
+                            states.get(i).appendTo(out, counted && Visibility.isHidden(reader, subjects.get(i), user)));
             Responses.freshness(json, freshness).raw('}');
             return user == null
                     ? Response.of(HttpResponseStatus.OK, Responses.anonymous(freshness), json)
@@ -133,7 +131,7 @@ final class RelationCounts implements PostExtra {
     @Override
     public void prefetch(RegisterReader reader, List<String> posts, String user) {
         for (Relation relation : ofPosts) {
-            if (relations.hasPublicCount(relation)) {
+            if (visibility.hasPublicCount(relation)) {
                 reader.prefetch(posts, relation);
             }
             reader.prefetchRegisters(posts, user, relation);
@@ -146,7 +144,11 @@ final class RelationCounts implements PostExtra {
         List<List<State>> states = posts.stream()
                 .map(post -> ofPosts.stream()
                         .map(relation -> state(
-                                reader, new Subject(relation, post), user, session, relations.hasPublicCount(relation)))
+                                reader,
+                                new Subject(relation, post),
+                                user,
+                                session,
+                                visibility.hasPublicCount(relation)))
                         .toList())
                 .toList();
         return (json, index, hidden) -> {

@@ -2,7 +2,6 @@ package dev.likewise.node.feature.relations;
 
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -16,8 +15,9 @@ import dev.likewise.node.service.TapRoute;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** The routing table for named relations. Their writes take the path of a like, and so have the same guarantees. */
+/** The routing table for blocks and named relations. The latter take the path of a like, with the same guarantees. */
 public final class RelationsFeature implements Feature {
     static final String TARGET = "target";
 
@@ -42,7 +42,8 @@ public final class RelationsFeature implements Feature {
     @Override
     public List<RouteSpec> routes() {
         RelationLists lists = new RelationLists(shared);
-        return List.of(
+        BlockRoutes blocks = new BlockRoutes(shared);
+        List<RouteSpec> routes = List.of(
                 RouteSpec.get("/v1/relations", this::declarations).exemptFromPrivateReads(),
                 write(HttpMethod.PUT),
                 write(HttpMethod.DELETE),
@@ -51,7 +52,16 @@ public final class RelationsFeature implements Feature {
                 read("/v1/relations/{relation}/{target}/users", lists::users),
                 read("/v1/me/relations/{relation}", lists::targets),
                 read("/v1/users/{actor}/relations/{relation}", lists::targets),
-                read("/v1/users/{actor}/relations/{relation}/count", lists::countTargets));
+                read("/v1/users/{actor}/relations/{relation}/count", lists::countTargets),
+                shared.services()
+                        .afterInitialSync(RouteSpec.change(
+                                HttpMethod.DELETE, "/v1/me/followers/{other}", blocks::removeFollower)));
+        return Stream.of(
+                        routes,
+                        blocks.routes("/v1/me/blocked", Relation.BLOCKS),
+                        blocks.routes("/v1/me/restricted", Relation.RESTRICTS))
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** A route whose path names a relation. */
@@ -74,13 +84,7 @@ public final class RelationsFeature implements Feature {
         RouteSpec spec = RouteSpec.change(
                 method, "/v1/me/relations/{relation}/{target}", resolving((relation, request, responder) -> {
                     request.query().requireOnly(Set.of("user"), "PUT adds the target, and DELETE removes it");
-                    String target = request.pathId(TARGET);
-                    if (adds
-                            && relation.subject() == Relation.IdType.USER
-                            && target.equals(request.caller().user())) {
-                        throw ServiceException.field(TARGET, "target: the caller's own id (expected: another user)");
-                    }
-                    taps.prepare(request, responder, new Subject(relation, target))
+                    taps.prepare(request, responder, new Subject(relation, request.pathId(TARGET)))
                             .run();
                 }));
         return shared.services().afterInitialSync(spec);

@@ -1,10 +1,9 @@
 package dev.likewise.node.feature.sample;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Relation;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
-import dev.likewise.node.config.AuthSettings.LikersVisibility;
-import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.JsonBytes;
@@ -14,6 +13,7 @@ import dev.likewise.node.service.Pages.UserEntry;
 import dev.likewise.node.service.PostExtra;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Visibility;
 import dev.likewise.replication.proto.SampleQuery;
 import java.time.Instant;
 import java.util.Collections;
@@ -86,17 +86,14 @@ public final class SampleExtra implements LikerSample {
      * of a request can name anybody at no cost, which would let an end user add up a hidden count.
      */
     private SampleExtra forCaller(Caller caller, Optional<List<String>> follows) {
-        LikersVisibility visibility = shared.services().settings().auth().likersVisibility();
-        boolean hasScope = caller.has(LikersVisibility.SCOPE_NAME);
-        if (visibility == LikersVisibility.SCOPE && !hasScope) {
+        if (!shared.visibility().allows(caller, Relation.LIKE, Visibility.View.USER_SAMPLE)) {
             return new SampleExtra(shared, (reader, query, client) -> nobody(query));
         }
         String user = Objects.requireNonNullElse(caller.user(), "");
-        boolean mayList = hasScope
-                || visibility == LikersVisibility.EVERYONE
-                || (!user.isEmpty() && !VisitorTokens.isVisitor(user));
-        SampleQuery.Builder query =
-                SampleQuery.newBuilder().setViewer(user).setFollowsApplyToHidden(hasScope || follows.isEmpty());
+        boolean mayList = shared.visibility().allows(caller, Relation.LIKE, Visibility.View.MEMBERSHIP);
+        SampleQuery.Builder query = SampleQuery.newBuilder()
+                .setViewer(user)
+                .setFollowsApplyToHidden(Visibility.allowsProbingHidden(caller) || follows.isEmpty());
         if (mayList && follows.isPresent()) {
             query.setFollows(Follows.encode(follows.get()));
         } else if (!mayList || user.isEmpty() || shared.relations().follows().isEmpty()) {

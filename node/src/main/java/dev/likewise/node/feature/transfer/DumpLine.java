@@ -96,7 +96,9 @@ public record DumpLine(
         /** Not written: the date is ahead of the node's clock. */
         FUTURE,
         /** Not written: the line refers to a comment that is neither under its post nor earlier in the request. */
-        ORPHAN;
+        ORPHAN,
+        /** Not written: the line relates a user to themselves, or to a user who has blocked them. */
+        NOT_ALLOWED;
 
         private final String label = name().toLowerCase(Locale.ROOT);
 

@@ -7,22 +7,19 @@ import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.OwnCell;
-import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.Query;
-import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.json.JsonException;
-import dev.likewise.node.service.Relations;
+import dev.likewise.node.service.SharedServices;
 import io.netty.handler.codec.http.HttpMethod;
-import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,9 +29,7 @@ import java.util.Set;
  * {@code POST /v1/admin/import} (ADR 0027). Responds once the added lines are durable. The node keeps no state between
  * requests, so a client can safely retry any of them.
  */
-public record ImportRoute(
-        Writes writes, OwnCell cell, Reads reads, NodeView view, Relations relations, Clock clock, ReadPool pool)
-        implements Feature, Route {
+public record ImportRoute(SharedServices shared, OwnCell cell, NodeView view) implements Feature, Route {
     private static final String DRY_RUN = "dry_run";
     private static final String DUMPED = "dumped_us";
 
@@ -51,15 +46,21 @@ public record ImportRoute(
         boolean dryRun = query.flag(DRY_RUN);
         long dumpedMicros = dumpedMicros(query.text(DUMPED));
         requireReadable();
-        if (!dryRun && writes.isBusy()) {
+        if (!dryRun && writes().isBusy()) {
             throw new ServiceException(ErrorCode.OVERLOADED, "user writes are queued and take priority over imports");
         }
         byte[] body = request.body();
-        pool.runBulk(responder, () -> {
+        shared.services().pool().runBulk(responder, () -> {
             List<DumpLine> lines = decode(body);
             requireDeclared(lines);
             requireOwnCell(lines);
-            Importer importer = new Importer(lines, dumpedMicros, reads, view::shards, clock.millis());
+            Importer importer = new Importer(
+                    lines,
+                    dumpedMicros,
+                    shared.services().reads(),
+                    view::shards,
+                    shared.services().clock().millis());
+            importer.addOnly(shared.followers()::mayAdd);
             if (!dryRun) {
                 write(importer);
             }
@@ -73,7 +74,7 @@ public record ImportRoute(
     private void requireDeclared(List<DumpLine> lines) {
         for (DumpLine line : lines) {
             Relation relation = line.relation();
-            if (relation.isNamed() && !relations.isDeclared(relation)) {
+            if (relation.isNamed() && shared.relations().declaration(relation).isEmpty()) {
                 throw new ServiceException(ErrorCode.BAD_REQUEST, "record_type: " + whyUndeclared(relation));
             }
         }
@@ -82,7 +83,7 @@ public record ImportRoute(
     private String whyUndeclared(Relation relation) {
         String name = relation.name();
         boolean ofUsers = relation.subject() == Relation.IdType.USER;
-        if (relations.find(name).isPresent()) {
+        if (shared.relations().find(name).isPresent()) {
             return "the targets of " + name
                     + (ofUsers
                             ? " are posts (expected: the target in the column post)"
@@ -133,9 +134,13 @@ public record ImportRoute(
         }
     }
 
+    private Writes writes() {
+        return shared.services().writes().delegate();
+    }
+
     private void write(Importer importer) {
         try {
-            importer.write(writes);
+            importer.write(writes());
         } catch (BackdatedWrites.NotWrittenException e) {
             throw notWritten(e.getMessage());
         } catch (InterruptedException e) {

@@ -22,6 +22,7 @@ import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -73,6 +74,16 @@ public final class Importer {
         anyErased = Erasure.anyRequested(reads);
         for (int i = 0; i < lines.size(); i++) {
             plan(lines.get(i), plans.get(i), current.get(i).register());
+        }
+    }
+
+    /** Skips the lines that would add a register which fails a test. */
+    void addOnly(Predicate<RegisterKey> allowed) {
+        for (Plan plan : plans) {
+            if (plan.needsWrite && plan.write.weight() > 0 && !allowed.test(plan.write.key())) {
+                plan.needsWrite = false;
+                plan.outcome = ImportOutcome.NOT_ALLOWED;
+            }
         }
     }
 

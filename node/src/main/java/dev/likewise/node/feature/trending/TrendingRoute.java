@@ -4,10 +4,10 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.likewise.crdt.Relation;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.feature.trending.HotPosts.Trend;
 import dev.likewise.node.feature.trending.HotPosts.Trends;
-import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -18,6 +18,7 @@ import dev.likewise.node.json.Json;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Visibility;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,25 +34,15 @@ import java.util.stream.IntStream;
 public final class TrendingRoute implements Route {
     public static final String PATH = "/v1/trending";
 
-    private static final String SCOPE = "trending:read";
     private static final int POSTS_DEFAULT = 10;
 
-    /** Who can read the route. */
-    private enum Readers {
-        EVERYONE,
-        WITH_SCOPE,
-        OPERATORS
-    }
-
     private final SharedServices shared;
-    private final Services services;
-    private final Readers readers;
+    private final boolean forOperators;
     private final Function<RegisterReader, Trends> source;
 
-    private TrendingRoute(SharedServices shared, Readers readers, Function<RegisterReader, Trends> source) {
+    private TrendingRoute(SharedServices shared, boolean forOperators, Function<RegisterReader, Trends> source) {
         this.shared = shared;
-        this.services = shared.services();
-        this.readers = readers;
+        this.forOperators = forOperators;
         this.source = source;
     }
 
@@ -61,9 +52,7 @@ public final class TrendingRoute implements Route {
      * @param source a read in the sense of {@link RegisterReader#runCold}
      */
     public static RouteSpec spec(SharedServices shared, Function<RegisterReader, Trends> source) {
-        Readers readers =
-                shared.services().settings().viewers().isTrendingPublic() ? Readers.EVERYONE : Readers.WITH_SCOPE;
-        return RouteSpec.get(PATH, new TrendingRoute(shared, readers, source));
+        return RouteSpec.get(PATH, new TrendingRoute(shared, false, source));
     }
 
     /**
@@ -71,17 +60,17 @@ public final class TrendingRoute implements Route {
      * sync.
      */
     public static RouteSpec forOperators(SharedServices shared, HotPosts hot) {
-        return RouteSpec.get(PATH, new TrendingRoute(shared, Readers.OPERATORS, reader -> hot.trends()));
+        return RouteSpec.get(PATH, new TrendingRoute(shared, true, reader -> hot.trends()));
     }
 
     @Override
     public void handle(Request request, Responder responder) {
-        if (readers == Readers.WITH_SCOPE) {
-            services.credentials().requireScope(request, SCOPE);
+        if (!forOperators) {
+            shared.visibility().require(request, Relation.LIKE, Visibility.View.RANKING);
         }
         int limit = Cursor.limit(request, POSTS_DEFAULT, HotPosts.POSTS_MAX);
-        Freshness freshness = services.view().freshness();
-        if (readers == Readers.OPERATORS) {
+        Freshness freshness = shared.services().view().freshness();
+        if (forOperators) {
             // Served from memory, because operators need this most when the read threads are overloaded.
             responder.respond(response(shared.reader(), freshness, request, limit));
         } else {
@@ -91,9 +80,8 @@ public final class TrendingRoute implements Route {
 
     private Response response(RegisterReader reader, Freshness freshness, Request request, int limit) {
         Trends trends = source.apply(reader);
-        List<Trend> visible =
-                readers == Readers.OPERATORS ? trends.byTaps(limit) : visible(reader, trends.byLikes(), limit);
-        boolean hidesCounts = reader.hidesAllCounts(request.caller().user());
+        List<Trend> visible = forOperators ? trends.byTaps(limit) : visible(reader, trends.byLikes(), limit);
+        boolean hidesCounts = Visibility.hidesAllCounts(reader, request.caller().user());
         TrendingResponse body = new TrendingResponse(
                 visible.stream().map(trend -> entry(trend, hidesCounts)).toList(),
                 trends.until(),
@@ -110,7 +98,8 @@ public final class TrendingRoute implements Route {
         List<Trend> visible = new ArrayList<>();
         for (int from = 0; from < all.size() && visible.size() < limit; from += limit) {
             List<Trend> batch = all.subList(from, Math.min(all.size(), from + limit));
-            boolean[] hidden = reader.areHidden(batch.stream().map(Trend::post).toList(), null);
+            boolean[] hidden =
+                    Visibility.areHidden(reader, batch.stream().map(Trend::post).toList(), null);
             IntStream.range(0, hidden.length).filter(i -> !hidden[i]).forEach(i -> visible.add(batch.get(i)));
         }
         return visible.subList(0, Math.min(limit, visible.size()));
@@ -119,7 +108,7 @@ public final class TrendingRoute implements Route {
     private TrendingPost entry(Trend trend, boolean hidesCounts) {
         return new TrendingPost(
                 trend.post(),
-                readers == Readers.OPERATORS ? Optional.of(trend.tapsPerSecond()) : Optional.empty(),
+                forOperators ? Optional.of(trend.tapsPerSecond()) : Optional.empty(),
                 hidesCounts,
                 hidesCounts ? Optional.empty() : Optional.of(trend.likes()),
                 hidesCounts ? Optional.empty() : Optional.of(trend.likes() - trend.likesBefore()));

@@ -119,7 +119,7 @@ final class AdoptRoute implements Route {
     /**
      * The writes that move one register.
      *
-     * @param copy the account's register; empty if the account gets none, which only a session can cause
+     * @param copy the account's register; empty if a session or the rules of {@code Followers} deny it one
      * @param removal removes the visitor's register
      * @param present whether the visitor's register is present, taking the session into account
      */
@@ -222,10 +222,11 @@ final class AdoptRoute implements Route {
             SessionOverlay state = SessionOverlay.of(register, last);
             HybridTimestamp time =
                     state.bySession() ? timeOf(last) : register.stamp().time();
-            Optional<Input.BackdatedWrite> copy =
-                    state.liked() && (own == null || own.time().compareTo(time) < 0)
-                            ? Optional.of(new Input.BackdatedWrite(to, 1, time, state.reaction(), register.body()))
-                            : Optional.empty();
+            Optional<Input.BackdatedWrite> copy = state.liked()
+                            && (own == null || own.time().compareTo(time) < 0)
+                            && shared.followers().mayAdd(to)
+                    ? Optional.of(new Input.BackdatedWrite(to, 1, time, state.reaction(), register.body()))
+                    : Optional.empty();
             if (state.liked() || register.present()) {
                 TapRequest removal = new TapRequest(from, false, false, last, TapRequest.Age.now(), Optional.empty());
                 moves.add(new Move(copy, removal, state.liked()));
@@ -270,8 +271,10 @@ final class AdoptRoute implements Route {
             verdict.guard(
                     isLike(move.removal().key())
                             ? () -> shared.admission().admitTap(request, move.asTap(), verdict, admitted)
-                            : () -> shared.admission()
-                                    .admitAdopted(move.copy().orElseThrow().key(), verdict, admitted));
+                            : () -> move.copy()
+                                    .ifPresentOrElse(
+                                            copy -> shared.admission().admitAdopted(copy.key(), verdict, admitted),
+                                            admitted));
         }
 
         private void writeMoves() {

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.feature.comments.Site.Response;
 import dev.likewise.node.feature.comments.Site.UserClient;
-import dev.likewise.node.service.Relations;
+import dev.likewise.node.service.Visibility;
 import dev.likewise.testkit.Slow;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,10 +64,6 @@ class BlocksTest extends SingleNodeFixture {
         responses.add(troll.call("PUT", comments(target) + "/" + parent + "/like"));
         responses.add(troll.call("POST", base + "/likes", Map.of("reaction", "😡")));
         responses.add(troll.call("PUT", "/v1/me/relations/shares/" + target));
-        responses.add(troll.call("PUT", "/v1/me/relations/follows/" + owner));
-        responses.add(troll.call("GET", "/v1/relations/follows/" + owner + "/users"));
-        responses.add(troll.call("GET", "/v1/me/relations/follows"));
-        responses.add(troll.call("DELETE", "/v1/me/relations/follows/" + owner));
         for (String read : List.of(
                 "/likes?with=comments,reactions,relations",
                 "/likers",
@@ -185,16 +181,46 @@ class BlocksTest extends SingleNodeFixture {
     }
 
     @Test
-    void onlyReportsAgainstTheBlockerAreDiscarded() {
-        String ofBlocker = guest.comment(post, "mine");
-        String ofAlice = alice.comment(post, "hers");
-        String ofTroll = troll.comment(post, "boo");
-        block(guest, "troll");
+    void reportReachesTheQueueWhoeverHasBlockedWhom() {
+        String abuserId = "abuser-" + Site.newId();
+        String victimId = "victim-" + Site.newId();
+        UserClient abuser = site.as(node, abuserId);
+        UserClient victim = site.as(node, victimId);
+        String own = victim.comment(post, "mine");
+        List<String> ids = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            ids.add(abuser.reply(post, own, "boo " + i));
+        }
+        ids.add(bob.reply(post, abuser.comment(post, "hiss"), "exactly"));
 
-        assertThat(reportsAfter(troll, ofBlocker)).isZero();
-        assertThat(reportsAfter(bob, ofBlocker)).isOne();
-        assertThat(reportsAfter(troll, ofAlice)).isOne();
-        assertThat(reportsAfter(guest, ofTroll)).isOne();
+        block(abuser, victimId);
+        assertThat(reportsAfter(victim, ids.get(0))).isOne();
+        block(author, abuserId);
+        assertThat(reportsAfter(victim, ids.get(1))).isOne();
+        block(victim, abuserId);
+        assertThat(reportsAfter(victim, ids.get(2))).isOne();
+        abuser.edit(post, ids.get(3), "now it has the status blocked").is(200);
+        assertThat(reportsAfter(victim, ids.get(3))).isOne();
+        assertThat(reportsAfter(victim, ids.get(4))).isOne();
+
+        assertThat(moderator.get("/v1/moderation/queue?limit=50").findValuesAsText("id"))
+                .containsAll(ids);
+    }
+
+    @Test
+    void blockingFirstDoesNotKeepAUserFromAnsweringAReplyToThem() {
+        String own = alice.comment(post, "mine");
+        String inOwnThread = guest.reply(post, own, "slander");
+        String other = bob.comment(post, "his");
+        String inOtherThread = guest.reply(post, alice.reply(post, other, "agreed"), "more slander");
+        block(guest, "alice");
+
+        alice.reply(post, inOwnThread, "not true");
+        alice.reply(post, inOtherThread, "not true either");
+
+        assertThat(textsIn(replies(reader, own))).containsExactly("slander", "not true");
+        assertThat(textsIn(replies(reader, other))).containsExactly("agreed", "more slander", "not true either");
+        assertThat(textsIn(replies(guest, other))).containsExactly("more slander");
     }
 
     private int reportsAfter(UserClient reporter, String id) {
@@ -258,14 +284,14 @@ class BlocksTest extends SingleNodeFixture {
         UserClient fan = site.as(node, "fan");
         block(author, "stalker");
         for (UserClient user : List.of(stalker, fan)) {
-            user.call("PUT", "/v1/me/relations/follows/" + owner).is(201);
+            user.call("PUT", "/v1/me/relations/follows/" + owner).is(user == fan ? 201 : 200);
             user.call("PUT", "/v1/me/relations/shares/" + post).is(201);
         }
         fan.call("PUT", "/v1/me/relations/follows/stalker").is(201);
         author.call("PUT", "/v1/me/relations/follows/stalker").is(201);
 
         assertThat(users(alice, "/v1/relations/follows/" + owner + "/users")).containsExactly("fan");
-        assertThat(users(site.as(node, "app", Relations.READ_SCOPE), "/v1/relations/shares/" + post + "/users"))
+        assertThat(users(site.as(node, "app", Visibility.RELATIONS_SCOPE), "/v1/relations/shares/" + post + "/users"))
                 .containsExactly("fan");
         assertThat(follows(author, "stalker")).isEmpty();
         assertThat(follows(author, "fan")).containsExactly(owner);

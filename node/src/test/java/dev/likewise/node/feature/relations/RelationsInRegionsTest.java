@@ -67,6 +67,31 @@ class RelationsInRegionsTest {
     }
 
     @Test
+    void followBehindAPartitionDoesNotOutlastABlock() {
+        Node us = start("us", "follows");
+        Node eu = start("eu", "follows");
+        site.cluster.awaitConverged();
+        Site.partition(us, "eu");
+        site.as(eu, "early").call("PUT", FOLLOW).is(201);
+        for (String user : List.of("early", "late", "forgiven")) {
+            site.as(us, "star").call("PUT", "/v1/me/blocked/" + user).is(204);
+        }
+        site.as(us, "star").call("DELETE", "/v1/me/blocked/forgiven").is(204);
+        site.as(eu, "late").call("PUT", FOLLOW).is(201);
+        site.as(eu, "forgiven").call("PUT", FOLLOW).is(201);
+
+        Site.heal(us, "eu");
+        site.cluster.awaitConverged();
+
+        for (Node node : List.of(us, eu)) {
+            eventually(
+                    () -> assertThat(site.as(node, "").get(COUNT).get("count")).hasToString("1"));
+        }
+        assertThat(site.as(us, "reader").get(COUNT + "/users").findValuesAsText("user"))
+                .containsExactly("forgiven");
+    }
+
+    @Test
     void relationIsAddedInARollingRestart() {
         Node us = start("us", "follows");
         Node eu = start("eu");

@@ -9,13 +9,16 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.BackdatedWrites;
+import dev.likewise.node.contract.VisitorCases;
 import dev.likewise.node.feature.comments.Site;
 import dev.likewise.node.feature.comments.Site.UserClient;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.json.Json;
 import dev.likewise.node.redis.RedisSocket;
+import dev.likewise.node.testing.TestNodes;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -112,9 +115,124 @@ class RelationsTest {
     void usersCannotTargetThemselvesButMaySaveAPostWithTheirId() {
         fan.call("PUT", "/v1/me/relations/follows/" + fanId).isProblem(400, "bad-request");
 
-        // An import may have stored one.
         fan.call("DELETE", "/v1/me/relations/follows/" + fanId).is(200);
         add(fan, "saves", fanId);
+    }
+
+    private void assertFollowers(String... expected) {
+        assertThat(allPages(bob, "/v1/relations/follows/" + star + "/users", "user"))
+                .containsExactly(expected);
+        assertThat(anyone.get("/v1/relations/follows/" + star).get("count").asInt())
+                .isEqualTo(expected.length);
+    }
+
+    @Test
+    void removedFollowerCanFollowAgain() {
+        List.of("u0", "u1", "u2", "u3").forEach(user -> add(site.as(node, user), "follows", star));
+
+        List.of("u0", "u1", "u2", "stranger")
+                .forEach(user -> site.as(node, star)
+                        .call("DELETE", "/v1/me/followers/" + user)
+                        .is(204));
+
+        assertFollowers("u3");
+        add(site.as(node, "u0"), "follows", star);
+        assertFollowers("u0", "u3");
+    }
+
+    @Test
+    void blockEndsAFollowAndNoWayOfWritingRestoresIt() throws IOException {
+        List<String> blocked = List.of("u0", "u1", "u2", "u3");
+        List.of("u0", "u1", "friend").forEach(user -> add(site.as(node, user), "follows", star));
+        blocked.forEach(user ->
+                site.as(node, star).call("PUT", "/v1/me/blocked/" + user).is(204));
+        assertFollowers("friend");
+
+        for (String user : blocked) {
+            assertThat(site.as(node, user)
+                            .call("PUT", "/v1/me/relations/follows/" + star, Map.of(), "Idempotency-Key", star)
+                            .is(200)
+                            .toString())
+                    .contains("\"active\":false,\"changed\":false,\"count\":1");
+        }
+        String key = "~follows:" + star;
+        try (RedisSocket redis = redis("likes:batch")) {
+            redis.send("SADD " + key + " u0 u1 new u2 u3|SADD " + key + " brief|SREM " + key + " brief|MULTI|SADD "
+                            + key + " u0|SCARD " + key + "|EXEC")
+                    .expect(":1|:1|:1|+OK|+QUEUED|+QUEUED|*2|:0|:2");
+            redis.send("SADD " + key + " other " + star)
+                    .expect("-ERR target: the user's own id (expected: another user)");
+        }
+        assertFollowers("friend", "new");
+
+        site.as(node, star).call("DELETE", "/v1/me/blocked/u0").is(204);
+        assertFollowers("friend", "new");
+        add(site.as(node, "u0"), "follows", star);
+    }
+
+    @Test
+    void followThatGotPastABlockIsRemoved() {
+        Relation follows = Relation.named("follows", Relation.IdType.USER);
+        for (String user : List.of("u0", "u1", "u2", "u3")) {
+            site.as(node, star).call("PUT", "/v1/me/blocked/" + user).is(204);
+            TestCluster.write(
+                            ThroughGateway.cellOf(node, user), new RegisterKey(new Subject(follows, star), user), true)
+                    .join();
+        }
+
+        eventually(this::assertFollowers);
+    }
+
+    @Test
+    void blockingFirstTakesNoPrivateRelationFromTheBlockedUser() {
+        add(bob, "mutes", star);
+        List.of("bob", fanId)
+                .forEach(user -> site.as(node, star)
+                        .call("PUT", "/v1/me/blocked/" + user)
+                        .is(204));
+        backEnd.call("PUT", "/v1/posts/" + star + "/settings", Map.of("author", star, "hide_count", false))
+                .is(200);
+
+        add(fan, "mutes", star);
+        add(fan, "saves", star);
+        site.as(node, star).call("DELETE", "/v1/me/followers/bob").is(204);
+
+        assertThat(allPages(backEnd, "/v1/relations/mutes/" + star + "/users", "user"))
+                .containsExactly("bob", fanId);
+        assertThat(allPages(backEnd, "/v1/relations/saves/" + star + "/users", "user"))
+                .containsExactly(fanId);
+    }
+
+    @Test
+    void adoptionObeysBlocksAndAddsNoUserToThemselves(@TempDir Path dir) throws IOException {
+        try (Site other = new Site(dir)) {
+            Node open = other.start(
+                    "us",
+                    "us-1",
+                    config -> config.with("relation", "follows")
+                            .with("auth", "jwt,visitor")
+                            .with("visitor-key-file", TestNodes.VISITOR_KEY.toString()));
+            other.as(open, "ann").call("PUT", "/v1/me/blocked/tom").is(204);
+            for (String target : List.of("ann", "tom", "cy")) {
+                other.as(open, "")
+                        .call(
+                                "PUT",
+                                "/v1/me/relations/follows/" + target,
+                                Map.of(),
+                                "Authorization",
+                                "Bearer " + VisitorCases.TOKEN)
+                        .is(201);
+            }
+
+            other.as(open, "tom")
+                    .call("POST", "/v1/me/adopt", Map.of("visitor_token", VisitorCases.TOKEN, "posts", List.of()))
+                    .is(200);
+
+            assertThat(other.as(open, "")
+                            .get("/v1/relations/follows?targets=ann,tom,cy")
+                            .findValuesAsText("count"))
+                    .containsExactly("0", "0", "1");
+        }
     }
 
     @Test
@@ -141,6 +259,8 @@ class RelationsTest {
             next.call("PUT", "/v1/me/relations/follows/invented").is(429);
             next.call("DELETE", "/v1/me/relations/mutes/quiet").is(429);
             next.call("DELETE", "/v1/me/relations/mutes/loud").is(429);
+            next.call("PUT", "/v1/me/blocked/troll").is(204);
+            next.call("DELETE", "/v1/me/followers/bore").is(204);
         }
     }
 
@@ -250,13 +370,15 @@ class RelationsTest {
     void redisKeysSelectARelation() throws IOException {
         try (RedisSocket plain = redis("likes:batch");
                 RedisSocket scoped = redis("likes:batch relations:read")) {
-            plain.send("SADD ~follows:" + star + " u0 u1 u2 u0|SREM ~follows:" + star + " u1|SADD ~mutes:" + star
-                            + " u0")
-                    .expect(":3|:1|:1");
+            plain.send("SADD ~follows:" + star + " u0 u1 u2 u0|SREM ~follows:" + star + " u1")
+                    .expect(":3|:1");
             plain.send("MGET " + star + " ~follows:" + star).expect("*2|$1|0|$1|2");
             plain.send("SMEMBERS ~follows:" + star).expect("*2|$2|u0|$2|u2");
-            for (String query :
-                    List.of("SCARD ~mutes:" + star, "SISMEMBER ~mutes:" + star + " u0", "EXISTS ~mutes:" + star)) {
+            for (String query : List.of(
+                    "SADD ~mutes:" + star + " u0",
+                    "SCARD ~mutes:" + star,
+                    "SISMEMBER ~mutes:" + star + " u0",
+                    "EXISTS ~mutes:" + star)) {
                 plain.send(query).expect("-NOPERM the token lacks the scope relations:read");
                 scoped.send(query).expect(":1");
             }
